@@ -7,6 +7,7 @@ const wake = {
 };
 
 /** Wakes the controller for one intake or run. What is due is read from the item, never from the message. */
+// mutation-point: step.message-schema
 const wakeMessage = z.strictObject({ format: z.literal(1), ...wake });
 
 /** A state of the machine that waits for a run's question, guard or re-plan, with the token that lets it go on (P7). */

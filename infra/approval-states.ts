@@ -20,6 +20,7 @@ export function approvalStates(place: ApprovalPlace): object {
   const asked = { TimeoutSecondsPath: '$.expiresSeconds', Catch: [{ ErrorEquals: ['States.Timeout'], Next: 'TellExpired' }] };
   return {
     Comment: 'Asks for a decision, guards it, plans again when the world moved, and asks again',
+    // mutation-point: state-machine.start
     StartAt: 'Enter',
     States: {
       Enter: choice('$.enter', { ask: 'RequestApproval', guard: 'Guard', replan: 'Replan' }),
@@ -32,6 +33,7 @@ export function approvalStates(place: ApprovalPlace): object {
         TimeoutSeconds: SEND_SECONDS,
         Next: 'Done',
       },
+      // mutation-point: state-machine.done
       Done: { Type: 'Succeed' },
       Unknown: { Type: 'Fail', Error: 'UnknownStep', Cause: 'The input or an answer names no step of the approval flow' },
     },

@@ -23,7 +23,7 @@ export const fullPatterns: readonly string[] = [
   'test/{aws/throttling,scenarios/busy/previews}.test.ts',
   'test/load/**/*.test.ts',
   // Mutants.
-  'test/mutants/**/*.test.ts',
+  'test/mutants/**/!(points|mutate).test.ts',
   'test/bench/dearer.test.ts',
   // Real processes and emulators. `npm test` covers the same features in memory, and one release end to end.
   'test/e2e/!(cli).test.ts',

@@ -18,6 +18,7 @@ const NINETY_DAYS_S = 90 * 24 * 3600;
  * @throws AnswerLost when the table stayed silent twice; whatever the queue throws.
  */
 export async function recordAndQueue(ports: RecordPorts, deliveryId: string, happening: Happening): Promise<string> {
+  // mutation-point: webhook.event-id
   const id = intakeIdOf(deliveryId);
   const receivedAt = new Date(ports.clock.now()).toISOString();
   const ttl = Math.floor(ports.clock.now() / 1000) + NINETY_DAYS_S;

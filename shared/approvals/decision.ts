@@ -53,6 +53,7 @@ type Asked = Pick<Question, 'digest' | 'run' | 'q'>;
 /** One person is one whatever they answer through: everybody but whoever sits at a machine is known by their GitHub login. */
 export const accountOf = ({ name, through }: Person): string => (through === 'machine' ? `machine:${name}` : `github:${name.toLowerCase()}`);
 
+// mutation-point: decision.query
 const itemsOf = (table: Table, question: Asked) => table.query(planPartition(question.digest), decisionPrefix(question.run, question.q));
 
 const keyOf = (question: Asked, by: Person) => decisionKey(question.digest, question.run, question.q, accountOf(by));
@@ -122,6 +123,7 @@ export async function withdraw(
   at: string,
   given?: GivenBefore,
 ): Promise<'withdrawn' | 'honoured' | 'none' | 'later'> {
+  // mutation-point: decision.withdraw-condition
   const free = all(present, lacks('honoured'), lacks('withdrawn'));
   const meant = given ? all(free, any(...verdicts.map((verdict) => all(equal('verdict', verdict), below('at', given[verdict]))))) : free;
   const taken = await write(writer, keyOf(question, by), { set: { withdrawn: at, format } }, meant);
@@ -138,6 +140,7 @@ export async function withdraw(
  */
 export async function makeSureOf(writer: Writer, question: Asked, judged: readonly Decision[], attempt: number): Promise<boolean> {
   for (const one of judged) {
+    // mutation-point: decision.consume-condition
     const stands = all(present, equal('verdict', one.verdict), lacks('withdrawn'));
     if (!(await write(writer, keyOf(question, one.person), { set: { honoured: attempt } }, stands)).won) return false;
   }

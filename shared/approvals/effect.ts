@@ -83,6 +83,7 @@ export const markOf = (reference: string): string => `{${reference}}`;
  */
 export function amongApproved(fresh: readonly Effect[], approved: readonly Effect[], given: GivenOutputs): boolean {
   const left = [...approved];
+  // mutation-point: effects.compare
   return fresh.every((effect) => {
     const at = left.findIndex((one) => covers(one, effect, given));
     return at >= 0 && left.splice(at, 1).length === 1;

@@ -23,6 +23,7 @@ export interface DecidedRun {
 
 /** Looks up live what judging these people's answers to a run takes, and nothing more: nobody at their own machine is looked up. */
 export async function electorateFor(world: PeopleWorld, policy: Policy, run: DecidedRun, people: readonly Person[]): Promise<Electorate> {
+  // mutation-point: approvers.environments
   const known = await peopleThere(world, policy, run.repository, run.protects ?? [run.environment], people);
   const authors = people.some((person) => isLookedUp(policy, person)) ? await world.codeHost.authorsOf(run.repository, run.commit) : [];
   return {

@@ -58,6 +58,7 @@ const among = (logins: readonly string[], login: string): boolean => logins.some
  */
 export function standingOf(person: Person, verdict: Decision['verdict'], electorate: Electorate): Standing {
   if (person.through === 'machine') {
+    // mutation-point: approvers.local-only
     if (electorate.stack === 'embedded') return { allowed: true };
     return notAPerson('It was made at a machine where nobody verified who sat there.');
   }
@@ -65,6 +66,7 @@ export function standingOf(person: Person, verdict: Decision['verdict'], elector
   if (unknown) return unknown;
   const refusal = electorate.channelRefusal?.(person, verdict);
   if (refusal !== undefined) return notAllowed(refusal);
+  // mutation-point: approvers.no-self-approval
   if (!electorate.allowSelf && among(electorate.own, person.name)) {
     return verdict === 'reject'
       ? { allowed: true }
@@ -78,6 +80,7 @@ function strangerTo({ name, through, principal }: Person, { approvers, people, p
   if (through !== 'github' && through !== 'tick') {
     const known = principal === undefined ? undefined : (through === 'slack' ? personInSlack : personBehind)(principal);
     if (known === undefined) return notAPerson(`Policy maps ${principal ?? 'no principal'} to nobody.`);
+    // mutation-point: approvers.principal-mapping
     if (known.toLowerCase() !== name.toLowerCase()) return notAPerson(`Policy maps ${principal} to ${known}, not to ${name}.`);
     // AWS has said itself who it was; a Slack member is an account of GitHub’s all the same.
     if (through === 'aws') return undefined;
@@ -97,6 +100,7 @@ const namesOf = ({ logins, teams = [] }: Listed): string[] => [...logins, ...tea
 /** Whether a login may decide where policy lists these people and teams; undefined: where whoever maintains the repository may. */
 export function mayDecideIn(listed: Listed | undefined, name: string, { permissions }: Pick<Electorate, 'permissions'>): Standing {
   if (listed === undefined) {
+    // mutation-point: approvers.role
     if (maintains.has(permissions.get(name.toLowerCase()))) return { allowed: true };
     return notAllowed(`${name} may not maintain the repository; it takes maintain or admin.`);
   }
@@ -134,8 +138,10 @@ export function judgeDecisions(decisions: readonly Decision[], electorate: Elect
   const ignored = judged.flatMap(({ decision, standing }) => (standing.allowed ? [] : [{ decision, code: standing.code, why: standing.why }]));
   const approving = counted.filter(({ verdict }) => verdict === 'approve').map(({ person }) => person);
   const required = approving.some(({ through }) => through === 'machine') ? 1 : electorate.required;
+  // mutation-point: approvers.count-once
   const by = [...new Map(approving.map(({ name }) => [name.toLowerCase(), name])).values()].sort();
   const found = { counted, ignored, approvals: { by, required } };
   if (counted.some(({ verdict }) => verdict === 'reject')) return { verdict: 'reject', ...found };
+  // mutation-point: approvers.quorum
   return by.length >= required && by.length > 0 ? { verdict: 'approve', ...found } : found;
 }

@@ -97,6 +97,7 @@ export function effectsDigest({ lines }: Pick<PlanDocument, 'lines'>): string {
 export const wouldWrite = ({ lines }: Pick<PlanDocument, 'lines'>): boolean => lines.some(({ effects }) => effects.some(isWrite));
 
 /** The part of a ledger that a decision is bound to: sealing, leases and runs that changed nothing do not move it. */
+// mutation-point: plan.ledger-state
 export function stateOf(ledger: readonly LedgerLine[]): LineState[] {
   return ledger.filter((line) => line.entries.length > 0).map(({ line, version }) => ({ line, version }));
 }
@@ -135,6 +136,7 @@ export async function findPlanDocument(objects: Objects, digest: string, planHas
   const named = digest.slice(0, 12);
   const stored = await objects.get(planKey(digest));
   if (stored === undefined) return corrupt(`The plan ${named} is not in the bucket.`);
+  // mutation-point: plan.verify-digest
   if (sha256(stored.body) !== digest) return corrupt(`The plan stored as ${named} has other content.`);
   const document = JSON.parse(stored.body) as PlanDocument;
   if (document.format !== 1 && document.format !== planFormat)

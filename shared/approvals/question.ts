@@ -54,6 +54,7 @@ export async function questionsAbout(table: Table, digest: string): Promise<Ques
 export async function storeToken(writer: Writer, question: Question, token: string, entered: string): Promise<Question | undefined> {
   const key = questionKey(question.digest, question.run, question.q);
   const older = any(lacks('entered'), below('entered', entered));
+  // mutation-point: request.token-order
   await write(writer, key, { set: { token, entered } }, all(present, older));
   return readQuestion(writer.table, question.digest, question.run, question.q);
 }

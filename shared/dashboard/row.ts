@@ -147,6 +147,7 @@ export function stateOf(row: Pick<Row, 'open' | 'failed' | 'pending' | 'drift' |
 }
 
 /** Whether what one look says is older than what another said: an older fact never replaces a newer one. */
+// mutation-point: dashboard.row-order
 export const isOlder = (a: AsOf, b: AsOf | undefined): boolean => b !== undefined && (a.fence < b.fence || (a.fence === b.fence && a.at < b.at));
 
 /** @throws LockkeeperError RECEIPT_VERSION, RECEIPT_CORRUPT. */

@@ -71,6 +71,7 @@ type Shown = Partial<Pick<IssueItem, 'number' | 'looked' | 'problem' | 'wroteAt'
 async function claim(world: ControlWorld, item: IssueItem, now: number): Promise<IssueItem> {
   const writing = now + world.timing.functionTimeout + claimMargin;
   const unmoved = item.version === undefined ? present : equal('version', item.version);
+  // mutation-point: dashboard.claim
   const result = await write(world, issueKey(item.repository.id), (version) => ({ set: { writing, version } }), all(has('dirty'), unmoved));
   if (!result.won) throw new Again('another writer of the dashboard came first', 1, 'claimed');
   return { ...item, writing, version: result.writeId };
@@ -174,6 +175,7 @@ async function finish(world: ControlWorld, claimed: IssueItem, mark: string, { c
       world,
       key,
       (version) => ({ set: { ...shown, version }, remove: ['writing', 'dirty', 'status', 'since', ...over] }),
+      // mutation-point: dashboard.clear-dirty
       all(equal('dirty', mark), ours),
     );
     if (done.won) return;

@@ -23,10 +23,12 @@ export interface Ticking {
  * one holds has no author.
  */
 export function tickedIn(edits: readonly IssueEdit[]): Ticking[] {
+  // mutation-point: dashboard.edit-history
   const done = new Map<string, Ticking[]>();
   const states = edits.toReversed();
   states.forEach(({ body, by, at }, index) => {
     const before = states[index - 1]?.body;
+    // mutation-point: dashboard.ignore-own-edits
     if (body === null || by === null || by.ours || before === null || before === undefined) return;
     const was = new Map(boxesIn(before).map(({ marker, ticked }) => [boxMarker(marker), ticked]));
     for (const { marker, ticked } of boxesIn(body)) {
@@ -34,6 +36,7 @@ export function tickedIn(edits: readonly IssueEdit[]): Ticking[] {
       // A box that did not stand there before is ticked by whoever wrote it. Whether it is one of ours, the caller asks.
       if (ticked === (was.get(text) ?? false)) continue;
       const one = { marker, ticked, by: { login: by.login, type: by.type }, at };
+      // mutation-point: dashboard.all-requesters
       done.set(text, ticked ? [...(done.get(text) ?? []), one] : [one]);
     }
   });

@@ -40,7 +40,9 @@ const nothing = { changes: [], outputs: {} } as const;
 
 /** One line of an apply, from its claim to its result. */
 export async function applyPhaseLine(world: World, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobAnswer> {
+  // mutation-point: apply.stop-check
   if (run.stopping) return { result: { ...nothing, status: 'skipped' } };
+  // mutation-point: apply.stale-check
   if (run.gated && (await isStale(world, run)) && !(await hasBegun(world, run, line))) return roundOver(world, run, line);
   const needs = await readNeeds(world, run, line);
   if (needs.state === 'dead') return { result: { ...nothing, status: 'skipped', problem: needs.problem } };
@@ -58,6 +60,7 @@ export async function applyPhaseLine(world: World, run: Run, line: RunLine, secr
   const refused = unreadyInput(params, secrets.failures, needs.lines);
   if (refused) return { result: aside && refused.status !== 'blocked' ? leftBeside : { ...nothing, ...refused } };
 
+  // mutation-point: apply.deadline
   const guard = deadline(world.clock, line.until, entry.tenure.deadline);
   const paused = await pausedUntil(world, line.spec);
   if (paused !== undefined) return { later: Math.ceil((paused - world.clock.now()) / 1000) };
@@ -110,6 +113,7 @@ export async function ledgerLine(
   const { id, adapter, op, needs, writes } = line.spec;
   const written = writes === undefined ? {} : { writes };
   const guarded = environmentsOf(run, written).some((environment) => run.protects?.includes(environment));
+  // mutation-point: apply.insert-deadline
   guard.beforeWrite(world.timing.storeTimeout);
   await createLedgerLine(world, scope, tenure, run.id, { line: id, adapter, op, needs, ...written, ...(guarded ? { protected: true } : {}) });
   return (await readLedgerLine(world.table, scope, line.spec.id)) as Applying['ledger'];

@@ -236,10 +236,12 @@ function notesOf(job: Applying, writes: readonly Judged[], applied: Extract<Appl
 
 /** Records what the provider answered. A job that gets so far records it even when its time is nearly up. */
 async function record(job: Applying, inspection: Inspection, applied: Extract<Applied, { done: true }>, relied: ReadonlySet<string>): Promise<void> {
+  // mutation-point: apply.record-resources
   const made = inspection.resources.flatMap((resource) => {
     const now = applied.resources.find((one) => one.key === resource.change.key) ?? resource.live;
     if (!now || relied.has(resource.change.key)) return [];
     if (!isWrite(resource)) return seenEntry(job, resource, relied) ?? [];
+    // mutation-point: apply.record-entry
     const entry = entryFor(job, resource, now, makerOf(resource), job.tenure.fence);
     const given = resource.verdict.do === 'create' ? onceGiven(job, applied.outputs) : {};
     return [Object.keys(given).length === 0 ? entry : { ...entry, onceFingerprints: given }];
@@ -269,6 +271,7 @@ async function failed(job: Applying, resources: readonly Judged[], problem: Prob
     };
   }
   const [create, ...others] = resources.filter(({ verdict }) => verdict.do === 'create');
+  // mutation-point: apply.drop-refused-intent
   if (problem.details?.['exists'] === true && create && others.length === 0) await forgetIntent(job, create);
   return { outcome: 'failed', resources, problem };
 }

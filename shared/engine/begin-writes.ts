@@ -20,6 +20,7 @@ export async function beginWrites(job: Applying, inspection: Inspection, writes:
   const intents = writes.map((resource): Entry => {
     const foretells = resource.change.hash === undefined ? {} : { foretells: fingerprint(world.keys.fingerprint, resource.change.hash) };
     const known = resource.standing.entry;
+    // mutation-point: original.capture-before-write
     const original = originalToKeep(job, inspection, resource);
     const first = { ...(original && { original }), ...previousToKeep(job, inspection.reading, resource, begunAt) };
     const { verdict, live } = resource;

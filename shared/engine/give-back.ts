@@ -35,6 +35,7 @@ export async function judgeGiveBack(
   if (live.moved) return { says: 'moved outside, left as it is' };
   const found = fingerprint(world.keys.fingerprint, live.hash);
   if (compare(original.of, found) === 'same') return { says: original.id === live.id ? 'as it was before' : 'made again outside, left as it is' };
+  // mutation-point: original.restore-if-unchanged
   if (original.id !== live.id || !isOurs(entry, found)) return { says: 'edited outside, left as it is' };
   return original.sealed === undefined || !op.restore ? { says: unread } : { op, call, live, found, original };
 }

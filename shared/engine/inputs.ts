@@ -44,6 +44,7 @@ export async function readNeeds(world: World, run: Run, line: RunLine, good = do
     };
   const early = found.find((needed) => !needed.result);
   if (early) throw new Again(`line ${early.spec.id} is not finished: this message came before its time`, 5);
+  // mutation-point: line.failed-dependency
   const dead = found.find((needed) => !good.has(needed.result?.status ?? ''));
   if (dead || found.length < lines.length) {
     const id = dead?.spec.id ?? 'unknown';

@@ -45,17 +45,20 @@ export async function resolveIntents(holding: Holding, only: (entry: Entry) => b
 async function resolveIntent(holding: Holding, intent: Entry): Promise<LedgerLine> {
   const { world, scope, ledger, guard } = holding;
   guard.beforeWrite(world.timing.storeTimeout);
+  // mutation-point: intent.take-claim
   const claim = await takeClaim(world, intent, scope, ledger.line);
   if (!claim.ours) return replaceEntry(holding, intent, undefined);
   const { op, call } = await holding.callOf(intent);
   const live = await op.lookup(remembered({ ...intent, id: undefined }), call);
   const found = live && fingerprint(world.keys.fingerprint, live.hash);
+  // mutation-point: intent.deadline
   guard.beforeWrite(world.timing.storeTimeout);
   if (live && found && carriesOurMark(intent, live, found)) {
     const { foretells: _foretells, begunAt: _begunAt, ...kept } = intent;
     return replaceEntry(holding, intent, { ...kept, ...storable(world, live), fingerprint: found, createdBy: 'lockkeeper' });
   }
   const without = await replaceEntry(holding, intent, undefined);
+  // mutation-point: intent.drop-claim
   if (!live) await dropClaim(world, intent, { scope, line: ledger.line, writeId: claim.writeId });
   return without;
 }

@@ -71,6 +71,7 @@ function judgeUnknown(evidence: Evidence): Verdict {
   const { change, op, line, mayAdopt, restorable, ways, entry } = evidence;
   if (change.kind === 'unchanged') return { do: 'adopt' };
   if (op.promotes !== undefined) return { do: 'update', pointer: true };
+  // mutation-point: adopt.needs-permission
   if (mayAdopt) return { do: 'update', adopts: true };
   const whose = entry?.kept ? 'was found there and kept as it is' : 'no ledger knows it';
   const first = restorable ? '' : ` ${unrestorable(op.adapter)}`;
@@ -97,6 +98,7 @@ function judgeKnown(evidence: Evidence, entry: Entry, live: LiveResource): Verdi
     entry.fingerprint !== undefined && evidence.foundAsRecorded !== undefined && compare(entry.fingerprint, evidence.foundAsRecorded) === 'same';
   if (!replaced && (recorded !== 'different' || ownHalfDone || isAsRecorded)) return { do: 'update' };
   const drift = driftOf(evidence, 'changed', replaced);
+  // mutation-point: drift.needs-reconcile
   if (evidence.reconcile) return replaced ? { do: 'update', drift, replaced: true } : { do: 'update', drift };
   return { do: 'refuse', problem: changedOutside(evidence, entry, replaced), drift };
 }
@@ -113,6 +115,7 @@ export function carriesOurMark(intent: Entry, live: LiveResource, found: Fingerp
   const wasOurs = intent.fingerprint !== undefined && found !== undefined && compare(intent.fingerprint, found) === 'same';
   if (wasOurs || isForetold(intent, found)) return true;
   if (live.createdAt === undefined || intent.begunAt === undefined) return false;
+  // mutation-point: intent.created-after
   return live.createdAt >= Math.floor(intent.begunAt / 1000) * 1000;
 }
 

@@ -22,6 +22,7 @@ const placeOf = (identity: Identity): string => `original ${identityHash(identit
  *
  * After a death between any two the ledger's own stays, so that a value of ours is never taken for the first.
  */
+// mutation-point: original.capture
 export function originalToKeep(
   job: Pick<Inspecting, 'world' | 'op' | 'params'>,
   { reading }: Pick<Inspection, 'reading'>,
@@ -29,6 +30,7 @@ export function originalToKeep(
 ): Original | undefined {
   const { live, verdict, identity, change, standing } = resource;
   if (!live || verdict.do !== 'update' || !takesOver(verdict, standing.entry)) return undefined;
+  // mutation-point: original.keep-first
   if (standing.entry?.original?.id === live.id) return standing.entry.original;
   const found = job.op.capture?.(change.key, reading, job.params);
   if (found) job.world.redactor.register(found.secret, `what ${change.label} held before`);

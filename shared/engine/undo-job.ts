@@ -32,6 +32,7 @@ const nothing = { changes: [], outputs: {} } as const;
 /** One line of a destroy or of a rollback. Both work from the ledger alone, and neither looks whether the run is stopping (P1). */
 export async function undoPhaseLine(world: World, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobAnswer> {
   const rollingBack = run.phase === 'rolling-back';
+  // mutation-point: undo.start
   const begun = line.spec.stack !== undefined && !rollingBack && (await hasBegunTool(world, run, line));
   if (!rollingBack && !begun && line.spec.approved && (await isStale(world, run))) return { result: { ...nothing, status: 'skipped', moved: true } };
   const needs = await readNeeds(world, run, line, new Set(rollingBack ? ['rolled_back'] : ['destroyed']));
@@ -62,6 +63,7 @@ export async function undoPhaseLine(world: World, run: Run, line: RunLine, secre
   const { ledger } = stacks;
   const asked = rollingBack ? undefined : line.spec.approved;
   const mayWrite = asked && ((...effects: Effect[]) => amongApproved(effects, asked, noOutputs));
+  // mutation-point: undo.check-line-effects
   if (mayWrite && !mayWrite(...(await removalOf({ world, run, scope, ledger, callOf }, only)).effects)) return moved(world, run, line);
   if (mayWrite?.(...(await planRestore({ ...holding, ledger }, restores)).effects) === false) return moved(world, run, line);
   const undone = await restoreThenRemove({ ...holding, ledger, restores, removes: taken, mayWrite }, only, blocked);

@@ -83,8 +83,10 @@ async function undoEntry(holding: Undoing, entry: Entry, undone: Undone): Promis
   const { world, scope, ledger } = holding;
   if (isDeed(entry)) return undoDeed(holding, entry, undone);
   const claim = await readClaim(world, entry);
+  // mutation-point: undo.detect-copy
   const isCopy = claim?.scope !== scope || claim.line !== ledger.line;
   if (isCopy) return forget(holding, entry, claim, undone);
+  // mutation-point: undo.keep-adopted
   if (entry.createdBy === 'adopted') {
     const said = await giveBack(holding, entry, holding.mayWrite);
     if (said === 'moved') return { ...undone, moved: true };
@@ -98,6 +100,7 @@ async function undoEntry(holding: Undoing, entry: Entry, undone: Undone): Promis
     return forget(holding, entry, claim, { ...undone, kept: [...undone.kept, `${entry.label} (made again outside)`] });
   if (live?.moved) return forget(holding, entry, claim, { ...undone, kept: [...undone.kept, `${entry.label} (moved outside)`] });
   const found = live && fingerprint(world.keys.fingerprint, live.hash);
+  // mutation-point: undo.check-delete-effect
   if (found && !holding.mayWrite(deletion(entry, found))) return { ...undone, moved: true };
   const changed = found ? isEdited(entry, found) : entry.deletedThough === holding.run.id;
   const marked = live && changed ? await markChanged(holding, entry) : ledger;
@@ -122,8 +125,11 @@ async function undoDeed(holding: Undoing, entry: Entry, undone: Undone): Promise
 
 /** Entry first, then the claim as it was read before: the other way round another scope could claim what our ledger still holds. */
 async function forget(holding: Holding, entry: Entry, claim: Claim | undefined, undone: Undone): Promise<Undone> {
+  // mutation-point: undo.remove-entry
   const gone = await takeOut(holding, entry, undone);
+  // mutation-point: undo.owns-claim
   const ours = claim?.scope === holding.scope && claim.line === gone.ledger.line;
+  // mutation-point: undo.drop-claim
   if (ours) await dropClaim(holding.world, entry, claim);
   return gone;
 }

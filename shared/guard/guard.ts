@@ -28,6 +28,7 @@ export async function guard(world: ControlWorld, run: Run): Promise<void> {
   if (run.stopping?.cause === 'superseded') return closeEarly(world, run, 'superseded', 'Another run took its place.', run.stopping.problem);
   const held = await takeLease(world, run);
   if (!held) return;
+  // mutation-point: approval.stale-check
   if (await isStale(world, run)) return planAgain(world, run);
   const head = await ensureHead(world, runAddress(run), held.tenure);
   const past = await judgeAskedWorld(world, run, head);
@@ -38,8 +39,11 @@ export async function guard(world: ControlWorld, run: Run): Promise<void> {
   if (!honoured) return;
   const plan = await findPlanDocument(world.objects, honoured.digest, going.hash);
   if (!plan.document) return closeEarly(world, run, 'failed', plan.problem.message, plan.problem);
+  // mutation-point: approval.state-digest
   if (!stateHolds(plan.document.state, await readLedger(world.table, runScope(run)), run.id)) {
+    // mutation-point: approval.record-stale
     await recordStale(world, run, 'guard', 'state');
+    // mutation-point: approval.replan
     return planAgain(world, run);
   }
   if (needsRecheck(run, going, honoured, held.tenure)) return beginRecheck(world, run, honoured, held.tenure, going);

@@ -34,6 +34,7 @@ export async function honour(
   // Until its lines are let go nothing of it is written, however often the guard comes by: after a recheck, after a death.
   const begun = known !== undefined && (known.begun === true || known.round !== run.round);
   if (known && !begun && known.decisions.length > 0) {
+    // mutation-point: approval.freeze-after-consume
     if (await frozen(world, { ...run, protects })) return backToQuestion(world, run, protects);
   }
   if (known && !begun && run.options.ticked && known.decisions.length === 0) {
@@ -41,13 +42,16 @@ export async function honour(
     if (protects.length > 0 && (run.protects ?? []).length === 0) return asksFromNow(world, run);
     if (protects.length === 0 && !(await honourTicked(world, run, policy))) return undefined;
   }
+  // mutation-point: approval.expiry
   const holds = known && (known.round === run.round || known.decisions.length === 0 || known.expiresAt > now);
   if (holds) return { ...known, fence: tenure.fence, round: run.round, ...(begun && { begun }) };
   // What was honoured cannot be taken back any more; it can only run out.
   if (known) return end(world, run, 'expired', known.decisions, ranOut(run));
   const { verdict, counted } = await judgeAsked(world, { ...run, protects }, policy);
+  // mutation-point: approval.rejected
   if (verdict === 'reject') return end(world, run, 'rejected', await sureOf(world, run, counted));
   if (question.expiresAt <= now) return end(world, run, 'expired', counted, verdict && ranOut(run, await frozen(world, { ...run, protects })));
+  // mutation-point: approval.approved-and-unfrozen
   if (verdict === undefined || (await frozen(world, { ...run, protects }))) return backToQuestion(world, run, protects);
   const head = world.codeHost.unverified ? ({ head: 'unverified' } as const) : {};
   return { ...question, decisions: await sureOf(world, run, counted), fence: tenure.fence, round: run.round, ...head };
@@ -79,6 +83,7 @@ export async function isRejectedMeanwhile(world: ControlWorld, run: Run, known: 
   const question = questionOf(run);
   if (run.honoured?.decisions.length === 0 || (known?.q === question.q && known.round !== run.honoured?.round)) return false;
   const answers = await readDecisions(world.table, { ...question, run: run.id });
+  // mutation-point: approval.late-rejection
   if (!answers.some(({ verdict }) => verdict === 'reject')) return false;
   const { verdict, counted } = await judgeAsked(world, run, policy);
   if (verdict !== 'reject') return false;

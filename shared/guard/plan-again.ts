@@ -15,15 +15,19 @@ import type { ControlWorld } from '../run/world.ts';
  * Without a token, because a line found its effects moved or nobody told the machine, a new execution begins at Replan.
  * A stop that somebody wrote meanwhile is not cleared with the round: the swap fails, and the next step meets it (P1).
  */
+// mutation-point: replan.start
 export async function planAgain(world: ControlWorld, run: Run): Promise<void> {
   const { question, guard } = run;
+  // mutation-point: replan.close-request
   if (question) await closeQuestion(world, { ...question, run: run.id });
   const since = new Date(world.clock.now()).toISOString();
   const round = run.round + 1;
   const step = freedStep(run);
+  // mutation-point: replan.execution-name
   const execution = guard === undefined ? `${run.id}-${round}` : run.execution;
   const applied = run.phase === 'applying' && run.honoured && (await hasApplied(world, run)) ? { appliedUnder: run.honoured.fence } : {};
   const next = { phase: 'preparing' as const, round, status: 'open', since, step, ...applied, ...(execution === undefined ? {} : { execution }) };
+  // mutation-point: replan.save
   const raised = await saveOrAgain(world, run, next, ['honoured', 'cursor']);
   await logEvent(world, raised, 'plan.stale', { detail: question?.digest ?? '' });
   await releaseAndWake(world, raised);

@@ -32,6 +32,7 @@ import { recordStale, replannedAs } from './stale.ts';
 export function needsRecheck(run: Run, { policy }: Pick<Going, 'policy'>, { decisions, q }: Honoured, tenure: Tenure): boolean {
   const { recheck } = run;
   const done = recheck?.q === q && recheck.holds === true && (recheck.round < run.round || recheck.fence === tenure.fence);
+  // mutation-point: approval.recheck
   return decisions.length > 0 && !done && recheckIn(policy, run.protects ?? [run.environment]);
 }
 

@@ -30,6 +30,7 @@ export async function recordStale(
   const approved = run.honoured?.digest ?? run.question?.digest ?? '';
   const entry: PlanStale = { round: run.round, step, cause, approved, ...found };
   const ttl = Math.floor(world.clock.now() / 1000) + runLifetime;
+  // mutation-point: stale.record
   return (await write(world, staleKey(run.id, run.round), { put: { ...entry, format: 1, ttl } }, absent)).won;
 }
 
@@ -39,6 +40,7 @@ export const recordWaitEnded = (world: JobWorld, run: Run, line: string): Promis
 
 /** Whether a round is over, whatever the world looks like now: its guard and its lines look here first. */
 export async function isStale(world: JobWorld, run: Pick<Run, 'id' | 'round'>): Promise<boolean> {
+  // mutation-point: stale.read
   return (await world.table.get(staleKey(run.id, run.round))) !== undefined;
 }
 

@@ -44,6 +44,7 @@ async function hasOpenRunOf(world: ControlWorld, scope: string, commit: string):
 }
 
 async function tellScope(world: ControlWorld, scope: string, note: string): Promise<void> {
+  // mutation-point: deployment.note
   if (!(await noteEvent(world, scope, note))) return;
   const head = await readHead(world.table, scope);
   for (const run of head?.openRuns ?? []) await resumeById(world, run);

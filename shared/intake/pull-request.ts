@@ -80,6 +80,7 @@ async function closedPullRequest(world: ControlWorld, cause: Cause, repository: 
   for (const address of await addressesOf(world, repository, scopeOf(repository, at), runsFor(policy, { kind: 'pull_request' }))) {
     const { plan, environment } = address;
     if (!(await readHead(world.table, scopeKey(address)))) continue;
+    // mutation-point: pull-request.closed-run
     await createRun(world, cause.start, runFor(cause, repository, at, { plan, environment, path: pathOf(policy, plan) }));
   }
 }

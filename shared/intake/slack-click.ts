@@ -58,7 +58,9 @@ async function refusalOf(world: ControlWorld, chat: Chat, click: SlackClick, run
   const { q, digest } = click.question;
   if (run?.repository.id !== click.repository.id) return unknown('This stack knows no such question.');
   if ((await chat.team()) !== click.team) return notAPerson('You belong to another Slack workspace than the one that this stack asks in.');
+  // mutation-point: slack.open-request
   const question = await openOf(world, run);
+  // mutation-point: slack.match-request
   if (question?.q !== q || question.digest !== digest) return overNow(world, click, run);
   if (question.expiresAt <= world.clock.now()) return ranOut(world, run, question.expiresAt);
   const policy = await orProblem(() => loadPolicy(world, run.repository));
@@ -70,6 +72,7 @@ async function refusalOf(world: ControlWorld, chat: Chat, click: SlackClick, run
     );
   }
   const person = { name, through: 'slack', principal: click.user } as const;
+  // mutation-point: slack.record-decision
   const stands = await giveAnswer(world, run, { digest, q }, { verdict: click.verdict, person, told: click.id, at: click.receivedAt });
   return 'code' in stands ? stands : whyIgnored(world, run, stands);
 }

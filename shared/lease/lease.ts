@@ -65,10 +65,12 @@ export async function grantLease(world: LeaseWorld, scope: string, run: string, 
   const lease = await readLease(world, scope);
   if (lease && isLive(lease, sent)) {
     if (lease.holder !== run) return { granted: false, lease };
+    // mutation-point: lease.reuse-own
     return settleGrant(world, scope, run, lease, sent);
   }
   const fence = Math.max(lease?.fence ?? 0, as.floor ?? 0) + 1;
   const next = { holder: run, fence, grantedAt: sent, expiresAt: sent + ttlOf(world, as), ...(as.ttl !== undefined && { ttl: as.ttl }) };
+  // mutation-point: lease.grant-condition
   const free = lease ? all(equal('fence', lease.fence), any(has('released'), atMost('expiresAt', sent))) : absent;
   const change = lease ? { set: next, remove: ['released', ...(as.ttl === undefined ? ['ttl'] : [])] } : { put: { ...next, sealedAt: 0 } };
   const result = await write(world, leaseKey(scope), change, free);
@@ -86,11 +88,14 @@ export async function grantLease(world: LeaseWorld, scope: string, run: string, 
 export async function enterLease(world: LeaseWorld, scope: string, run: string): Promise<Entry> {
   const sent = world.clock.now();
   const lease = await readLease(world, scope);
+  // mutation-point: lease.check-holder
   if (lease?.holder !== run) return { ours: false, lease };
   if (isLive(lease, sent)) return { ours: true, tenure: (await settleGrant(world, scope, run, lease, sent)).tenure };
   const fence = lease.fence + 1;
   const expiresAt = sent + ttlOf(world, lease);
+  // mutation-point: lease.regrant-change
   const again = { set: { fence, grantedAt: sent, expiresAt }, remove: ['released'] };
+  // mutation-point: lease.regrant-condition
   const result = await write(world, leaseKey(scope), again, all(equal('holder', run), equal('fence', lease.fence)));
   if (!result.won) return enterLease(world, scope, run);
   await seal(world, scope, run, fence);
@@ -99,6 +104,7 @@ export async function enterLease(world: LeaseWorld, scope: string, run: string):
 
 /** Seals a live lease of our own that a crash left unsealed, and renews it when less than two thirds is left. */
 async function settleGrant(world: LeaseWorld, scope: string, run: string, lease: Lease, sent: number): Promise<{ granted: true; tenure: Tenure }> {
+  // mutation-point: lease.fence-after-crash
   if (lease.sealedAt !== lease.fence) await seal(world, scope, run, lease.fence);
   const left = lease.expiresAt - sent;
   if (left >= (ttlOf(world, lease) * 2) / 3) return { granted: true, tenure: tenureOf(world, lease, sent) };
@@ -109,12 +115,14 @@ async function settleGrant(world: LeaseWorld, scope: string, run: string, lease:
 }
 
 async function seal(world: LeaseWorld, scope: string, run: string, fence: number): Promise<void> {
+  // mutation-point: lease.fence-scope
   await sealScope(world, scope, run, fence);
   await write(world, leaseKey(scope), { set: { sealedAt: fence } }, all(equal('holder', run), equal('fence', fence)));
 }
 
 /** min(sent + TTL, expiresAt) − 2 × skew: a holder stops before anybody else may start. */
 function tenureOf(world: LeaseWorld, lease: { fence: number; expiresAt: number; ttl?: number | undefined }, sent: number): Tenure {
+  // mutation-point: lease.clock-skew
   return { fence: lease.fence, deadline: Math.min(sent + ttlOf(world, lease), lease.expiresAt) - 2 * world.timing.skew };
 }
 
@@ -127,6 +135,7 @@ const ttlOf = ({ timing }: LeaseWorld, { ttl }: { ttl?: number | undefined }): n
  * the grant should be tried again. Trying first and noting afterwards would lose the wake-up.
  */
 export async function waitForLease(world: LeaseWorld, scope: string, run: string, seen: Lease): Promise<'waiting' | 'free'> {
+  // mutation-point: lease.wait-condition
   const held = all(equal('fence', seen.fence), { is: 'attributeAbsent', attribute: 'released' });
   const result = await write(world, leaseKey(scope), { add: { waiters: [run] } }, held);
   return result.won ? 'waiting' : 'free';
@@ -143,6 +152,7 @@ export async function releaseLease(world: LeaseWorld, scope: string, run: string
     all(present, equal('holder', run), equal('fence', lease.fence)),
   );
   if (!result.won) return [];
+  // mutation-point: lease.wake-waiters
   return leaseOf(result.before)?.waiters ?? lease.waiters;
 }
 

@@ -35,6 +35,7 @@ export class ParentBusy extends Error {
 }
 
 /** One attempt at one line: a run that could hold it for all its lines would let two of them write at once. */
+// mutation-point: parent-lock.holder
 export const lockHolder = (run: string, line: string, attempt: number): string => `${run}#${line}#${attempt}`;
 
 /**

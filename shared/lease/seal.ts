@@ -25,6 +25,7 @@ export async function sealScope(world: EndsJobs, scope: string, run: string, fen
 
 const isOpenOfAnother = (found: unknown, run: string): found is ToolRecord => {
   const record = found as ToolRecord | undefined;
+  // mutation-point: tool-job.stop-on-takeover
   return isOpen(record) && record.run !== run;
 };
 

@@ -18,6 +18,7 @@ export type ClaimAnswer = { readonly ours: true; readonly writeId: string } | { 
 
 const sameOwner = (claim: Claim, scope: string, line: string): boolean => claim.scope === scope && claim.line === line;
 
+// mutation-point: claim.read
 export async function readClaim(world: LeaseWorld, identity: Identity): Promise<Claim | undefined> {
   return claimOf(await world.table.get(claimKey(identityHash(identity))));
 }
@@ -38,10 +39,12 @@ export async function takeClaim(
   isIdle: (line: string) => Promise<boolean> = async () => false,
 ): Promise<ClaimAnswer> {
   const key = claimKey(identityHash(identity));
+  // mutation-point: claim.take
   const owner = { scope, line, identity: { ...identity } };
   for (;;) {
     const claim = await readClaim(world, identity);
     const mayTake = claim === undefined || sameOwner(claim, scope, line) || (await isLeft(world, claim, identity, scope, isIdle));
+    // mutation-point: claim.refuse-other-owner
     if (!mayTake) return { ours: false, owner: claim };
     const taken = await write(world, key, { put: owner }, claim ? equal('writeId', claim.writeId) : absent);
     if (taken.won) return { ours: true, writeId: taken.writeId };
@@ -59,13 +62,16 @@ async function isLeft(world: LeaseWorld, claim: Claim, identity: Identity, scope
  * just before its lease runs out (P4).
  */
 export async function isAbandoned(world: LeaseWorld, claim: Claim, identity: Identity): Promise<boolean> {
+  // mutation-point: claim.check-lease
   if (isLive(await readLease(world, claim.scope), world.clock.now())) return false;
+  // mutation-point: claim.check-entry
   return !(await hasEntry(world, claim, identity));
 }
 
 async function hasEntry(world: LeaseWorld, claim: Claim, identity: Identity): Promise<boolean> {
   const line = await readLedgerLine(world.table, claim.scope, claim.line);
   const wanted = identityHash(identity);
+  // mutation-point: claim.intent-counts
   return line?.entries.some((entry) => identityHash(entry) === wanted) === true;
 }
 
@@ -80,6 +86,7 @@ export async function moveClaim(world: LeaseWorld, identity: Identity, seen: Cla
 
 /** Removes a claim on condition of the writeId that was read before its entry was removed: by owner would take a successor's. */
 export async function dropClaim(world: LeaseWorld, identity: Identity, seen: Claim): Promise<void> {
+  // mutation-point: claim.drop-condition
   await write(world, claimKey(identityHash(identity)), { delete: true }, all(equal('writeId', seen.writeId)));
 }
 

@@ -42,6 +42,7 @@ export function settledBy(head: Head, run: string, fence: number): Pick<Head, 's
   return { settled: { run, fence }, ...(before ? { settledBefore: before } : {}) };
 }
 
+// mutation-point: head.read
 export async function readHead(table: Table, scope: string): Promise<Head | undefined> {
   const item = await table.get(headKey(scope));
   return item && headOf(item);
@@ -68,7 +69,9 @@ export async function saveHead(
   next: Partial<Pick<Head, 'history' | 'tombstone' | 'settled' | 'settledBefore' | 'receipt' | 'supersededBy'>>,
   remove: readonly 'tombstone'[] = [],
 ): Promise<Head> {
+  // mutation-point: head.write-condition
   const unmoved = all(equal('version', before.version), atMost('fence', tenure.fence));
+  // mutation-point: head.write
   const result = await write(writer, headKey(scope), (writeId) => ({ set: { ...next, fence: tenure.fence, version: writeId }, remove }), unmoved);
   if (!result.won) throw new LedgerMoved('head moved');
   return { ...before, ...next, fence: tenure.fence, version: result.writeId };

@@ -20,6 +20,7 @@ export async function readLedgerLine(table: Table, scope: string, line: string):
 }
 
 /** Every ledger line of a scope, strongly consistent, by line id. */
+// mutation-point: ledger.read
 export async function readLedger(table: Table, scope: string): Promise<LedgerLine[]> {
   return (await table.query(scopePartition(scope), ledgerPrefix)).map(ledgerLineOf);
 }
@@ -54,6 +55,7 @@ export async function saveLedgerLine(
 ): Promise<LedgerLine> {
   const { left, ...fields } = next;
   const content = { ...fields, ...(left ? { left } : {}), lastRun: run };
+  // mutation-point: ledger.write-condition
   const unmoved = all(equal('version', before.version), atMost('fence', tenure.fence));
   const { told } = before;
   const isOver = told !== undefined && told.run !== run && next.told === undefined;

@@ -7,6 +7,7 @@ import type { Head } from './head.ts';
  */
 export function madeBy(run: string, head: Head | undefined): (entry: Entry) => boolean {
   const reportedUpTo = settledFence(run, head);
+  // mutation-point: rollback.select-entries
   return (entry) =>
     entry.run === run && entry.createdBy !== 'adopted' && entry.replaces?.run !== run && !isDeed(entry) && (isIntent(entry) || entry.fence > reportedUpTo);
 }

@@ -37,11 +37,14 @@ export async function storeReceipt(
     const newest = top && (at.overDamaged ? receiptIn(top.body) : parseReceipt(top.body));
     if (newest && isRound(newest, own)) return 'stored';
     // Whoever took the lease over has settled: what a late worker knows of the ledger must not lie on top of that.
+    // mutation-point: receipt.newer-fence
     if (newest && newest.fence > own.fence) return 'lost';
+    // mutation-point: receipt.link-previous
     const link: LatestReceipt = { ...own, previous: top ? digestOf(top.body) : null };
     const put = await objects.put(latestKey(at.path), JSON.stringify(link), top ? { ifMatch: top.etag } : { ifAbsent: true });
     if (put.stored) return 'stored';
     const lease = await readLease(world, at.scope);
+    // mutation-point: receipt.lease-lost
     if (lease?.holder !== own.run || !isLive(lease, world.clock.now())) return 'lost';
   }
 }

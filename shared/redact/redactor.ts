@@ -65,6 +65,7 @@ export function createRedactor(exempt: ReadonlySet<string> = closedFields): Reda
     }
   }
 
+  // mutation-point: redactor.mask
   const mask = (text: string): string => replaced(text, scanner.spans(text));
 
   function maskLeaf(value: unknown, key: string | undefined): unknown {

@@ -37,5 +37,6 @@ export const isMadeFor = ({ options }: Pick<Lifted, 'options'>, line: string): b
 export function lets({ for: run, found }: Ruling, { id, round }: Lifted, identity: string, held: Fingerprint | undefined): boolean {
   if (run !== id) return false;
   if (!found) return round === 1;
+  // mutation-point: override.adoption-scope
   return found.some((one) => one.identity === identity && held !== undefined && compare(one.held, held) === 'same');
 }

@@ -93,6 +93,7 @@ export async function useUp(writer: Writer, scope: string, run: string, ruling: 
 export const isUnused = ({ usedBy }: Ruling, run: string): boolean => usedBy === undefined || usedBy === run;
 
 /** Whether it holds now. On the safe side of a clock that is off: an acceptance ends early rather than late. */
+// mutation-point: override.expiry
 export const holds = ({ until }: Ruling, { clock, timing }: { clock: { now(): number }; timing: { skew: number } }): boolean =>
   until === undefined || clock.now() + timing.skew < Date.parse(until);
 

@@ -95,6 +95,7 @@ async function step(world: ControlWorld, run: Run, arrival?: Arrival): Promise<v
   }
   if (run.phase === 'settling') return settleAsKind(world, run);
   const open = await readOpenWork(world, run);
+  // mutation-point: phase.done-check
   if (open.length === 0) return phaseDone(world, run);
   await tendOpenWork(world, run, open);
   return freeStep(world, run);
@@ -131,6 +132,7 @@ async function phaseDone(world: ControlWorld, run: Run): Promise<void> {
 /** A line found its effects moved and nothing failed: the run plans again. With a failure beside it, an event's too, that wins (P7). */
 async function movedOnly(world: ControlWorld, run: Run): Promise<boolean> {
   const status = statusOf(run, await readLinesOfRound(world.table, run));
+  // mutation-point: phase.failure-beats-stale
   return (await isStale(world, run)) && status !== 'failed' && status !== 'superseded';
 }
 
@@ -172,12 +174,14 @@ async function tendOpenWork(world: ControlWorld, run: Run, open: readonly { line
   await publishLockWaits(world, run, lines);
   const finished = lines.filter((line) => line.result !== undefined);
   const holding = new Set(open.flatMap((work) => [work.line, ...work.after]));
+  // mutation-point: phase.repeat-tails
   for (const line of finished.filter((one) => holding.has(one.spec.id))) await tail(world, run, line);
   const now = world.clock.now();
   const idle = new Set(lines.filter((line) => line.result === undefined && line.until + 2 * world.timing.skew < now).map((line) => line.spec.id));
   await queueLines(
     world,
     run,
+    // mutation-point: phase.requeue-ready
     open.filter((work) => work.after.length === 0 && idle.has(work.line)).map((work) => work.line),
   );
 }

@@ -20,9 +20,12 @@ export async function answerQuestion(
   question: Pick<Question, 'digest' | 'q'>,
   answer: Pick<Decision, 'verdict' | 'person' | 'told'> & Partial<Pick<Decision, 'at'>>,
 ): Promise<Decision> {
+  // mutation-point: decision.submitted
   const decision: Decision = { at: new Date(world.clock.now()).toISOString(), ...answer };
+  // mutation-point: decision.stored
   const stands = await decide(world, { ...question, run: run.id }, decision);
   if (stands === decision) await logEvent(world, run, 'decided', { detail: `${answer.verdict} by ${answer.person.name}` });
+  // mutation-point: decision.wake-run
   await queueStep(world, run);
   return stands;
 }

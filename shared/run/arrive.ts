@@ -55,5 +55,6 @@ async function remember(world: ControlWorld, run: Run, { step, token, entered }:
   const name = step === 'guard' ? 'guard' : 'replan';
   const known = run[name];
   if (known !== undefined && known.entered >= entered) return run;
+  // mutation-point: step.store-token
   return saveOrAgain(world, run, { [name]: { token, entered } });
 }

@@ -56,6 +56,7 @@ async function askAbout(
   if (corrupt) return closeEarly(world, run, 'failed', corrupt.message, corrupt);
   await announceStops(world, run);
   await recordPlanDiffs(world, digest, lines);
+  // mutation-point: request.number
   const q = (run.question?.q ?? 0) + 1;
   // Where nobody decides, the tick is what the run is bound to: it is judged by the guard.
   const asksNobody = !wouldWrite(document) || (run.options.ticked !== undefined && run.protects?.length === 0);

@@ -29,6 +29,7 @@ export function documentOf(run: Run, state: PlanDocument['state'], lines: readon
     scope: run.scope,
     commit: run.commit,
     state: [...state].sort((a, b) => (a.line < b.line ? -1 : 1)),
+    // mutation-point: plan.sort-lines
     lines: lines.map((line) => plannedLine(line, redeploys(line.spec))).sort((a, b) => (a.id < b.id ? -1 : 1)),
     warnings: distinct((run.warnings ?? []).map(({ code }) => code).filter((code) => !outsideDigest.has(code))),
   };

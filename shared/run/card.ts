@@ -65,6 +65,7 @@ export async function showFinal(world: ControlWorld, run: Run, clicked: ChatPlac
   const known = await readPosted(world, run, postedCard);
   if (!chat || !known) return;
   if (known.channel === clicked.channel && known.ts === clicked.ts) {
+    // mutation-point: slack.repair-card
     if (known.passedTo !== undefined) await showAnew(world, known);
     return run.phase === 'done' ? mendCard(world, run) : undefined;
   }
@@ -120,6 +121,7 @@ async function noteShown(
   change: { readonly set: { readonly shown: string; readonly ts?: string }; readonly remove?: string[] },
 ) {
   const key = chatKey(run.id, postedCard);
+  // mutation-point: slack.card-owner
   const noted = await write(world, key, change, all(present, lacks('passedTo')));
   if (noted.won || noted.found === undefined) return;
   if (await takenBy(world, noted.found as unknown as PostedMessage)) return showAnew(world, noted.found as unknown as PostedMessage);

@@ -32,9 +32,11 @@ export async function controlStep(world: ControlWorld, message: ControlMessage):
     if (message.format === 7) return await toolEnded(world, message);
     if (isCommandId(message.run)) return await commandStep(world, message.run);
     if (isClickId(message.run)) return await clickStep(world, message.run);
+    // mutation-point: step.run-item
     const item = await world.table.get(runKey(message.run));
     if (!item) return world.log.warn('a message names nothing that is recorded', { run: message.run });
     if (item['kind'] === 'intake') return await intakeStep(world, item);
+    // mutation-point: step.advance
     return await advance(world, message.run, arrivalOf(message));
   } catch (error) {
     if (error instanceof Again) throw error;

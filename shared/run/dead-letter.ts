@@ -25,6 +25,7 @@ export async function deadLine(world: JobWorld, message: LineMessage, problem: P
   const run = await readRun(world.table, message.run);
   const line = await readRunLine(world.table, message.run, message.line);
   if (!run || !line || line.round !== message.round || line.phase !== message.phase || run.round !== message.round || run.phase !== message.phase) return;
+  // mutation-point: dead-letter.repeat-tail
   if (line.result) return tail(world, run, line);
   const answer = await claimLine(world, line);
   if (answer === 'moved') return;
@@ -99,6 +100,7 @@ async function afterDeath(world: JobWorld, run: Run): Promise<Phase> {
   if (run.phase === 'settling') return 'done';
   if (run.phase === 'preparing') return again ? (run.gated ? 'settling' : 'done') : 'preparing';
   const drained = (await readOpenWork(world, run)).length === 0;
+  // mutation-point: dead-letter.next-phase
   return drained && (run.phase === 'rolling-back' || again) ? 'settling' : run.phase;
 }
 

@@ -29,6 +29,7 @@ export async function endAsked(
   { answers = [], problem }: { readonly answers?: readonly Decision[]; readonly problem?: Problem } = {},
 ): Promise<void> {
   const { q, digest } = questionOf(run);
+  // mutation-point: request.close-on-end
   await closeQuestion(world, { q, digest, run: run.id });
   if (await hasApplied(world, run)) await settleAs(world, run, status, { answers, ...(problem ? { problem } : {}) });
   else await endWithoutTrace(world, problem ? { ...run, problem } : run, status, answers);

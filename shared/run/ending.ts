@@ -46,6 +46,7 @@ export async function close(world: ControlWorld, run: Run, report: RunReport, ke
   await announce(world, report);
   // One the guard has honoured was closed then, and its state left.
   const asks = run.question && run.honoured?.q !== run.question.q;
+  // mutation-point: request.close-on-finalize
   if (run.question && asks) await closeQuestion(world, { ...run.question, run: run.id });
   await (asks ? dismissMachine : tellMachine)(world, { ...run, phase: 'done' });
   await releaseAndWake(world, run);
@@ -85,6 +86,7 @@ export async function afterWait(world: ControlWorld, waiting: Run): Promise<void
   // Under the lease still: whoever has it next uses up the notes that it finds.
   const head = await readHead(world.table, runScope(waiting));
   await releaseAndWake(world, waiting);
+  // mutation-point: deployment.check-notes
   if (head && head.notes.length > 0 && head.openRuns.includes(waiting.id)) await resumeRun(world, waiting);
 }
 

@@ -34,6 +34,7 @@ const batchSize = 16;
 export async function enterPhase(world: JobWorld, run: Run, entering: Entering): Promise<Run | undefined> {
   const { phase, fence, change } = entering;
   const start = run.cursor?.phase === phase && run.cursor.fence === fence ? run.cursor.at : 0;
+  // mutation-point: phase.put-items
   const next = await putItems(world, run, entering, start);
   if (next !== undefined) {
     const saved = await saveRun(world, run, { cursor: { at: next, phase, fence } });
@@ -41,8 +42,11 @@ export async function enterPhase(world: JobWorld, run: Run, entering: Entering):
     await queueStep(world, run);
     return undefined;
   }
+  // mutation-point: phase.swap
   const swapped = await swapPhase(world, run, phase, change);
+  // mutation-point: phase.swap-lost
   if (!swapped) throw new Again('the run moved on meanwhile', 0);
+  // mutation-point: phase.wake-if-empty
   if (entering.lines.length === 0) await queueStep(world, swapped);
   return swapped;
 }
@@ -55,6 +59,7 @@ async function putItems(world: JobWorld, run: Run, { phase, lines, alsoPut }: En
   const ttl = Math.floor(world.clock.now() / 1000) + runLifetime;
   for (let at = start; at < lines.length; at += batchSize) {
     if (at > start && world.clock.now() >= halfTime) return at;
+    // mutation-point: phase.items-deadline
     refuseLate(world, run);
     await inBatches(lines.slice(at, at + batchSize), async (line) => {
       const spec = { ...line.spec, dependants: dependants.get(line.spec.id) ?? [] };
@@ -88,6 +93,7 @@ async function putLine(world: JobWorld, run: Run, spec: LineSpec, phase: LinePha
     await write(world, key, { put: { format: 1, run: run.id, spec, round, phase, attempt: 0, until: 0, ttl } }, absent);
     return;
   }
+  // mutation-point: phase.line-exists
   if (known.round === round && known.phase === phase) return;
   const applied = phase === 'rolling-back' && known.result && known.round === round ? { applied: withAccount(known, known.result) } : {};
   const remove = [
@@ -101,6 +107,7 @@ async function putLine(world: JobWorld, run: Run, spec: LineSpec, phase: LinePha
     'lockWait',
     ...(phase === 'rolling-back' ? [] : ['applied']),
   ];
+  // mutation-point: phase.reset-line
   const change = { set: { spec, round, phase, until: 0, ...applied }, remove };
   await write(world, key, change, all(equal('round', known.round), equal('phase', known.phase)));
 }

@@ -16,6 +16,7 @@ export const isNewer = (one: Run, other: Run): boolean => (one.startedAt === oth
 export function canReplace(newer: Run, older: Run): boolean {
   const { ticked } = newer.options;
   if (ticked) return older.options.ticked?.box === ticked.box;
+  // mutation-point: request.superseded-by
   return !isRemoval(newer.kind) || newer.intent === 'follow' || newer.kind === older.kind;
 }
 

@@ -43,6 +43,7 @@ async function queueReady(world: JobWorld, run: Run): Promise<void> {
 }
 
 export async function queueLines(world: JobWorld, run: Run, lines: readonly string[], delaySeconds = 0): Promise<void> {
+  // mutation-point: line.queue
   if (lines.length > 0)
     await world.queues.lines(
       lines.map((line) => lineMessageOf(run, line)),
@@ -55,6 +56,7 @@ export function lineMessageOf(run: Run, line: string): LineMessage {
 }
 
 export async function queueStep(world: Pick<JobWorld, 'queues'>, run: Pick<Run, 'id' | 'repository'>, delaySeconds = 0): Promise<void> {
+  // mutation-point: step.queue
   await world.queues.control({ format: 1, run: run.id, group: run.repository.id }, delaySeconds);
 }
 
@@ -70,6 +72,7 @@ export async function tail(world: JobWorld, run: Run, line: RunLine): Promise<vo
     run,
     freed.filter((id) => id !== undefined),
   );
+  // mutation-point: line.close-work
   await write(world, openKey(run.id, line.round, line.phase, line.spec.id), { delete: true }, present);
   const left = await world.table.query(runPartition(run.id), openPrefix(line.round, line.phase), 1);
   if (left.length === 0) await queueStep(world, run);
@@ -78,11 +81,13 @@ export async function tail(world: JobWorld, run: Run, line: RunLine): Promise<vo
 /** The dependant's id when nothing holds it any more. A removal never creates an item: absent means already finished. */
 async function freeDependant(world: JobWorld, run: Run, line: string, dependant: string): Promise<string | undefined> {
   const key = openKey(run.id, run.round, run.phase, dependant);
+  // mutation-point: line.unblock-dependent
   const result = await write(world, key, { drop: { after: [line] } }, present);
   if (!result.won) return undefined;
   const item = result.before ?? (await world.table.get(key));
   if (!item) return undefined;
   const after = new Set(item['after'] as Set<string> | undefined);
+  // mutation-point: line.remove-dependency
   after.delete(line);
   return after.size === 0 ? dependant : undefined;
 }

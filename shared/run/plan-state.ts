@@ -9,5 +9,6 @@ export const planStateKey = (run: Pick<Run, 'id' | 'round'>): string => `runs/${
 export async function readPlanState(world: ControlWorld, run: Run): Promise<LineState[]> {
   const stored = await world.objects.get(planStateKey(run));
   if (!stored) throw new Again('the state that was planned over is not there', 5);
+  // mutation-point: plan.stored-state
   return JSON.parse(stored.body) as LineState[];
 }

@@ -31,6 +31,7 @@ export async function prepare(world: ControlWorld, run: Run): Promise<void> {
   if (run.intent === 'drift') return prepareScan(world, run);
   if (isRechecking(run)) return resumeRecheck(world, run);
   await judgeStored(world, run);
+  // mutation-point: plan.read-only
   if (run.intent === 'plan') return preparePlan(world, run);
   if (run.intent === 'prune') return preparePrune(world, run);
   const early = await judgeWorld(world, run);

@@ -10,6 +10,7 @@ export const runAddress = (run: Pick<Run, 'repository' | 'plan' | 'environment' 
 });
 
 /** The scope a run works in, as one string. */
+// mutation-point: run.scope
 export const runScope = (run: Pick<Run, 'repository' | 'plan' | 'environment' | 'scope'>): string => scopeKey(runAddress(run));
 
 /** The environments that a line of a run writes: the run's own, the one its op says, and those it said while the line came to hold what it holds. */

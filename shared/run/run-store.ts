@@ -6,6 +6,7 @@ import { Again } from './again.ts';
 import { type Run, type RunLine, runLineOf, runOf } from './items.ts';
 import type { JobWorld } from './world.ts';
 
+// mutation-point: run.read
 export async function readRun(table: Table, id: string): Promise<Run | undefined> {
   const item = await table.get(runKey(id));
   return item?.['item'] === 'run' ? runOf(item) : undefined;
@@ -71,6 +72,7 @@ export const freedStep = (run: Run): NonNullable<Run['step']> => ({ attempt: run
 export async function claimStep(world: JobWorld, run: Run, remove: readonly (keyof Run)[] = []): Promise<Run> {
   const now = world.clock.now();
   const free = (run.step?.until ?? 0) + 2 * world.timing.skew;
+  // mutation-point: step.claim
   if (run.step && now <= free) throw new Again(`another step of run ${run.id} is at work`, (free - now) / 1000, 'claimed');
   const step = { attempt: (run.step?.attempt ?? 0) + 1, until: now + world.timing.functionTimeout + claimMargin };
   return saveOrAgain(world, run, { step }, remove);
@@ -80,6 +82,7 @@ export async function claimStep(world: JobWorld, run: Run, remove: readonly (key
 export const claimMargin = 5_000;
 
 /** Frees the step claim without changing anything else. Losing the race means that the run has moved on: nothing to free. */
+// mutation-point: step.release
 export async function freeStep(writer: Writer, run: Run): Promise<void> {
   await saveRun(writer, run, { step: freedStep(run) });
 }
@@ -93,6 +96,7 @@ export async function claimLine(world: JobWorld, line: RunLine): Promise<{ claim
   const attempt = line.attempt + 1;
   const until = now + world.timing.functionTimeout + claimMargin;
   const sameWork = all(equal('round', line.round), equal('phase', line.phase), lacks('result'), equal('attempt', line.attempt));
+  // mutation-point: line.claim-condition
   const unclaimed = any(lacks('until'), below('until', now - 2 * world.timing.skew));
   const result = await write(world, lineKey(line.run, line.spec.id), { set: { attempt, until } }, all(sameWork, unclaimed));
   if (result.won) return { claimed: { ...line, attempt, until } };
@@ -107,6 +111,7 @@ export async function saveLine(
   line: RunLine,
   change: Partial<Pick<RunLine, 'result' | 'applied' | 'sealed' | 'pollingSince' | 'deferredSince' | 'notBefore' | 'until'>>,
 ): Promise<boolean> {
+  // mutation-point: line.result-condition
   const mine = all(equal('attempt', line.attempt), equal('round', line.round), equal('phase', line.phase));
   return (await write(writer, lineKey(line.run, line.spec.id), { set: change as Record<string, unknown> }, mine)).won;
 }

@@ -26,9 +26,11 @@ export async function sweep(world: Pick<World, 'table' | 'queues' | 'clock'>): P
     for (const item of items) await world.queues.control({ format: 1, run: item['id'] as string, group: (item['repository'] as { id: string }).id });
     return items.length;
   };
+  // mutation-point: sweep.stalled
   const still = (await wake('recorded', now - patience)) + (await wake('open', now - patience));
   const due = (await wake('waiting', now)) + (await wake('failed', now)) + (await wake('untold', now)) + (await wake('deploying', now));
   // Each one: its answers, its stop, its machine or its expiry may have been told to nobody, and only its own step can see that.
+  // mutation-point: sweep.awaiting
   const parked = await wake('awaiting');
   return { still, due, parked, ...(await sweepDashboards(world, now - patience)) };
 }

@@ -35,19 +35,24 @@ import { judgeAskedWorld } from './world-judgement.ts';
 export async function tendQuestion(world: ControlWorld, asked: Run, arrival?: { token: string; entered: string }): Promise<void> {
   const { q, digest, expiresAt } = questionOf(asked);
   const found = await readQuestion(world.table, digest, asked.id, q);
+  // mutation-point: request.store-token
   const question = arrival && found ? await storeToken(world, found, arrival.token, arrival.entered) : found;
+  // mutation-point: request.stop-check
   if (asked.stopping) return endAsked(world, asked, isCancelled(asked) ? 'cancelled' : asked.stopping.cause === 'died' ? 'failed' : 'superseded');
   // A death between the swap and the question must not leave a run that nobody can answer.
   if (!question) return (await putQuestion(world, asked)) ? tendQuestion(world, asked, arrival) : undefined;
   if (asked.options.ticked) await decideAsTicked(world, asked, { q, digest });
   const newer = await newerOpenRun(world, asked);
+  // mutation-point: request.newer-run
   if (newer) return endAsked(world, asked, 'superseded', { problem: tookItsPlace(newer) });
   const watched = watchedHost(world);
   const { run, verdict, counted, approvals } = await judgedOrAway(world, asked, watched);
+  // mutation-point: request.rejected
   if (verdict === 'reject') return endAsked(world, run, 'rejected', { answers: await sureOf(world, run, counted) });
   const freeze = await frozen(world, run);
   // What is approved and frozen stays at its question: the sweep looks again, and nobody is asked twice.
   const waits = verdict === undefined || freeze !== undefined;
+  // mutation-point: request.expiry
   if (waits && expiresAt <= world.clock.now()) {
     const kept = verdict === undefined ? {} : { problem: ranOut(run, freeze) };
     return endAsked(world, run, 'expired', { answers: await sureOf(world, run, counted), ...kept });
@@ -57,11 +62,13 @@ export async function tendQuestion(world: ControlWorld, asked: Run, arrival?: { 
   if (watched.hasAnswered()) await endSilence(world, run);
   // Of a newer commit the plan may be on its way, or never come: its own question is what takes this one's place (P7).
   if (past && !past.newer) return endAsked(world, run, past.is, { problem: { code: past.is === 'stale' ? 'STALE' : 'SUPERSEDED', message: past.why } });
+  // mutation-point: request.continue-without-token
   if (!waits && !(await tellGuard(world, run, question))) return guardUntold(world, run);
   // An embedded stack that was ended forgot its executions; a running one says that it exists.
   if (waits && !arrival) await startExecution(world, run);
   if (!waits) return freeStep(world, run);
   if (question.state === 'closed' && !(await askAgain(world, run))) return freeStep(world, run);
+  // mutation-point: request.release-decisions
   await freeAnswers(world, { q, digest, run: run.id }, run.step?.attempt ?? 0);
   if (run.round > 1) await announceStops(world, run);
   const told = await tellStanding(world, run, approvals, freeze);

@@ -47,13 +47,16 @@ export async function workLine(base: World, message: LineMessage): Promise<void>
   if (!line || !isSameWork(line, message)) return;
   const claimed = line.result || line.phase === 'planning' ? line : await claim(world, line);
   const run = await readRun(world.table, message.run);
+  // mutation-point: line.phase-started
   if (!claimed || !run || !isSameWork(run, message)) return;
+  // mutation-point: line.repeat-tail
   if (claimed.result) return repeatTail(world, run, claimed, claimed.result);
   const answer = await workOrFree(world, run, claimed);
   if ('later' in answer) return putOff(world, run, claimed, answer);
   await finish(world, run, claimed, answer);
 }
 
+// mutation-point: line.same-phase
 const isSameWork = (at: { round: number; phase: string }, message: LineMessage): boolean => at.round === message.round && at.phase === message.phase;
 
 /** The line as claimed; as it is when it became final meanwhile; undefined when it belongs to other work by now. */
@@ -63,6 +66,7 @@ async function claim(world: World, line: RunLine): Promise<RunLine | undefined> 
     const now = await readRunLine(world.table, line.run, line.spec.id);
     return now?.result && now.round === line.round && now.phase === line.phase ? now : undefined;
   }
+  // mutation-point: line.retry-if-claimed
   if ('live' in answer) throw new Again(`line ${line.spec.id} is being worked on`, (answer.live - world.clock.now()) / 1000 + 1, 'claimed');
   return answer.claimed;
 }

@@ -34,6 +34,7 @@ export async function endJob(end: ToolEnd, record: ToolRecord, now: number, pati
   await closeLetter(end, record, 'hello');
   const process = await readHello(end, record);
   if (process === undefined || process === 'closed') return { lost: mayHaveGone(record, now) ? 'gone' : 'not-begun' };
+  // mutation-point: tool-job.close-input
   await closeLetter(end, record, 'input');
   if ((await readInput(end, record)) !== 'given') return { lost: 'not-begun' };
   // One that does not say who it is can be found by what the runner answered alone, and else be waited for as long as it may run.

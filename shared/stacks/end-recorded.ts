@@ -29,6 +29,7 @@ export interface EndsJobs extends Writer {
 export async function endRecorded(world: EndsJobs, scope: string, fence: number, lines: readonly LedgerLine[]): Promise<void> {
   const waits = await inBatches(lines, (line) => endOne(world, scope, fence, line));
   const longest = Math.max(0, ...waits);
+  // mutation-point: tool-job.wait-for-end
   if (longest > 0) throw new Again('an infrastructure tool that nobody hears any more is not at its end yet', longest);
 }
 

@@ -63,6 +63,7 @@ export const queueMargin = 15 * 60_000;
  */
 export async function advance(world: ToolJobWorld, place: RecordPlace, request: ToolRequest): Promise<Advanced> {
   const { found } = place;
+  // mutation-point: tool-job.reuse-result
   if (found && isOfThisWork(found, place)) return goOn(world, place, found, request);
   // A job of other work that nobody has heard is ended first: never two tools of one stack at work at once.
   const free = isOpen(found) ? await endOther(world, place, found) : place;
@@ -83,6 +84,7 @@ async function begin(world: ToolJobWorld, place: RecordPlace, request: ToolReque
   const started = world.clock.now();
   const token = tokenOf(place.of.run, place.order, () => world.keys.sealing.nonce());
   const record = { ...place.of, token, purpose, started, deadline: deadlineFrom(started, timeLimitMs) };
+  // mutation-point: tool-job.record-before-start
   return start(world, await place.save(record), record, request);
 }
 

@@ -79,4 +79,5 @@ export function firstTold(addresses: readonly string[]): string[] {
 }
 
 /** Whether a job may still be at work under this record. */
+// mutation-point: tool-job.is-open
 export const isOpen = (record: ToolRecord | undefined): record is ToolRecord => record !== undefined && record.ended === undefined;

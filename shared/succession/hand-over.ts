@@ -47,7 +47,9 @@ export async function handOverLine(job: HandOver, old: LedgerLine): Promise<numb
   if (going.length === 0) return 0;
   const said = await readRulings(job.world.table, job.from.scope, old.line);
   for (const ruling of said) await passOn(job.world, ruling, job.to.scope);
+  // mutation-point: transfer.copy-entries
   if (!(await copyInto(job, old, going))) return 0;
+  // mutation-point: transfer.swap-claims
   for (const one of going) await swap(job, one, old.line);
   await letGo(job, old, going);
   for (const ruling of said) await useUp(job.world, job.from.scope, job.run, ruling);

@@ -53,6 +53,7 @@ async function isDue(world: ControlWorld, run: Run, from: ScopeAddress): Promise
 }
 
 async function handOverAll(world: ControlWorld, run: Run, to: Side, from: Side): Promise<number> {
+  // mutation-point: transfer.deadline
   const guard = deadline(world.clock, run.step?.until ?? 0, to.tenure.deadline, from.tenure.deadline);
   const head = (await readHead(world.table, from.scope)) as Head;
   guard.beforeWrite(world.timing.storeTimeout);

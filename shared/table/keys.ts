@@ -96,6 +96,7 @@ export const runKey = (run: string): Key => ({ pk: runPartition(run), sk: 'META'
 export const sealedKey = (run: string): Key => ({ pk: runPartition(run), sk: 'SEALED' });
 export const linePrefix = 'LINE#';
 export const lineKey = (run: string, line: string): Key => ({ pk: runPartition(run), sk: `${linePrefix}${part(line)}` });
+// mutation-point: phase.work-key
 export const openPrefix = (round: number, phase: string): string => `OPEN#${round}#${phase}#`;
 export const openKey = (run: string, round: number, phase: string, line: string): Key => ({
   pk: runPartition(run),
@@ -122,8 +123,10 @@ export const planPartition = (digest: string): string => `PLAN#${digest}`;
 export const questionKey = (digest: string, run: string, q: number): Key => ({ pk: planPartition(digest), sk: `QUESTION#${run}#${q}` });
 /** What opens the complete diff of one stack line of a plan. */
 export const planDiffKey = (digest: string, line: string): Key => ({ pk: planPartition(digest), sk: `DIFF#${part(line)}` });
+// mutation-point: decision.key-prefix
 export const decisionPrefix = (run: string, q: number): string => `DECISION#${run}#${q}#`;
 export const decisionKey = (digest: string, run: string, q: number, person: string): Key => ({
+  // mutation-point: decision.key-partition
   pk: planPartition(digest),
   sk: `${decisionPrefix(run, q)}${part(person)}`,
 });

@@ -23,6 +23,7 @@ const unansweredFor = 600_000;
  *     run ─▶ whose it is ─▶ tick: working          a death in between: found again by the run, which names the tick
  */
 export async function answerTick(world: ControlWorld, tick: Tick, sk: string): Promise<void> {
+  // mutation-point: dashboard.join-run
   if (await joinRun(world, tick, sk)) return;
   const refused = await orUnanswered(world, tick, () => judgeAndStart(world, tick, sk));
   if (refused) await refuseTick(world, tick, refused);
@@ -31,6 +32,7 @@ export async function answerTick(world: ControlWorld, tick: Tick, sk: string): P
 async function judgeAndStart(world: ControlWorld, tick: Tick, sk: string): Promise<Problem | undefined> {
   const by = whoTicked(tick);
   if ('code' in by) return by;
+  // mutation-point: dashboard.late-request
   if (tick.late) return { code: 'TICK_STALE', message: 'The box had been answered by then: the page was an older one.' };
   const expiresAt = Date.parse(tick.at) + tickLasts;
   if (expiresAt <= world.clock.now()) return { code: 'EXPIRED', message: 'It was ticked more than an hour before anybody saw to it.', hint: 'Tick it again.' };

@@ -29,6 +29,7 @@ async function refusal(world: ControlWorld, run: Run, policy: Policy): Promise<P
   let why: Problem = { code: 'TICK_UNVERIFIED', message: 'Nobody is known to have ticked it.' };
   for (const { login } of await readTickers(world.table, run)) {
     const refused = await whyNotTick(world, policy, place, login);
+    // mutation-point: dashboard.reauthorize
     if (!refused) return undefined;
     why = refused;
   }

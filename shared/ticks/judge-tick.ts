@@ -38,6 +38,7 @@ export async function judgeTick(world: ControlWorld, tick: RowTick, repository: 
   const found = await world.table.get(rowKey(repository.id, tick.plan, tick.environment, tick.line));
   const row = found && rowOf(found);
   const old = whyOld(tick, row);
+  // mutation-point: dashboard.stale-request
   if (old) return old;
   const open = row?.open && (await readRun(world.table, row.open.run));
   if (open && open.phase !== 'done' && row?.open?.rests !== 'asking') return atWork(open);
@@ -48,6 +49,7 @@ export async function judgeTick(world: ControlWorld, tick: RowTick, repository: 
   if (freeze) return frozenProblem(freeze);
   const policy = await loadPolicy(world, repository);
   const refused = await whyNotTick(world, policy, { ...run, protects }, login);
+  // mutation-point: dashboard.authorize
   if (refused) return refused;
   const asking = open && tick.box === 'apply' && (await asksAbout(world, open, tick.digest)) ? { asking: open } : {};
   return { run, ...asking };

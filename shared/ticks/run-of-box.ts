@@ -36,6 +36,7 @@ export async function runOfBox(world: Pick<JobWorld, 'table'>, tick: Tick, sk: s
     const run = await readRun(world.table, id);
     if (!run) return { start, id };
     const isMine = (await readTickers(world.table, run)).some((one) => one.tick === sk);
+    // mutation-point: dashboard.reuse-run
     if (run.phase !== 'done' || isMine) return { start, id, ...(run.phase === 'done' ? {} : { open: run }), ...(isMine ? { mine: id } : {}) };
   }
   throw new Error(`a box of ${tick.plan} in ${tick.environment} was ticked ${mostAttempts} times for the same`);

@@ -13,6 +13,7 @@ export async function tickStep(world: ControlWorld, repository: string, sk: stri
   const item = await world.table.get({ pk: dashboardPartition(repository), sk });
   if (!item) return world.log.warn('a message names a tick that is not recorded', { repository, tick: sk });
   const tick: Tick = tickOf(item);
+  // mutation-point: dashboard.process-once
   if (tick.state === 'asked') return answerTick(world, tick, sk);
   if (tick.started !== undefined && (isStanding(tick) || tick.say === undefined)) return lookAfter(world, tick);
 }

@@ -1,8 +1,6 @@
 import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { type Dearer, dearer } from '../mutants/dearer.ts';
-import { occurrences } from '../mutants/edited.ts';
 
 const root = new URL('../../', import.meta.url);
 
@@ -20,7 +18,6 @@ function measured({ name, part }: Pick<Dearer, 'name' | 'part'>): Promise<{ code
 
 describe('a product that became dearer', () => {
   it.each(dearer)('fails its budget: $name', async (mutant) => {
-    for (const edit of mutant.edits) expect(occurrences(readFileSync(new URL(edit.file, root), 'utf8'), edit)).toBe(1);
     expect(await measured(mutant)).toEqual({ code: 1, said: expect.stringMatching(mutant.says) });
   });
 });

@@ -1,19 +1,10 @@
 import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { beforeAll, expect, test } from 'vitest';
-import { occurrences } from './edited.ts';
 import { gateMutants } from './gate-mutants.ts';
 import type { GateEnds } from './run-gate.ts';
 
 const root = new URL('../../', import.meta.url);
-
-test.each(gateMutants.flatMap((mutant) => mutant.edits.map((edit) => [mutant.name, edit.file, edit] as const)))(
-  '%s: its anchor stands exactly once in %s',
-  (_name, file, edit) => {
-    expect(occurrences(readFileSync(new URL(file, root), 'utf8'), edit)).toBe(1);
-  },
-);
 
 let ends: Readonly<Record<string, GateEnds>>;
 beforeAll(async () => {

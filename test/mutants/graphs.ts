@@ -5,9 +5,10 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { registerHooks, stripTypeScriptTypes } from 'node:module';
-import { fileURLToPath } from 'node:url';
-import { edited } from './edited.ts';
-import type { Edit } from './mutants.ts';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import type { Edit } from './edits.ts';
+import { applyEdit } from './mutate.ts';
+import { findFile } from './points.ts';
 
 const root = new URL('../../', import.meta.url).href;
 const queryOf = (address: string | undefined): string => /\?graph=\d+$/.exec(address ?? '')?.[0] ?? '';
@@ -27,9 +28,9 @@ export function moduleGraphs(
 
   /** What a file says in a graph, without its types. */
   function sourceOf(file: string, graph: number): string {
-    const own = edits[graph]?.filter((edit) => file === root + edit.file) ?? [];
+    const own = edits[graph]?.filter((edit) => fileURLToPath(file) === findFile(edit.point)) ?? [];
     const read = (): string => readFileSync(fileURLToPath(file), 'utf8');
-    if (own.length > 0) return stripTypeScriptTypes(own.reduce(edited, read()));
+    if (own.length > 0) return stripTypeScriptTypes(own.reduce(applyEdit, read()));
     const source = stripped.get(file) ?? stripTypeScriptTypes(read());
     stripped.set(file, source);
     return source;
@@ -64,7 +65,7 @@ export function moduleGraphs(
   function ownOf(graph: number): ReadonlySet<string> {
     const known = own.get(graph);
     if (known) return known;
-    const found = new Set([...(edits[graph] ?? []).map(({ file }) => root + file), ...stood.values()]);
+    const found = new Set([...(edits[graph] ?? []).map(({ point }) => pathToFileURL(findFile(point)).href), ...stood.values()]);
     for (const file of found) for (const importer of importers.get(file) ?? []) found.add(importer);
     own.set(graph, found);
     return found;

@@ -1,4 +1,4 @@
-import type { Edit } from './mutants.ts';
+import { dropCondition, type Edit, insertBefore, replace, setCondition, setValue, skip } from './edits.ts';
 
 /** The dashboard with one of its safeguards taken out, and what the interleavings of `test/weave` say of it. */
 export interface WeaveMutant {
@@ -9,84 +9,66 @@ export interface WeaveMutant {
   readonly from?: number;
 }
 
-const took = 'shared/dashboard/take-ticks.ts';
-const ticked = 'shared/dashboard/ticked-in.ts';
-
 export const weaveMutants: readonly WeaveMutant[] = [
   {
     name: 'only the newest edit is looked at',
-    edits: [{ file: took, anchor: 'tickedIn(edits)', replacement: 'tickedIn(edits.slice(0, 2))' }],
+    edits: [insertBefore('dashboard.edit-history', '$0 = $0.slice(0, 2);')],
     says: /a tick is lost/,
   },
   {
     name: 'the body is written without a look at what stands there',
-    edits: [{ file: took, anchor: 'tickedIn(edits)', replacement: 'tickedIn(edits.slice(0, 0))' }],
+    edits: [insertBefore('dashboard.edit-history', '$0 = [];')],
     says: /a tick is lost/,
   },
   {
     name: 'of two people’s ticks the last one counts',
-    edits: [{ file: ticked, anchor: '[...(done.get(text) ?? []), one]', replacement: '[one]' }],
+    edits: [replace('dashboard.all-requesters', '$target ? $_ : $_', 'false')],
     says: /a tick is lost/,
   },
   {
     name: 'our own edit is read as a person’s',
-    edits: [{ file: ticked, anchor: 'by.ours || ', replacement: '' }],
+    edits: [replace('dashboard.ignore-own-edits', '$_.ours', 'false')],
     says: /a tick is lost|nobody's tick/,
   },
   {
     name: 'whoever ticks may',
-    edits: [
-      { file: 'shared/ticks/judge-tick.ts', anchor: 'if (refused) return refused;', replacement: 'void refused;' },
-      { file: 'shared/ticks/honour-ticked.ts', anchor: 'if (!refused) return undefined;', replacement: 'if (refused !== null) return undefined;' },
-    ],
+    edits: [skip('dashboard.authorize'), setCondition('dashboard.reauthorize', 'true')],
     says: /had no say/,
   },
   {
     name: 'what is done is not held against what was ticked',
-    edits: [
-      {
-        file: 'shared/approvals/effect.ts',
-        anchor: 'return fresh.every((effect) => {',
-        replacement: 'if (left) return true;\n  return fresh.every((effect) => {',
-      },
-    ],
+    edits: [setValue('effects.compare', 'true')],
     says: /not among what was (ticked|decided) \(I7\)/,
   },
   {
     name: 'a tick starts a run whenever it is told of',
     edits: [
-      { file: 'shared/ticks/tick-step.ts', anchor: "if (tick.state === 'asked') return", replacement: "if (tick.state !== 'refused') return" },
-      { file: 'shared/ticks/answer-tick.ts', anchor: 'if (await joinRun(world, tick, sk)) return;', replacement: 'void joinRun;' },
-      { file: 'shared/ticks/run-of-box.ts', anchor: "if (run.phase !== 'done' || isMine) return", replacement: "if (run.phase !== 'done') return" },
-      { file: 'shared/ticks/judge-tick.ts', anchor: 'if (old) return old;', replacement: 'void old;' },
+      replace('dashboard.process-once', '$request.state === $_', "$request.state !== 'refused'"),
+      skip('dashboard.join-run'),
+      replace('dashboard.reuse-run', '$_ || $target', 'false'),
+      skip('dashboard.stale-request'),
     ],
     says: /started twice/,
   },
   {
     name: 'a box of an older page starts a run',
-    edits: [{ file: 'shared/ticks/answer-tick.ts', anchor: 'if (tick.late) return', replacement: 'if (tick.late && !tick.by) return' }],
+    edits: [skip('dashboard.late-request')],
     says: /had been answered/,
     from: 250,
   },
   {
     name: 'an older fact takes a newer one’s place',
-    edits: [{ file: 'shared/dashboard/row.ts', anchor: 'b !== undefined && (a.fence < b.fence', replacement: 'b !== undefined && b === null && (a.fence < 0' }],
+    edits: [setValue('dashboard.row-order', '() => false')],
     says: /an older fact/,
   },
   {
     name: 'the mark is taken away before the body is written',
-    edits: [
-      {
-        file: 'shared/dashboard/show.ts',
-        anchor: '({ set: { writing, version } })',
-        replacement: "({ set: { writing, version }, remove: ['dirty', 'status', 'since'] })",
-      },
-    ],
+    edits: [replace('dashboard.claim', '{ set: $_ }', "{ ...$$, remove: ['dirty', 'status', 'since'] }")],
     says: /the body: it is not what the table says|a tick is lost/,
   },
   {
     name: 'the mark is taken away although something was marked meanwhile',
-    edits: [{ file: 'shared/dashboard/show.ts', anchor: "all(equal('dirty', mark), ours),", replacement: 'mark === undefined ? ours : ours,' }],
+    edits: [dropCondition('dashboard.clear-dirty', 'dirty')],
     says: /the body: it is not what the table says|a tick is lost/,
     from: 385,
   },

@@ -1,7 +1,5 @@
 import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { occurrences } from '../mutants/edited.ts';
 import { weaveMutants } from '../mutants/weave-mutants.ts';
 import { play } from './interleave.ts';
 
@@ -39,13 +37,6 @@ async function saidOf(mutant: string, from: number): Promise<string> {
 }
 
 describe('the oracle bites', () => {
-  test.each(weaveMutants.flatMap((mutant) => mutant.edits.map((edit) => [mutant.name, edit.file, edit] as const)))(
-    '%s: its anchor stands exactly once in %s',
-    (_name, file, edit) => {
-      expect(occurrences(readFileSync(new URL(file, root), 'utf8'), edit)).toBe(1);
-    },
-  );
-
   test.each(weaveMutants.map(({ name, says, from = 0 }) => [name, says, from] as const))('%s', { timeout: long }, async (name, says, from) => {
     const said = await saidOf(name, from);
     expect(said).toMatch(says);

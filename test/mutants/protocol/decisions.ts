@@ -1,8 +1,6 @@
-import type { Edit } from '../mutants.ts';
+import { type Edit, replace, setValue, skip } from '../edits.ts';
 import { ofGate, ofModel } from './elsewhere.ts';
 import type { ProtocolMutant } from './mutant.ts';
-
-const again = 'shared/guard/plan-again.ts';
 
 /** With one more net taken away that stands behind what it takes out. */
 const withoutNet = (mutant: ProtocolMutant, edit: Edit): ProtocolMutant => ({ ...mutant, edits: [...mutant.edits, edit] });
@@ -24,11 +22,7 @@ export const decisions: readonly ProtocolMutant[] = [
   },
   // A newer question takes an older one's place by itself: that net goes, too.
   {
-    ...withoutNet(ofGate('parked step ignores stopping', 'I11'), {
-      file: 'shared/run/tend-question.ts',
-      anchor: 'if (newer) return endAsked(',
-      replacement: 'if (newer && newer === asked) return endAsked(',
-    }),
+    ...withoutNet(ofGate('parked step ignores stopping', 'I11'), skip('request.newer-run')),
     caught: {
       case: 'another run takes the place of one that asks, before the token of its question is stored',
       says: /^I11: the run is not over, in awaiting, and not superseded/,
@@ -51,13 +45,7 @@ export const decisions: readonly ProtocolMutant[] = [
   ofModel('question and round one number', 'I12', 'model: question and round are one number'),
   {
     name: 'Replan adds a round',
-    edits: [
-      {
-        file: 'shared/run/arrive.ts',
-        anchor: 'return saveOrAgain(world, run, { [name]: { token, entered } });',
-        replacement: "return saveOrAgain(world, run, { [name]: { token, entered }, ...(name === 'replan' ? { round: run.round + 1 } : {}) });",
-      },
-    ],
+    edits: [replace('step.store-token', '$_($_, $run, $target)', "{ ...$$, ...('replan' in $$ && { round: $run.round + 1 }) }")],
     breaks: 'I12',
     caught: { case: 'the step that is told to plan again dies once it has noted that, and its message comes again', says: /^I12: round 3 after one stop/ },
   },
@@ -65,12 +53,11 @@ export const decisions: readonly ProtocolMutant[] = [
     // The swap fails of a stop that is written meanwhile: that net goes, too.
     name: 'stop cleared with the round',
     edits: [
-      {
-        file: again,
-        anchor: "const raised = await saveOrAgain(world, run, next, ['honoured', 'cursor']);",
-        replacement: "const raised = await saveOrAgain(world, (await readRun(world.table, run.id)) ?? run, next, ['honoured', 'cursor', 'stopping']);",
-      },
-      { file: again, anchor: 'import { freedStep, saveOrAgain } from', replacement: 'import { freedStep, readRun, saveOrAgain } from' },
+      replace(
+        'replan.save',
+        '$save($ports, $run, $next, $remove)',
+        "$save($ports, (await {{run.read}}($ports.table, $run.id)) ?? $run, $next, [...$remove, 'stopping'])",
+      ),
     ],
     breaks: 'I12',
     caught: { case: 'somebody cancels a run in the moment in which it is found stale', says: /^I12: a run that was cancelled asks again/ },
@@ -105,22 +92,9 @@ export const decisions: readonly ProtocolMutant[] = [
     // Each line compares what it would write with what was approved: that net goes, too.
     name: 'ledger read last',
     edits: [
-      {
-        file: 'shared/run/plan-state.ts',
-        anchor: 'return JSON.parse(stored.body) as LineState[];',
-        replacement: 'return stateOf(await readLedger(world.table, runScope(run)));',
-      },
-      {
-        file: 'shared/run/plan-state.ts',
-        anchor: "import type { LineState } from '../approvals/plan-document.ts';",
-        replacement:
-          "import { type LineState, stateOf } from '../approvals/plan-document.ts';\nimport { readLedger } from '../ledger/ledger-line.ts';\nimport { runScope } from './run-scope.ts';",
-      },
-      {
-        file: 'shared/approvals/effect.ts',
-        anchor: 'return fresh.every((effect) => {',
-        replacement: 'if (left) return true;\n  return fresh.every((effect) => {',
-      },
+      setValue('plan.stored-state', '{{plan.ledger-state}}(await {{ledger.read}}($0.table, {{run.scope}}($1)))'),
+
+      setValue('effects.compare', 'true'),
     ],
     breaks: 'I12',
     caught: {
@@ -130,13 +104,7 @@ export const decisions: readonly ProtocolMutant[] = [
   },
   {
     name: 'redactor off',
-    edits: [
-      {
-        file: 'shared/redact/redactor.ts',
-        anchor: 'const mask = (text: string): string => replaced(text, scanner.spans(text));',
-        replacement: 'const mask = (text: string): string => text;',
-      },
-    ],
+    edits: [setValue('redactor.mask', '(text) => text')],
     breaks: 'I1',
     caught: { story: 'rollback', says: /^I1: a secret is in object receipts\/\S+/ },
   },

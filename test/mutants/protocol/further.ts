@@ -1,3 +1,4 @@
+import { dropCondition, replace, setCondition, skip } from '../edits.ts';
 import { ofCards } from './further/cards.ts';
 import { ofDecisions } from './further/decisions.ts';
 import { ofEntries } from './further/entries.ts';
@@ -18,49 +19,31 @@ function approved(name: string, where: string, says: RegExp): ProtocolMutant {
 export const further: readonly ProtocolMutant[] = [
   {
     name: 'every delivery is new',
-    edits: [
-      {
-        file: 'functions/github-webhook/record.ts',
-        anchor: 'const id = intakeIdOf(deliveryId);',
-        replacement: 'const id = intakeIdOf(deliveryId + ports.ids.fresh());',
-      },
-    ],
+    edits: [replace('webhook.event-id', '$_($target)', '$$ + $0.ids.fresh()')],
     breaks: 'I10',
     caught: { story: 'first-apply', says: /^I10: runs changed when messages and events came again/ },
   },
   {
     name: 'receipts unlinked',
-    edits: [{ file: 'shared/receipts/chain.ts', anchor: 'previous: top ? digestOf(top.body) : null', replacement: 'previous: null' }],
+    edits: [replace('receipt.link-previous', '$_ ? $_ : null', 'null')],
     breaks: 'I6',
     caught: { story: 'update', says: /^I6: version 1 of \S+ does not name the one before it/ },
   },
   {
     name: 'nobody need decide',
-    edits: [
-      {
-        file: 'shared/run/decided.ts',
-        anchor: 'if (decisions.length === 0) return { counted: [],',
-        replacement: "if (decisions.length === 0) return { verdict: 'approve', counted: [],",
-      },
-    ],
+    edits: [replace('decision.none-yet', '{ counted: [] }', "{ ...$$, verdict: 'approve' }")],
     breaks: 'I7',
     caught: { story: 'approval', says: /^I7: run \w+ sent PATCH a=2 in production: nobody approved/ },
   },
   {
     name: 'a plan goes on',
-    edits: [{ file: 'shared/run/prepare.ts', anchor: "if (run.intent === 'plan') return preparePlan(world, run);", replacement: 'void preparePlan;' }],
+    edits: [skip('plan.read-only')],
     breaks: 'I4',
     caught: { story: 'plan', says: /^I4: planning run \w+ sent PATCH a/ },
   },
   {
     name: 'what nobody knows is taken over',
-    edits: [
-      {
-        file: 'shared/engine/judge.ts',
-        anchor: "if (mayAdopt) return { do: 'update', adopts: true };",
-        replacement: "if (mayAdopt || op) return { do: 'update', adopts: true };",
-      },
-    ],
+    edits: [setCondition('adopt.needs-permission', 'true')],
     breaks: 'I5',
     caught: { story: 'taken', says: /^I5: run \w+ sent PATCH for theirs \(id-1-\), which is not ours/ },
   },
@@ -76,13 +59,7 @@ export const further: readonly ProtocolMutant[] = [
   ),
   {
     name: 'an execution named after the round that is over',
-    edits: [
-      {
-        file: 'shared/guard/plan-again.ts',
-        anchor: 'guard === undefined ? `${run.id}-${round}` : run.execution',
-        replacement: 'guard === undefined ? `${run.id}-${run.round}` : run.execution',
-      },
-    ],
+    edits: [replace('replan.execution-name', '$_ ? $target : $_', "$1.id + '-' + $1.round")],
     breaks: 'I11',
     caught: {
       case: 'a line finds its round stale, and nobody waits for the run any more: whoever asks again has an execution of its own',
@@ -91,37 +68,19 @@ export const further: readonly ProtocolMutant[] = [
   },
   {
     name: 'what stopped one round stops the next',
-    edits: [
-      {
-        file: 'shared/guard/stale.ts',
-        anchor: 'return (await world.table.get(staleKey(run.id, run.round))) !== undefined;',
-        replacement: 'return (await world.table.get(staleKey(run.id, Math.min(run.round, 1)))) !== undefined;',
-      },
-    ],
+    edits: [replace('stale.read', '$_.round', 'Math.min($$, 1)')],
     breaks: 'I12',
     caught: { case: 'what stopped the first round stands in the table while the second one is applied', says: /^I12: run \w+: 6 questions for 1 stops/ },
   },
   {
     name: 'a question that ran out is left as it is',
-    edits: [
-      {
-        file: 'shared/run/tend-question.ts',
-        anchor: 'if (waits && expiresAt <= world.clock.now()) {',
-        replacement: 'if (waits && expiresAt <= 0) {',
-      },
-    ],
+    edits: [skip('request.expiry')],
     breaks: 'I11',
     caught: { case: 'nobody answers until the question has run out', says: /^I11: the run is not over, in awaiting, and not expired/ },
   },
   {
     name: 'a rollback takes what another run has reported',
-    edits: [
-      {
-        file: 'shared/ledger/made-by.ts',
-        anchor: '(isIntent(entry) || entry.fence > reportedUpTo)',
-        replacement: '(isIntent(entry) || reportedUpTo >= 0)',
-      },
-    ],
+    edits: [replace('rollback.select-entries', '$_.fence > $_', 'true')],
     breaks: 'I5',
     caught: {
       case: 'another run settles between two rounds of a run, and the second of them is refused',
@@ -131,17 +90,9 @@ export const further: readonly ProtocolMutant[] = [
   {
     name: 'a lease is granted again whoever had it meanwhile',
     edits: [
-      {
-        file: 'shared/lease/lease.ts',
-        anchor: 'if (lease?.holder !== run) return { ours: false, lease };',
-        replacement: 'if (!lease || (lease.holder !== run && isLive(lease, sent))) return { ours: false, lease };',
-      },
-      { file: 'shared/lease/lease.ts', anchor: 'const again = { set: { fence, grantedAt', replacement: 'const again = { set: { holder: run, fence, grantedAt' },
-      {
-        file: 'shared/lease/lease.ts',
-        anchor: "again, all(equal('holder', run), equal('fence', lease.fence)))",
-        replacement: "again, equal('fence', lease.fence))",
-      },
+      replace('lease.check-holder', '$lease?.holder !== $_', '$$ && (!$lease || (!$lease.released && $lease.expiresAt >= $0.clock.now()))'),
+      replace('lease.regrant-change', '{ set: $target }', '{ ...$$, holder: $2 }'),
+      dropCondition('lease.regrant-condition', 'holder'),
     ],
     breaks: 'I12',
     caught: {

@@ -1,13 +1,11 @@
+import { dropCondition, moveBefore, replace, setValue, skip } from '../edits.ts';
 import { ofGate } from './elsewhere.ts';
 import type { ProtocolMutant } from './mutant.ts';
-
-const lease = 'shared/lease/lease.ts';
-const claim = 'shared/ledger/claim.ts';
 
 export const leaseAndLedger: readonly ProtocolMutant[] = [
   {
     name: 'seal off',
-    edits: [{ file: lease, anchor: 'await sealScope(world, scope, run, fence);', replacement: 'void sealScope;' }],
+    edits: [skip('lease.fence-scope')],
     breaks: 'I9',
     caught: {
       case: 'a record arrives when another run has taken the lease over and has begun to read',
@@ -16,7 +14,7 @@ export const leaseAndLedger: readonly ProtocolMutant[] = [
   },
   {
     name: 'seal skipped after a crash',
-    edits: [{ file: lease, anchor: 'if (lease.sealedAt !== lease.fence) await seal(world, scope, run, lease.fence);', replacement: '' }],
+    edits: [skip('lease.fence-after-crash')],
     breaks: 'I9',
     caught: {
       case: 'whoever took the lease over dies before it has sealed it, and then the record arrives',
@@ -25,14 +23,7 @@ export const leaseAndLedger: readonly ProtocolMutant[] = [
   },
   {
     name: 'grant bumps its own fence',
-    edits: [
-      { file: lease, anchor: '    return settleGrant(world, scope, run, lease, sent);', replacement: '' },
-      {
-        file: lease,
-        anchor: "any(has('released'), atMost('expiresAt', sent))",
-        replacement: "any(has('released'), atMost('expiresAt', sent), equal('holder', run))",
-      },
-    ],
+    edits: [skip('lease.reuse-own'), replace('lease.grant-condition', "$_('released')", "$$, { is: 'equal', attribute: 'holder', value: $2 }")],
     breaks: 'I9',
     caught: {
       case: 'a step that has the lease is delivered again when its claim is over',
@@ -42,22 +33,9 @@ export const leaseAndLedger: readonly ProtocolMutant[] = [
   {
     name: 'released counts as free',
     edits: [
-      {
-        file: lease,
-        anchor: 'if (lease?.holder !== run) return { ours: false, lease };',
-        replacement: 'if (!lease || (lease.holder !== run && !lease.released)) return { ours: false, lease };',
-      },
-      {
-        file: lease,
-        anchor: "const again = { set: { fence, grantedAt: sent, expiresAt }, remove: ['released'] };",
-        replacement: "const again = { set: { holder: run, fence, grantedAt: sent, expiresAt }, remove: ['released'] };",
-      },
-      { file: lease, anchor: "again, all(equal('holder', run), equal('fence', lease.fence)));", replacement: "again, equal('fence', lease.fence));" },
-      {
-        file: lease,
-        anchor: 'if (isLive(lease, sent)) return { ours: true,',
-        replacement: 'if (lease.holder === run && isLive(lease, sent)) return { ours: true,',
-      },
+      replace('lease.check-holder', '$lease?.holder !== $_', '$$ && !$lease?.released'),
+      replace('lease.regrant-change', '{ set: $target }', '{ ...$$, holder: $2 }'),
+      dropCondition('lease.regrant-condition', 'holder'),
     ],
     breaks: 'I8',
     caught: {
@@ -67,13 +45,7 @@ export const leaseAndLedger: readonly ProtocolMutant[] = [
   },
   {
     name: 'insert ignores the deadline',
-    edits: [
-      {
-        file: 'shared/engine/apply-job.ts',
-        anchor: '  guard.beforeWrite(world.timing.storeTimeout);\n  await createLedgerLine(',
-        replacement: '  await createLedgerLine(',
-      },
-    ],
+    edits: [skip('apply.insert-deadline')],
     breaks: 'I9',
     caught: {
       case: 'a line comes to its ledger when its lease was taken, and what it reads has been cleared away',
@@ -82,25 +54,14 @@ export const leaseAndLedger: readonly ProtocolMutant[] = [
   },
   {
     name: 'phase items put by a late step',
-    edits: [{ file: 'shared/run/enter-phase.ts', anchor: '    refuseLate(world, run);\n', replacement: '    void refuseLate;\n' }],
+    edits: [skip('phase.items-deadline')],
     breaks: 'I11',
     caught: { case: 'a step of one phase comes to its items when a later phase is at work', says: /^I11: run \w+ rests in rolling-back/ },
   },
   {
     // The ledger’s own condition refuses what comes late: that net goes, too.
     name: 'intent dropped by a late attempt',
-    edits: [
-      {
-        file: 'shared/engine/intents.ts',
-        anchor: '  const found = live && fingerprint(world.keys.fingerprint, live.hash);\n  guard.beforeWrite(world.timing.storeTimeout);',
-        replacement: '  const found = live && fingerprint(world.keys.fingerprint, live.hash);',
-      },
-      {
-        file: 'shared/ledger/ledger-line.ts',
-        anchor: "const unmoved = all(equal('version', before.version), atMost('fence', tenure.fence));",
-        replacement: "const unmoved = equal('line', before.line);",
-      },
-    ],
+    edits: [skip('intent.deadline'), setValue('ledger.write-condition', "{ is: 'present' }")],
     breaks: 'I9',
     caught: { case: 'an intent is being resolved when another run takes the lease over', says: /^I9: run \w+ wrote \S+ LEDGER#a while \w+ had the lease/ },
   },
@@ -114,12 +75,9 @@ export const leaseAndLedger: readonly ProtocolMutant[] = [
   {
     name: 'ledger read before lease when stealing',
     edits: [
-      {
-        file: claim,
-        anchor: '  if (isLive(await readLease(world, claim.scope), world.clock.now())) return false;\n  return !(await hasEntry(world, claim, identity));',
-        replacement:
-          '  const has = await hasEntry(world, claim, identity);\n  if (isLive(await readLease(world, claim.scope), world.clock.now())) return false;\n  return !has;',
-      },
+      replace('claim.check-entry', 'return $noEntry', 'const noEntry = $noEntry;'),
+      moveBefore('claim.check-entry', 'claim.check-lease'),
+      replace('claim.check-lease', 'if ($_) return false', '$$ return noEntry;'),
     ],
     breaks: 'I8',
     caught: {
@@ -130,12 +88,11 @@ export const leaseAndLedger: readonly ProtocolMutant[] = [
   {
     name: 're-claim without a fresh writeId',
     edits: [
-      {
-        file: claim,
-        anchor: '    if (!mayTake) return { ours: false, owner: claim };',
-        replacement:
-          '    if (!mayTake) return { ours: false, owner: claim };\n    if (claim && sameOwner(claim, scope, line)) return { ours: true, writeId: claim.writeId };',
-      },
+      replace(
+        'claim.refuse-other-owner',
+        'if ($_) return { ours: false, owner: $claim }',
+        '$$ if ($claim?.scope === $2 && $claim.line === $3) return { ours: true, writeId: $claim.writeId };',
+      ),
     ],
     breaks: 'I8',
     caught: {
@@ -147,18 +104,10 @@ export const leaseAndLedger: readonly ProtocolMutant[] = [
     // An entry whose claim is another scope’s is a copy, and is not destroyed: that net goes, too.
     name: 'claim removed before the entry',
     edits: [
-      {
-        file: 'shared/engine/undo-line.ts',
-        anchor:
-          '  const gone = await takeOut(holding, entry, undone);\n  const ours = claim?.scope === holding.scope && claim.line === gone.ledger.line;\n  if (ours) await dropClaim(holding.world, entry, claim);\n  return gone;',
-        replacement:
-          '  const ours = claim?.scope === holding.scope && claim.line === holding.ledger.line;\n  if (ours) await dropClaim(holding.world, entry, claim);\n  return takeOut(holding, entry, undone);',
-      },
-      {
-        file: 'shared/engine/undo-line.ts',
-        anchor: 'const isCopy = claim?.scope !== scope ||',
-        replacement: 'const isCopy = claim === undefined ||',
-      },
+      replace('undo.owns-claim', '$target.ledger', '$0'),
+      moveBefore('undo.owns-claim', 'undo.remove-entry'),
+      moveBefore('undo.drop-claim', 'undo.remove-entry'),
+      replace('undo.detect-copy', '$claim?.scope !== $_', '$claim === undefined'),
     ],
     breaks: 'I5',
     caught: {
@@ -168,13 +117,7 @@ export const leaseAndLedger: readonly ProtocolMutant[] = [
   },
   {
     name: 'claim removed by owner instead of writeId',
-    edits: [
-      {
-        file: claim,
-        anchor: "{ delete: true }, all(equal('writeId', seen.writeId)));",
-        replacement: "{ delete: true }, all(equal('scope', seen.scope), equal('line', seen.line)));",
-      },
-    ],
+    edits: [replace('claim.drop-condition', "$equal('writeId', $claim.writeId)", "$equal('scope', $claim.scope), $equal('line', $claim.line)")],
     breaks: 'I8',
     caught: {
       case: 'a destroy comes late to the claim it has to remove, and the scope has made its thing again',
@@ -197,13 +140,7 @@ export const leaseAndLedger: readonly ProtocolMutant[] = [
   },
   {
     name: 'found without our mark is ours',
-    edits: [
-      {
-        file: 'shared/engine/judge.ts',
-        anchor: 'return live.createdAt >= Math.floor(intent.begunAt / 1000) * 1000;',
-        replacement: 'return true;',
-      },
-    ],
+    edits: [setValue('intent.created-after', 'true')],
     breaks: 'I5',
     caught: {
       case: 'somebody makes the thing between a line’s look and its intent, and the line dies before it sends anything',
@@ -219,27 +156,18 @@ export const leaseAndLedger: readonly ProtocolMutant[] = [
   },
   {
     name: 'previous receipt taken from the head',
-    edits: [
-      { file: 'shared/receipts/chain.ts', anchor: 'previous: top ? digestOf(top.body) : null };', replacement: 'previous: await fromHead(world, at.scope) };' },
-      {
-        file: 'shared/receipts/chain.ts',
-        anchor: '/** A settle that was cut off left',
-        replacement:
-          "async function fromHead(world: LeaseWorld & { objects: Objects }, scope: string): Promise<string | null> {\n  const key = (await world.table.get({ pk: `SCOPE#${scope}`, sk: 'HEAD' }))?.['receiptDigest'];\n  return typeof key === 'string' ? key : null;\n}\n\n/** A settle that was cut off left",
-      },
-    ],
+    edits: [replace('receipt.link-previous', '$_ ? $_ : null', "(await $0.table.get({ pk: 'SCOPE#' + $1.scope, sk: 'HEAD' }))?.receiptDigest ?? null")],
     breaks: 'I6',
     caught: { story: 'update', says: /^I6: version 1 of \S+ does not name the one before it/ },
   },
   {
     name: 'notes written with the head',
     edits: [
-      {
-        file: 'shared/ledger/head.ts',
-        anchor: 'set: { ...next, fence: tenure.fence, version: writeId }, remove })',
-        replacement:
-          "set: { ...next, fence: tenure.fence, version: writeId, ...(before.notes.length > 0 ? { notes: new Set(before.notes) } : {}) }, remove: before.notes.length > 0 ? remove : [...remove, 'notes'] })",
-      },
+      replace(
+        'head.write',
+        '{ set: $set, remove: $remove }',
+        "$3.notes.length > 0 ? { set: { ...$set, notes: new Set($3.notes) }, remove: $remove } : { set: $set, remove: [...$remove, 'notes'] }",
+      ),
     ],
     breaks: 'I11',
     caught: {

@@ -1,11 +1,9 @@
 import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { beforeAll, expect, test } from 'vitest';
 import { playCase } from '../../crash/cases/case.ts';
 import { cases } from '../../crash/cases/cases.ts';
 import { tellNamed } from '../../crash/enumerate.ts';
-import { occurrences } from '../edited.ts';
 import { further } from './further.ts';
 import { protocolMutants } from './protocol.ts';
 
@@ -31,13 +29,6 @@ const listed = [
 test('every mutant of the protocol’s list is there, once, in its order', () => {
   expect(protocolMutants.map(({ name }) => name)).toEqual(listed);
 });
-
-test.each(all.flatMap(({ name, edits }) => edits.map((edit) => [name, edit.file, edit] as const)))(
-  '%s: its anchor stands exactly once in %s',
-  (_name, file, edit) => {
-    expect(occurrences(readFileSync(new URL(`../../../${file}`, import.meta.url), 'utf8'), edit)).toBe(1);
-  },
-);
 
 test.each(cases.map((one) => [one.name, one] as const))('without a mutant nothing is broken where %s', async (_name, one) => {
   expect(await playCase(one)).toEqual([]);

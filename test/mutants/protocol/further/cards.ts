@@ -1,19 +1,13 @@
 /** Cards that ask what is not asked any more. */
+import { dropCondition, replace, setCondition, skip } from '../../edits.ts';
 import type { ProtocolMutant } from '../mutant.ts';
-
-const card = 'shared/run/card.ts';
-const click = 'shared/intake/slack-click.ts';
 
 export const ofCards: readonly ProtocolMutant[] = [
   {
     name: 'a click answers whatever is asked',
     edits: [
-      {
-        file: click,
-        anchor: 'if (question?.q !== q || question.digest !== digest) return overNow(',
-        replacement: 'if (!question || (q < 0 && digest)) return overNow(',
-      },
-      { file: click, anchor: 'giveAnswer(world, run, { digest, q },', replacement: 'giveAnswer(world, run, { digest: question.digest, q: question.q },' },
+      setCondition('slack.match-request', '!{{slack.open-request}}'),
+      replace('slack.record-decision', '$_($_, $_, $target)', '{ digest: {{slack.open-request}}.digest, q: {{slack.open-request}}.q }'),
     ],
     breaks: 'I7',
     caught: {
@@ -23,14 +17,7 @@ export const ofCards: readonly ProtocolMutant[] = [
   },
   {
     name: 'an edit does not ask whose card it is',
-    edits: [
-      {
-        file: card,
-        anchor: "const noted = await write(world, key, change, all(present, lacks('passedTo')));",
-        replacement: "const noted = await write(world, key, change, any(present, lacks('passedTo')));",
-      },
-      { file: card, anchor: 'import { all, lacks, present } from', replacement: 'import { any, lacks, present } from' },
-    ],
+    edits: [dropCondition('slack.card-owner', 'passedTo')],
     breaks: 'I11',
     caught: {
       case: 'a step that shows its question comes late to a card that a newer commit has taken over',
@@ -39,7 +26,7 @@ export const ofCards: readonly ProtocolMutant[] = [
   },
   {
     name: 'a click on a card that was taken over heals nothing',
-    edits: [{ file: card, anchor: 'if (known.passedTo !== undefined) await showAnew(world, known);', replacement: '' }],
+    edits: [skip('slack.repair-card')],
     breaks: 'I11',
     caught: {
       case: 'a step writes over the card that a newer commit has taken over, and dies before it can know',

@@ -1,4 +1,5 @@
 /** Decisions, and what stops a run that has them. */
+import { insertBefore, setValue, skip } from '../../edits.ts';
 import { decisions } from '../decisions.ts';
 import { named } from '../elsewhere.ts';
 import type { ProtocolMutant } from '../mutant.ts';
@@ -15,14 +16,7 @@ export const ofDecisions: readonly ProtocolMutant[] = [
   {
     // The schedule looks at whatever asks: that net goes, too.
     name: 'an answer that is written down already wakes nobody',
-    edits: [
-      {
-        file: 'shared/run/answer-question.ts',
-        anchor: '  await queueStep(world, run);\n',
-        replacement: '  if (stands === decision) await queueStep(world, run);\n',
-      },
-      { file: 'shared/run/sweep.ts', anchor: "const parked = await wake('awaiting');", replacement: 'const parked = 0;' },
-    ],
+    edits: [insertBefore('decision.wake-run', 'if ({{decision.stored}} === {{decision.submitted}})'), setValue('sweep.awaiting', '0')],
     breaks: 'I11',
     caught: {
       case: 'whoever writes a decision down dies before the run is woken, and the click comes again',
@@ -32,14 +26,7 @@ export const ofDecisions: readonly ProtocolMutant[] = [
   {
     // Each line looks for it as well: that net goes, too.
     name: 'the guard does not look for the stop',
-    edits: [
-      {
-        file: 'shared/guard/guard.ts',
-        anchor: 'if (await isStale(world, run)) return planAgain(world, run);',
-        replacement: 'void isStale;',
-      },
-      ...named(decisions, 'stale entry not looked at').edits,
-    ],
+    edits: [skip('approval.stale-check'), ...named(decisions, 'stale entry not looked at').edits],
     breaks: 'I12',
     caught: {
       case: 'the guard records that a plan is stale and dies, and what had moved goes back',

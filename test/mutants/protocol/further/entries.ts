@@ -1,10 +1,8 @@
 /** What is in the ledger, or is to be: first values, intents, and the time until which somebody may write it. */
-import type { Edit } from '../../mutants.ts';
+import { type Edit, replace, skip } from '../../edits.ts';
 import { named, ofGate } from '../elsewhere.ts';
 import { leaseAndLedger } from '../lease-and-ledger.ts';
 import type { ProtocolMutant } from '../mutant.ts';
-
-const intents = 'shared/engine/intents.ts';
 
 /** What another scope has by its claim is deleted all the same. */
 const [copiesDestroyed] = named(leaseAndLedger, 'copy without its claim destroyed').edits as [Edit];
@@ -28,11 +26,7 @@ export const ofEntries: readonly ProtocolMutant[] = [
     // An entry whose claim is another scope’s is a copy, and is not destroyed: that net goes, too.
     name: 'an intent is resolved without a look at its claim',
     edits: [
-      {
-        file: intents,
-        anchor: 'const claim = await takeClaim(world, intent, scope, ledger.line);',
-        replacement: "const claim = { ours: true, writeId: (await readClaim(world, intent))?.writeId ?? '' };",
-      },
+      replace('intent.take-claim', '$_($ports, $intent)', "{ ours: true, writeId: (await {{claim.read}}($ports, $intent))?.writeId ?? '' }"),
       copiesDestroyed,
     ],
     breaks: 'I5',
@@ -45,11 +39,11 @@ export const ofEntries: readonly ProtocolMutant[] = [
     name: 'an intent is dropped late, with the claim as it is then',
     edits: [
       ...named(leaseAndLedger, 'intent dropped by a late attempt').edits,
-      {
-        file: intents,
-        anchor: 'if (!live) await dropClaim(world, intent, { scope, line: ledger.line, writeId: claim.writeId });',
-        replacement: 'const now = live ? undefined : await readClaim(world, intent);\n  if (now?.scope === scope) await dropClaim(world, intent, now);',
-      },
+      replace(
+        'intent.drop-claim',
+        '$drop($ports, $intent, $claim)',
+        '{{claim.read}}($ports, $intent).then((latest) => latest?.scope === $claim.scope && $drop($ports, $intent, latest))',
+      ),
     ],
     breaks: 'I9',
     caught: {
@@ -60,15 +54,7 @@ export const ofEntries: readonly ProtocolMutant[] = [
   {
     // What is found may be recorded late: the same two nets.
     name: 'an intent alone keeps no claim',
-    edits: [
-      {
-        file: 'shared/ledger/claim.ts',
-        anchor: 'return line?.entries.some((entry) => identityHash(entry) === wanted) === true;',
-        replacement: "return line?.entries.some((entry) => entry.createdBy !== 'intent' && identityHash(entry) === wanted) === true;",
-      },
-      ...named(leaseAndLedger, 'intent dropped by a late attempt').edits.filter(({ file }) => file === intents),
-      copiesDestroyed,
-    ],
+    edits: [replace('claim.intent-counts', '$_?.entries', "$$.filter(({ createdBy }) => createdBy !== 'intent')"), skip('intent.deadline'), copiesDestroyed],
     breaks: 'I5',
     caught: {
       case: 'another scope wants what a dead run left an intent for, while that intent is being looked at',
@@ -82,14 +68,7 @@ export const ofEntries: readonly ProtocolMutant[] = [
     (where, at): ProtocolMutant => ({
       // The claim of a job ends long before its lease does: that net goes, too.
       name: `a lease is used to its end, ${at === 0 ? 'as it stands in the table' : 'as it was renewed'}`,
-      edits: [
-        { file: 'shared/lease/lease.ts', anchor: 'lease.expiresAt) - 2 * world.timing.skew };', replacement: 'lease.expiresAt) };' },
-        {
-          file: 'shared/engine/apply-job.ts',
-          anchor: 'deadline(world.clock, line.until, entry.tenure.deadline)',
-          replacement: 'deadline(world.clock, entry.tenure.deadline)',
-        },
-      ],
+      edits: [replace('lease.clock-skew', '$_.skew', '0'), replace('apply.deadline', '$_.until', 'Infinity')],
       breaks: 'I9',
       caught: { case: where, says: /^I9: run \w+ sent POST a while \w+ had the lease/ },
     }),

@@ -1,9 +1,9 @@
 /** Events, and whoever waits for one. */
-import type { Edit } from '../../mutants.ts';
+import { type Edit, replace, setCondition, setValue, skip } from '../../edits.ts';
 import type { ProtocolMutant } from '../mutant.ts';
 import { again } from './again.ts';
 
-const intakesSwept: Edit = { file: 'shared/run/sweep.ts', anchor: "(await wake('recorded', now - patience))", replacement: '0' };
+const intakesSwept: Edit = replace('sweep.stalled', "$_('recorded')", '0');
 
 export const ofEvents: readonly ProtocolMutant[] = [
   again(
@@ -24,13 +24,7 @@ export const ofEvents: readonly ProtocolMutant[] = [
   ].map(
     (where): ProtocolMutant => ({
       name: `a commit is applied whatever the head is, where ${where}`,
-      edits: [
-        {
-          file: 'shared/run/world-judgement.ts',
-          anchor: "if (pullRequest.head.sha === run.commit) return { is: 'apply' };",
-          replacement: "if (pullRequest.head.sha.length === run.commit.length) return { is: 'apply' };",
-        },
-      ],
+      edits: [setCondition('pull-request.check-head', 'true')],
       breaks: 'I10',
       caught: { case: where, says: /^I10: the pull request is open at (other|one), and its environment holds a=(one|two)/ },
     }),
@@ -45,25 +39,13 @@ export const ofEvents: readonly ProtocolMutant[] = [
   ),
   {
     name: 'whoever gives a lease back wakes nobody',
-    edits: [
-      {
-        file: 'shared/lease/lease.ts',
-        anchor: 'return leaseOf(result.before)?.waiters ?? lease.waiters;',
-        replacement: 'return lease.waiters.slice(lease.waiters.length);',
-      },
-    ],
+    edits: [setValue('lease.wake-waiters', '[]')],
     breaks: 'I11',
     caught: { case: 'a run notes that it waits right before the lease is given back', says: /^I11: the lease is free, and run \w+ waits for it in preparing/ },
   },
   {
     name: 'a run that begins to wait does not look at the notes',
-    edits: [
-      {
-        file: 'shared/run/ending.ts',
-        anchor: 'if (head && head.notes.length > 0 && head.openRuns.includes(waiting.id)) await resumeRun(world, waiting);',
-        replacement: 'void resumeRun;',
-      },
-    ],
+    edits: [skip('deployment.check-notes')],
     breaks: 'I11',
     caught: {
       case: 'a deployment is ready before its run says that it waits for it',
@@ -72,13 +54,7 @@ export const ofEvents: readonly ProtocolMutant[] = [
   },
   {
     name: 'what is noted already wakes nobody',
-    edits: [
-      {
-        file: 'shared/intake/deployment.ts',
-        anchor: 'if (!(await noteEvent(world, scope, note))) return;',
-        replacement: 'if ((await readHead(world.table, scope))?.notes.includes(note) || !(await noteEvent(world, scope, note))) return;',
-      },
-    ],
+    edits: [setCondition('deployment.note', '(await {{head.read}}($0.table, $1))?.notes.includes($2) || $$')],
     breaks: 'I11',
     caught: {
       case: 'a deployment is noted, and whoever has it dies before it wakes the run that waits',

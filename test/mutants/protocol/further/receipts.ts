@@ -1,8 +1,8 @@
 /** What a settle stores that comes late. */
-import type { Edit } from '../../mutants.ts';
+import { type Edit, setValue, skip } from '../../edits.ts';
 import type { ProtocolMutant } from '../mutant.ts';
 
-const linkedOnTop: Edit = { file: 'shared/receipts/chain.ts', anchor: "if (newest && newest.fence > own.fence) return 'lost';", replacement: '' };
+const linkedOnTop: Edit = skip('receipt.newer-fence');
 
 export const ofReceipts: readonly ProtocolMutant[] = [
   {
@@ -13,26 +13,13 @@ export const ofReceipts: readonly ProtocolMutant[] = [
   },
   {
     name: 'whoever has lost the lease links a receipt again',
-    edits: [
-      linkedOnTop,
-      {
-        file: 'shared/receipts/chain.ts',
-        anchor: "if (lease?.holder !== own.run || !isLive(lease, world.clock.now())) return 'lost';",
-        replacement: 'void lease;',
-      },
-    ],
+    edits: [linkedOnTop, skip('receipt.lease-lost')],
     breaks: 'I6',
     caught: { case: 'a settle comes late to the newest receipt', says: /^I6: run \w+ has settled last, and the newest receipt is of \w+/ },
   },
   {
     name: 'a head is written whatever it is by then',
-    edits: [
-      {
-        file: 'shared/ledger/head.ts',
-        anchor: "const unmoved = all(equal('version', before.version), atMost('fence', tenure.fence));",
-        replacement: 'const unmoved = present;',
-      },
-    ],
+    edits: [setValue('head.write-condition', "{ is: 'present' }")],
     breaks: 'I9',
     caught: { case: 'a settle comes late to the head', says: /^I9: commit \w+ was applied last, and the head names \w+/ },
   },
