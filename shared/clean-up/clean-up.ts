@@ -8,20 +8,16 @@ import type { ControlWorld } from '../run/world.ts';
 import type { ScopeAddress } from '../table/keys.ts';
 import { type LeftAnswer, removeIfLeft } from './left-scope.ts';
 
-/** Scopes that one message looks at, at most: the next message goes on after them. */
 const mostScopes = 50;
 
 type Place = NonNullable<CleanUpMessage['after']>;
-/** What a scope came to; `failed`: it could not be asked about. */
+/** Scopes per outcome. `failed` counts those that could not be checked. */
 type Counts = Record<LeftAnswer | 'failed', number>;
 
 /**
- * The nightly clean-up: a run for each scope whose pull request is closed or whose branch is gone, and that still holds something. It goes
- * through every repository and scope in one order, a part a message, so that one scope that fails every night keeps none behind it from
- * its turn; what cannot be asked about is named in the log and comes again the next night.
- *
- * A host that is never told of events, git on a person's machine, knows of no pull request and of the branches of one clone alone: nothing
- * is removed there that nobody asked to have removed.
+ * Nightly clean-up: starts a destroy for each non-empty scope whose pull request is closed or whose branch is deleted. Scopes are visited in a
+ * fixed order, one batch per message, so a failing scope cannot block later ones. Failures are logged and retried the next night.
+ * Does nothing locally, because git knows no pull requests and only the branches of one clone.
  */
 export async function cleanUp(world: ControlWorld, { after }: Pick<CleanUpMessage, 'after'>): Promise<void> {
   if (!world.codeHost.deliveries) return;
@@ -47,20 +43,20 @@ async function goOn(world: ControlWorld, counts: Counts, after: Place): Promise<
   await world.queues.control({ format: 4, look: 'left', after, group: 'schedule' });
 }
 
-/** Every repository that this stack serves, once, by id. One that was renamed goes by the name that the host answers to. */
+/** Lists the repositories this installation serves, sorted by id. A renamed repository appears once. */
 async function repositoriesFrom(world: ControlWorld, from = ''): Promise<Repository[]> {
   const known = (await knownRepositories(world.table)).filter((one) => world.serves(one) && one.id >= from);
   return [...new Map(known.map((one) => [one.id, one])).values()].sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
-/** Heads of a repository after a place in the list; whether one is really there, whoever looks at the scope reads. */
+/** Lists a repository's scopes after the cursor. The index is eventually consistent, so callers re-read each head. */
 async function scopesAfter(world: ControlWorld, repository: Repository, after: Place | undefined): Promise<{ order: string; address: ScopeAddress }[]> {
   const listed = await world.table.list({ index: 'repo', partition: repository.id, prefix: 'scope#' });
   const heads = listed.map((item) => ({ order: String(item['order']), address: item['address'] as ScopeAddress }));
   return heads.filter(({ order }) => after === undefined || order > after.order).sort((a, b) => (a.order < b.order ? -1 : 1));
 }
 
-/** The repository as the host tells it, and its policy. Undefined: nobody can say what may be removed there tonight. */
+/** Returns undefined if either cannot be read; the repository is then skipped until the next night. */
 async function askedOf(world: ControlWorld, known: Repository): Promise<Parameters<typeof removeIfLeft>[1] | undefined> {
   return attempted(world, { repository: known.id }, async () => {
     const repository = await repositoryNow(world, known);
@@ -70,7 +66,7 @@ async function askedOf(world: ControlWorld, known: Repository): Promise<Paramete
   });
 }
 
-/** Asked by each of the names it went by, until one of them is still its own. */
+/** Tries each name the repository has had until one resolves to its id. */
 async function repositoryNow(world: ControlWorld, { id }: Repository): Promise<Repository | undefined> {
   for (const named of (await knownRepositories(world.table)).filter((one) => one.id === id)) {
     const found = await world.codeHost.repository(named);
@@ -82,7 +78,7 @@ async function repositoryNow(world: ControlWorld, { id }: Repository): Promise<R
 const tended = async (world: ControlWorld, asked: Parameters<typeof removeIfLeft>[1], address: ScopeAddress): Promise<keyof Counts> =>
   (await attempted(world, { ...address }, () => removeIfLeft(world, asked, address))) ?? 'failed';
 
-/** One that cannot be asked about keeps nobody from the next. */
+/** Logs and swallows errors so that the clean-up continues. */
 async function attempted<T>(world: ControlWorld, about: Record<string, string>, ask: () => Promise<T>): Promise<T | undefined> {
   try {
     return await ask();

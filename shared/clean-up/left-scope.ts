@@ -13,21 +13,20 @@ import type { ControlWorld } from '../run/world.ts';
 import { type ScopeAddress, scopeKey } from '../table/keys.ts';
 
 /**
- * What the clean-up makes of a scope. `kept`: its pull request or branch is there, or nobody can say. `empty`: it holds nothing. `refused`:
- * it is the default branch's, or something of it is protected. `tended`: a destroy that failed is tried again already. `removing`: a run
- * was started.
+ * `kept`: the pull request or branch exists, or its state is unknown. `empty`: the scope has no resources. `refused`: it is protected or
+ * belongs to the default branch. `tended`: a failed destroy is already scheduled for retry. `removing`: a destroy was started.
  */
 export type LeftAnswer = 'kept' | 'empty' | 'refused' | 'tended' | 'removing';
 
 interface Asked {
-  /** As the host has just told it. */
+  /** Freshly read from the code host. */
   readonly repository: Repository;
   readonly policy: Policy;
 }
 
 /**
- * Starts a run for a scope that nobody needs any more: one a scope and night, create-only. Whether it is so, that run asks again under its
- * lease. Own items are read before the host is asked, so that a scope without anything costs no request.
+ * Starts a destroy for an abandoned scope, at most once a night. The run checks again under its lease. Reads the table first, so empty scopes
+ * cost no GitHub request.
  */
 export async function removeIfLeft(world: ControlWorld, { repository, policy }: Asked, address: ScopeAddress): Promise<LeftAnswer> {
   const scope = scopeKey(address);
@@ -56,13 +55,13 @@ export async function removeIfLeft(world: ControlWorld, { repository, policy }: 
   return 'removing';
 }
 
-/** The sweep comes back to a destroy that failed; two that try the same say everything twice. */
+/** The sweep retries failed destroys. A second destroy would duplicate every notification. */
 async function isTriedAgain(world: ControlWorld, { tombstone }: Head): Promise<boolean> {
   const run = tombstone && (await readRun(world.table, tombstone.run));
   return run?.phase === 'done' && run.resumeAt !== undefined;
 }
 
-/** Where the run of a scope that was left is at home. The host must say so in so many words. */
+/** Returns the commit and branch for the destroy run, only if the code host confirms that the pull request is closed or the branch deleted. */
 async function placeLeft(
   world: ControlWorld,
   repository: Repository,
@@ -70,7 +69,7 @@ async function placeLeft(
   { history }: Head,
 ): Promise<Pick<NewRun, 'commit' | 'branch' | 'pullRequest'> | 'kept' | 'refused'> {
   const owner = scopeOwner(address.scope);
-  if (owner === 'default branch') return 'refused'; // without a word: every repository has one
+  if (owner === 'default branch') return 'refused'; // Not logged: every repository has this scope.
   if (owner === undefined) return refused(world, address, 'its name tells neither a pull request nor a branch');
   if ('pullRequest' in owner) {
     const pull = await world.codeHost.pullRequest(repository, owner.pullRequest);

@@ -9,11 +9,10 @@ import type { ControlWorld } from '../run/world.ts';
 import { guard } from './guard.ts';
 
 /**
- * The guard, where the host may be away. While it is silent nothing goes on: the run gives its lease back and looks again, so that no message
- * of it dies of waiting. After a long silence it is judged by what was stored when it was asked, and by the answers of people who are mapped
- * to an AWS principal alone (the break-glass): it goes on with a head that nobody has verified, which its receipt says, and an alarm tells.
- *
- * At a person's machine the host is git, and its failures are theirs to see.
+ * Runs the approval check and handles GitHub outages. During an outage the run releases its lease and polls, so its message is not
+ * dead-lettered. After a long outage, break-glass applies: the check uses the snapshot stored with the approval request and counts only
+ * approvers mapped to an AWS principal. The receipt then marks the branch head as unverified and an alarm fires.
+ * Local runs read from git and report its errors directly.
  */
 export async function guardOrBreakGlass(world: ControlWorld, run: Run): Promise<void> {
   if (world.stack === 'embedded') return guard(world, run);
@@ -33,7 +32,7 @@ async function whileAway(world: ControlWorld, run: Run, error: unknown): Promise
   const asSeen = isLong(away) ? await hostAsSeen(world, run, error) : undefined;
   if (asSeen && (await guardAsSeen(world, run, asSeen, error))) return;
   const now = await readRun(world.table, run.id);
-  // Whatever it has become by then is somebody else's to go on with.
+  // Another step changed the run and will continue it.
   if (now?.phase !== 'guarding' || now.version !== run.version) return;
   limitHostWait(run.id, away.since + longestHostOutage, world.clock.now());
   const waiting = await saveOrAgain(world, now, { away, step: freedStep(now), status: 'open', since: new Date(world.clock.now()).toISOString() });
@@ -41,7 +40,7 @@ async function whileAway(world: ControlWorld, run: Run, error: unknown): Promise
   await queueStep(world, waiting, nextLook);
 }
 
-/** False: what was stored does not say enough, and the run waits for the host. */
+/** Returns false if the snapshot lacks something the check needs; the run then waits for GitHub. */
 async function guardAsSeen(world: ControlWorld, run: Run, codeHost: ControlWorld['codeHost'], away: unknown): Promise<boolean> {
   try {
     await guard({ ...world, codeHost }, run);

@@ -17,22 +17,22 @@ import { supersedeOlderRuns, supersedeOpenRuns } from '../run/supersede.ts';
 import type { ControlWorld } from '../run/world.ts';
 import { loadTicked, tickedByLine } from '../ticks/load-ticked.ts';
 
-/** What a run that was approved is about to do: the one thing in which the guard of an apply and that of a removal differ. */
+/** The parts of the approval check that differ between an apply and a removal. */
 export interface Going {
   readonly policy: Policy;
-  /** What that protects of what it writes. */
+  /** The protected environments that the run writes to. */
   readonly protects: readonly string[];
-  /** Of the plan file, where there is one: what was approved was made of it. */
+  /** Hash of the plan file, which must match the approved plan. Removals have none. */
   readonly hash?: string;
-  /** Plans every line once more, for a recheck. */
+  /** Plans every line again for a recheck. */
   plan(run: Run, protects: readonly string[]): Promise<void>;
-  /** What it takes over of the scope before its first write. */
+  /** Supersedes older runs and updates the tombstone before the first write. */
   takeScope(held: { readonly tenure: Tenure; readonly head: Head; readonly decided: boolean }): Promise<void>;
-  /** Hands the approved effects to the lines. False: the step's time is up, and another one goes on. */
+  /** Stores the approved effects on the lines. Returns false if the step ran out of time; the next step continues. */
   prepare(run: Run, tenure: Tenure, approved: ReadonlyMap<string, readonly Effect[]>): Promise<boolean>;
 }
 
-/** Undefined: what the run is made of cannot be read, and it has ended. */
+/** Ends the run and returns undefined if its plan or policy cannot be read. */
 export const goingOf = (world: ControlWorld, run: Run): Promise<Going | undefined> => (isRemoval(run.kind) ? removing : applying)(world, run);
 
 async function applying(world: ControlWorld, run: Run): Promise<Going | undefined> {
@@ -45,7 +45,7 @@ async function applying(world: ControlWorld, run: Run): Promise<Going | undefine
     hash: loaded.hash,
     plan: (again, protects) => planGated(world, again, loaded, protects, ticked && tickedByLine(ticked.effects)),
     async takeScope({ tenure, head, decided }) {
-      // A person's run of any commit that has nothing to write takes nobody's place. One that follows the host is what the scope is to be.
+      // A manual run with no changes supersedes nothing. An event-driven run always defines the scope's desired state.
       if (decided || run.intent === 'follow') await supersedeOlderRuns(world, run);
       if (head.tombstone) await saveHead(world, runScope(run), tenure, head, {}, ['tombstone']);
     },
@@ -56,13 +56,13 @@ async function applying(world: ControlWorld, run: Run): Promise<Going | undefine
   };
 }
 
-/** A removal works from the ledger alone, read and judged under the lease. A destroy leaves its tombstone before its first delete (P5). */
+/** A removal uses only the ledger, read and validated under the lease. A destroy writes its tombstone before its first delete (P5). */
 async function removing(world: ControlWorld, run: Run): Promise<Going | undefined> {
   await judgeLedger(world, run);
   const ledger = await readLedger(world.table, runScope(run));
   const gate = await removalGate(world, run, takenBy(run, ledger));
   if (gate.is !== 'asked') {
-    // Nobody's word can be judged by a policy that cannot be read. It was asked, so it is never free.
+    // Approvals cannot be validated without the policy, and a run that requested approval may not continue without one.
     await closeEarly(world, run, 'failed', 'Its policy cannot be read.', gate.is === 'refused' ? gate.problem : undefined);
     return undefined;
   }

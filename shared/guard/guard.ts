@@ -20,9 +20,9 @@ import { beginRecheck, needsRecheck } from './recheck.ts';
 import { isStale, recordStale } from './stale.ts';
 
 /**
- * Lets exactly what was approved go on (P7). In this order, under the lease: this round's `plan.stale`, the world and the head, the
- * decisions, the stored document hashed again, the state digest, and where policy wants it a recheck. Anything else than what was seen
- * stops, plans again and asks again.
+ * The approval check: ensures that only the approved plan is applied (P7). Under the lease it checks, in order: this round's `plan.stale`
+ * record, the branch and scope head, the decisions, the plan document's digest, the ledger state and, if policy requires a recheck, live
+ * state. A stale plan is planned again and needs a new approval.
  */
 export async function guard(world: ControlWorld, run: Run): Promise<void> {
   if (run.stopping?.cause === 'superseded') return closeEarly(world, run, 'superseded', 'Another run took its place.', run.stopping.problem);
@@ -50,7 +50,6 @@ export async function guard(world: ControlWorld, run: Run): Promise<void> {
   await letGo(world, run, { ...held, head, going }, honoured, plan.document);
 }
 
-/** What the guard has found right. */
 interface Held {
   readonly tenure: Tenure;
   readonly tookOver?: string;
@@ -58,7 +57,7 @@ interface Held {
   readonly going: Going;
 }
 
-/** The approved effects go to their lines, and the lines to the queue. The token is completed only then: many lines take several steps. */
+/** Queues the lines with their approved effects. The task token is completed last, because a large plan takes several steps. */
 async function letGo(world: ControlWorld, run: Run, { tenure, tookOver, head, going }: Held, honoured: Honoured, document: PlanDocument): Promise<void> {
   await going.takeScope({ tenure, head, decided: honoured.decisions.length > 0 });
   await dropNotes(world, runScope(run), head.notes);

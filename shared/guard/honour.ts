@@ -18,8 +18,8 @@ import { planAgain } from './plan-again.ts';
 export type Honoured = NonNullable<Run['honoured']>;
 
 /**
- * The decisions that count, judged once, under the lease: later expiry does not stop a running apply, and only a resume asks whether
- * they have run out (P7). Undefined: they do not let the run go on, and it has ended or is back at its question.
+ * Validates the decisions once, under the lease. Later expiry does not stop a running apply; only a resume checks expiry again (P7). Returns
+ * undefined if the run may not proceed and has ended or returned to waiting for approval.
  */
 export async function honour(
   world: ControlWorld,
@@ -31,21 +31,21 @@ export async function honour(
   const known = run.honoured?.q === question.q ? run.honoured : undefined;
   const protects = [...new Set([...(run.protects ?? []), ...protectedNow])].sort();
   const now = world.clock.now();
-  // Until its lines are let go nothing of it is written, however often the guard comes by: after a recheck, after a death.
+  // The check can repeat after a recheck or a crash. Nothing is written until the lines start.
   const begun = known !== undefined && (known.begun === true || known.round !== run.round);
   if (known && !begun && known.decisions.length > 0) {
     // mutation-point: approval.freeze-after-consume
     if (await frozen(world, { ...run, protects })) return backToQuestion(world, run, protects);
   }
   if (known && !begun && run.options.ticked && known.decisions.length === 0) {
-    // Somebody protected it meanwhile: from now on people decide.
+    // The environment became protected after the dashboard request, so approval is now required.
     if (protects.length > 0 && (run.protects ?? []).length === 0) return asksFromNow(world, run);
     if (protects.length === 0 && !(await honourTicked(world, run, policy))) return undefined;
   }
   // mutation-point: approval.expiry
   const holds = known && (known.round === run.round || known.decisions.length === 0 || known.expiresAt > now);
   if (holds) return { ...known, fence: tenure.fence, round: run.round, ...(begun && { begun }) };
-  // What was honoured cannot be taken back any more; it can only run out.
+  // A consumed approval cannot be withdrawn, but it can expire.
   if (known) return end(world, run, 'expired', known.decisions, ranOut(run));
   const { verdict, counted } = await judgeAsked(world, { ...run, protects }, policy);
   // mutation-point: approval.rejected
@@ -57,27 +57,18 @@ export async function honour(
   return { ...question, decisions: await sureOf(world, run, counted), fence: tenure.fence, round: run.round, ...head };
 }
 
-/**
- * Tells that a run is let go on with a head that nobody has verified: before the run says so, or a death right after would leave it untold.
- *
- * @param run as it stands before that.
- */
+/** Logs a break-glass approval. Call before saving the consumed approval on the run, so a crash cannot skip the alarm. */
 export async function tellBrokenGlass(world: ControlWorld, run: Run, honoured: Honoured): Promise<void> {
   if (honoured.head === undefined || (run.honoured?.q === honoured.q && run.honoured.head !== undefined)) return;
-  // An alarm counts this line.
+  // A CloudWatch alarm matches this text.
   world.log.error('the glass was broken', { run: run.id, environment: run.environment, scope: run.scope });
   await logEvent(world, run, 'glass broken', { detail: honoured.digest });
 }
 
 /**
- * Looks at the answers once more when the run says that some are honoured. Whoever else rejected while those were judged is heard here;
- * whoever does so later can see in the run that it goes on. A round that goes on after a wait has nothing left to hear.
- *
- *     guard:      reads an approval ────────────▶ honoured, the run says so ─▶ reads a rejection: ends
- *     another person:               rejects ─▶
- *
- * @param run as it stands with what was honoured.
- * @returns whether it has ended by that.
+ * Reads the decisions again after the consumed approval is saved, to catch a rejection that arrived during the check. Later rejecters can see
+ * that the run has started. Skipped for rounds that resume after a wait.
+ * @returns whether the run was ended.
  */
 export async function isRejectedMeanwhile(world: ControlWorld, run: Run, known: Run['honoured'], policy: Policy): Promise<boolean> {
   const question = questionOf(run);
@@ -91,7 +82,6 @@ export async function isRejectedMeanwhile(world: ControlWorld, run: Run, known: 
   return true;
 }
 
-/** What nobody was asked about is planned and put to people. */
 async function asksFromNow(world: ControlWorld, run: Run): Promise<undefined> {
   await planAgain(world, run);
   return undefined;
@@ -103,10 +93,9 @@ async function end(world: ControlWorld, run: Run, status: 'rejected' | 'expired'
 }
 
 /**
- * Nobody who counts has approved it (whoever did has lost the right meanwhile, or one more environment is protected by now), or one of its
- * environments is frozen. The same question stays open for somebody else, since nothing about what it shows has changed, and whatever was
- * honoured is no more than answered: it is judged, and rechecked, anew. What is protected is remembered: the step that tends the question
- * judges as the guard does, or the two would send the run to and fro. That step also opens it where it was closed already.
+ * Parks the run again because an environment is frozen or no valid approval remains (an approver lost access, or another environment became
+ * protected). The plan is unchanged, so the same request is reopened and its decisions are validated again later. Saves `protects` so that
+ * `processApprovalRequest` reaches the same verdict; otherwise the run would bounce between the two phases.
  */
 async function backToQuestion(world: ControlWorld, run: Run, protects: readonly string[]): Promise<undefined> {
   const since = new Date(questionOf(run).expiresAt).toISOString();

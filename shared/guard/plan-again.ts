@@ -8,12 +8,9 @@ import { hasApplied } from '../run/settle-asked.ts';
 import type { ControlWorld } from '../run/world.ts';
 
 /**
- * A round that is over: the next one plans again and asks again, in place. The round is raised by compare-and-swap before a token is
- * completed or an execution started; Replan itself adds nothing (P2). The lease is given back: it is not held while people think.
- *
- * The run keeps the Guard state's token: a death right after the swap leaves it to the next step, which tells the machine to plan again.
- * Without a token, because a line found its effects moved or nobody told the machine, a new execution begins at Replan.
- * A stop that somebody wrote meanwhile is not cleared with the round: the swap fails, and the next step meets it (P1).
+ * Starts a new round that plans again and requests a new approval, and releases the lease meanwhile. The round is incremented by
+ * compare-and-swap before the state machine is notified (P2). A concurrent stop makes the swap fail and is handled by the next step (P1).
+ * The run keeps the Guard token, so the next step can complete it after a crash. Without a token, a new execution starts at Replan.
  */
 // mutation-point: replan.start
 export async function planAgain(world: ControlWorld, run: Run): Promise<void> {

@@ -20,14 +20,9 @@ import { type Honoured, isRejectedMeanwhile, tellBrokenGlass } from './honour.ts
 import { recordStale, replannedAs } from './stale.ts';
 
 /**
- * A recheck: after the state was found to be the one that was planned over, every line is inspected once more, under the lease, before
- * anything is applied (R4.4). It is a round of its own, in which lines are planned as ever:
- *
- *     guard ─▶ round + 1, every line planned ─▶ the same change set: that plan is thrown away, back to the guard
- *                                            └▶ another one: `plan.stale`, complete at once, and this plan is asked about
- *
- * What a later run of the guard finds judged under the same grant of the lease it does not judge again. A round that goes on after a wait
- * does not either: it applies what is left of what was rechecked (P2).
+ * A recheck plans every line again under the lease, in its own round, before anything is applied. If the changes match, the run returns to the
+ * approval check. Otherwise it records `plan.stale` and requests approval for the new plan.
+ * A passed recheck is not repeated under the same lease grant, or when the run resumes after a wait (P2).
  */
 export function needsRecheck(run: Run, { policy }: Pick<Going, 'policy'>, { decisions, q }: Honoured, tenure: Tenure): boolean {
   const { recheck } = run;
@@ -36,7 +31,7 @@ export function needsRecheck(run: Run, { policy }: Pick<Going, 'policy'>, { deci
   return decisions.length > 0 && !done && recheckIn(policy, run.protects ?? [run.environment]);
 }
 
-/** The decision is used up, whatever the recheck finds: from here on `cancel` alone stops the run. */
+/** Consumes the approval whatever the recheck finds. From here on, only `cancel` stops the run. */
 export async function beginRecheck(world: ControlWorld, run: Run, honoured: Honoured, tenure: Tenure, going: Going): Promise<void> {
   await closeQuestion(world, { ...honoured, run: run.id });
   const round = run.round + 1;
@@ -48,7 +43,7 @@ export async function beginRecheck(world: ControlWorld, run: Run, honoured: Hono
   await inspectAgain(world, begun, going);
 }
 
-/** Goes on with a recheck that a death cut off. A lease that was lost since says nothing about what it found: the guard starts over. */
+/** Resumes an interrupted recheck. If the lease was lost meanwhile, the approval check starts over. */
 export async function resumeRecheck(world: ControlWorld, run: Run): Promise<void> {
   const held = await takeLease(world, run);
   if (!held) return;
@@ -69,22 +64,18 @@ async function backToGuard(world: ControlWorld, run: Run, change: Pick<Run, 'rec
   await queueStep(world, run);
 }
 
-/** What came of a recheck: undefined when the run has gone back to its guard, else the run as it asks anew, or why it cannot. */
+/** Undefined if the recheck passed; otherwise the run that needs a new approval, or an error. */
 export type Rechecked = { readonly run: Run } | { readonly problem: Problem } | undefined;
 
-/**
- * Whether a stack would be given other values than were approved, or found with others: its saved plan is run as it is, so that no line finds that out
- * right before it writes, as every other line does.
- */
+/** Stacks apply a saved plan and, unlike other lines, do not compare values just before writing. The recheck compares their values instead. */
 function valuesOfStacksMoved(world: ControlWorld, approved: PlanDocument, fresh: PlanDocument): boolean {
   const stacks = new Set(fresh.lines.filter((line) => isStack(world, line)).flatMap(({ effects }) => effects.map(({ address }) => address)));
   return stacks.size > 0 && movedValues(approved, fresh).some(({ address }) => stacks.has(address));
 }
 
 /**
- * Compares the fresh plan with the approved one, by address and actions alone (R4.10): what it cannot see is each line's own to find right
- * before it writes. The same: the fresh plan is thrown away and the approved one runs (R4.5). Another: the stop is recorded whole before
- * anything else happens, the decision is used up, and the lease is given back before people are asked.
+ * Compares the fresh plan with the approved plan by address and action; each line compares values before it writes. If they match, the
+ * approved plan runs. Otherwise records `plan.stale`, discards the approval and releases the lease.
  */
 export async function judgeRecheck(world: ControlWorld, run: Run, document: PlanDocument, digest: string): Promise<Rechecked> {
   const { honoured, recheck } = run as Run & { honoured: Honoured; recheck: NonNullable<Run['recheck']> };
@@ -95,7 +86,7 @@ export async function judgeRecheck(world: ControlWorld, run: Run, document: Plan
     await backToGuard(world, run, { recheck: { ...recheck, holds: true } });
     return undefined;
   }
-  // Of the round that was approved: this one has a plan of its own, which nobody has answered yet.
+  // The stale record belongs to the approved round, not the recheck round.
   await recordStale(world, { ...run, round: run.round - 1 }, 'guard', 'drift', found);
   const asks = await saveOrAgain(world, run, {}, ['honoured', 'recheck', 'cursor']);
   await logEvent(world, asks, 'plan.stale', { detail: honoured.digest });

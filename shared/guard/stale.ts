@@ -9,16 +9,16 @@ import { absent, all, lacks, present } from '../table/condition.ts';
 import { runPartition, staleKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
 
-/** What comes of planning again: the last fields of a record. */
+/** The fields of a stale record that are filled in after replanning. */
 type Replanned = Pick<PlanStale, 'replanned' | 'differs' | 'different' | 'moved'>;
 
 const notYet: Replanned = { replanned: null, differs: null };
 
 /**
- * Records that what was approved no longer holds: `plan.stale`, put if absent before anything else happens; the first cause of a
- * round wins (P7). A store that does not take it stops whoever found it: nothing is applied (R4.18). Returns whether this call was the first.
- *
- * @param found what a recheck has planned: its fresh plan is the one that is asked about next, so that the record is complete at once.
+ * Records that the approved plan is out of date. The first cause in a round wins (P7). If the write fails, the caller fails and applies
+ * nothing.
+ * @param found the result of a recheck, which has already replanned.
+ * @returns whether this call created the record.
  */
 export async function recordStale(
   world: JobWorld,
@@ -38,16 +38,15 @@ export async function recordStale(
 export const recordWaitEnded = (world: JobWorld, run: Run, line: string): Promise<boolean> =>
   recordStale(world, run, line, 'drift', { ...notYet, waited: true });
 
-/** Whether a round is over, whatever the world looks like now: its guard and its lines look here first. */
+/** Whether the round has a stale record. The approval check and the lines test this before reading live state. */
 export async function isStale(world: JobWorld, run: Pick<Run, 'id' | 'round'>): Promise<boolean> {
   // mutation-point: stale.read
   return (await world.table.get(staleKey(run.id, run.round))) !== undefined;
 }
 
-/** As many resources as are named: people read the plan itself. */
 const mostNamed = 20;
 
-/** How the plan that is asked about now compares with the one that was approved: what it would do (R4.9), and beside that with which values. */
+/** Lists the actions and values that differ between the approved plan and the new plan. */
 export function replannedAs(approved: PlanDocument, fresh: PlanDocument, digest: string): Replanned {
   const different: readonly PlanDifference[] = differences(approved, fresh);
   const moved: readonly MovedValues[] = movedValues(approved, fresh);
@@ -59,16 +58,15 @@ export function replannedAs(approved: PlanDocument, fresh: PlanDocument, digest:
   };
 }
 
-/** Completes the records of a run that are open once the plan made anew has succeeded, in place. */
+/** Adds the replan result to the run's incomplete stale records. */
 export async function completeStale(world: JobWorld, run: Run, found: Replanned): Promise<void> {
   const open = (await readStops(world, run.id)).filter((stop) => stop.replanned === null);
   for (const stop of open) await write(world, staleKey(run.id, stop.round), { set: { ...found } }, present);
 }
 
 /**
- * Tells the bus of each stop whose record is complete, once. The name of the record goes with it: after a death right here, or an answer that was
- * lost, the same announcement may come again. A bus that does not answer costs a line in the log, since nobody decides by it: whoever
- * tends the question tells it again, and at last whoever ends the run.
+ * Publishes each completed stale record to the event bus. Delivery is at least once, so events carry an id. Bus errors are only logged;
+ * publishing is retried while the run waits for approval and when it ends.
  */
 export async function announceStops(world: ControlWorld, run: Run): Promise<void> {
   const items = await world.table.query(runPartition(run.id), 'STALE#');
@@ -87,7 +85,7 @@ export async function announceStops(world: ControlWorld, run: Run): Promise<void
   }
 }
 
-/** Every stop of a run, oldest first. */
+/** Oldest first. */
 export async function readStops(world: Pick<JobWorld, 'table'>, run: string): Promise<PlanStale[]> {
   const items = await world.table.query(runPartition(run), 'STALE#');
   const stops = items.map(

@@ -7,11 +7,11 @@ import { leaseKey, scopeText } from '../table/keys.ts';
 import { write } from '../table/write.ts';
 import { sealScope } from './seal.ts';
 
-/** The right to write in a scope, as the table holds it. Instants are epoch milliseconds by the granter's clock. */
+/** The exclusive right to write in a scope. Times are epoch milliseconds on the granting worker's clock. */
 export interface Lease {
-  /** +1 at every grant, never reset: the item survives release. */
+  /** Incremented on every grant and never reset. */
   readonly fence: number;
-  /** The run that has it, or had it last. */
+  /** Id of the current or last holding run. */
   readonly holder: string;
   readonly grantedAt: number;
   readonly expiresAt: number;
@@ -20,11 +20,11 @@ export interface Lease {
   readonly sealedAt: number;
   /** Runs that wait for the release. */
   readonly waiters: readonly string[];
-  /** How long it stands without renewal, ms, where policy says so; else as the stack was deployed. */
+  /** Lease duration in ms from policy. Defaults to the installation's setting. */
   readonly ttl?: number;
 }
 
-/** What a holder works under: the fence its writes carry and the instant, on the own clock, by which each must have ended. */
+/** A held lease: the fence that writes carry, and the local time by which they must finish. */
 export interface Tenure {
   readonly fence: number;
   readonly deadline: number;
@@ -35,16 +35,15 @@ export interface LeaseWorld extends EndsJobs {
   readonly timing: { readonly leaseTtl: number; readonly skew: number; readonly leastLeaseTtl?: number };
 }
 
-/** How a lease is granted. */
 export interface GrantAs {
-  /** The highest fence that is known to have been granted, where the lease item itself may be gone (a recovery). */
+  /** The highest fence known to have been granted. Used in recovery, when the lease item may be missing. */
   readonly floor?: number;
-  /** How long it stands without renewal, ms, where policy says so. It goes with the lease: whoever renews it knows no policy. */
+  /** Lease duration in ms from policy. Stored on the lease because renewals do not read policy. */
   readonly ttl?: number | undefined;
 }
 
 export type Grant =
-  | { readonly granted: true; readonly tenure: Tenure /** The run whose lease ran out under it. */; readonly tookOver?: string }
+  | { readonly granted: true; readonly tenure: Tenure /** The previous holder, if its lease expired. */; readonly tookOver?: string }
   | { readonly granted: false; readonly lease: Lease };
 
 export type Entry = { readonly ours: true; readonly tenure: Tenure } | { readonly ours: false; readonly lease: Lease | undefined };
@@ -56,9 +55,9 @@ export async function readLease(world: LeaseWorld, scope: string): Promise<Lease
 export const isLive = (lease: Lease | undefined, now: number): boolean => lease !== undefined && !lease.released && now <= lease.expiresAt;
 
 /**
- * A fresh grant, for prepare and guard alone; whatever was judged before it is judged again (P3).
- * Absent, released or expired: fence + 1. Live and ours: the same fence, so that a duplicate does not fence the run out
- * of its own lease. The scope is sealed before the grant is returned.
+ * Acquires the lease and fences the scope. Only the prepare step and the approval check may call this, and they must revalidate earlier reads
+ * (P3). A free or expired lease gets the next fence. The run's own live lease keeps its fence, so a duplicate message cannot fence the run
+ * out.
  */
 export async function grantLease(world: LeaseWorld, scope: string, run: string, as: GrantAs = {}): Promise<Grant> {
   const sent = world.clock.now();
@@ -81,9 +80,8 @@ export async function grantLease(world: LeaseWorld, scope: string, run: string, 
 }
 
 /**
- * How every other job comes under its run's lease: fence and holder are read from the item, never from a message (P3).
- * Ours and live: work, renewed when less than two thirds is left. Ours but run out, and nobody took it: granted again.
- * Holder is another run: taken, be the lease live, expired or released.
+ * Joins the run's existing lease, reading fence and holder from the table and never from a message (P3). Renews a live lease when needed and
+ * re-grants an expired one. If another run is the holder, the lease is lost, even if it has since expired or been released.
  */
 export async function enterLease(world: LeaseWorld, scope: string, run: string): Promise<Entry> {
   const sent = world.clock.now();
@@ -102,7 +100,7 @@ export async function enterLease(world: LeaseWorld, scope: string, run: string):
   return { ours: true, tenure: tenureOf(world, { ...lease, fence, expiresAt }, sent) };
 }
 
-/** Seals a live lease of our own that a crash left unsealed, and renews it when less than two thirds is left. */
+/** Completes fencing that a crash interrupted, and renews the lease when less than two thirds of it remain. */
 async function settleGrant(world: LeaseWorld, scope: string, run: string, lease: Lease, sent: number): Promise<{ granted: true; tenure: Tenure }> {
   // mutation-point: lease.fence-after-crash
   if (lease.sealedAt !== lease.fence) await seal(world, scope, run, lease.fence);
@@ -120,20 +118,17 @@ async function seal(world: LeaseWorld, scope: string, run: string, fence: number
   await write(world, leaseKey(scope), { set: { sealedAt: fence } }, all(equal('holder', run), equal('fence', fence)));
 }
 
-/** min(sent + TTL, expiresAt) − 2 × skew: a holder stops before anybody else may start. */
+/** Subtracts twice the clock skew, so the holder stops before another run can start. */
 function tenureOf(world: LeaseWorld, lease: { fence: number; expiresAt: number; ttl?: number | undefined }, sent: number): Tenure {
   // mutation-point: lease.clock-skew
   return { fence: lease.fence, deadline: Math.min(sent + ttlOf(world, lease), lease.expiresAt) - 2 * world.timing.skew };
 }
 
-/** Never below what this stack's own work needs, whatever was said when it was deployed otherwise (P3). */
+/** Never shorter than the minimum that the installation's job timeouts require (P3). */
 const ttlOf = ({ timing }: LeaseWorld, { ttl }: { ttl?: number | undefined }): number =>
   ttl === undefined ? timing.leaseTtl : Math.max(ttl, timing.leastLeaseTtl ?? 0);
 
-/**
- * Notes a run as waiting, on condition that the lease is still held under the fence seen; otherwise it is free by now and
- * the grant should be tried again. Trying first and noting afterwards would lose the wake-up.
- */
+/** Registers the run as a waiter if the lease is still held under the observed fence. The condition prevents a lost wake-up. On `free`, retry the grant. */
 export async function waitForLease(world: LeaseWorld, scope: string, run: string, seen: Lease): Promise<'waiting' | 'free'> {
   // mutation-point: lease.wait-condition
   const held = all(equal('fence', seen.fence), { is: 'attributeAbsent', attribute: 'released' });
@@ -141,7 +136,7 @@ export async function waitForLease(world: LeaseWorld, scope: string, run: string
   return result.won ? 'waiting' : 'free';
 }
 
-/** Gives the lease back. Returns the runs that waited; the item stays, so that the fence never starts again. */
+/** Releases the lease and returns the waiting runs. The item is kept so the fence never resets. */
 export async function releaseLease(world: LeaseWorld, scope: string, run: string): Promise<readonly string[]> {
   const lease = await readLease(world, scope);
   if (lease === undefined || lease.holder !== run || lease.released) return [];
@@ -171,7 +166,7 @@ function leaseOf(item: Item | undefined): Lease | undefined {
   };
 }
 
-/** A release is said by `true` or by nothing: what is neither would be held to one writer and free to the next, for ever. */
+/** `released` must be true or absent. Any other value would look held to reads but free to conditional writes. */
 const isLease = ({ fence, holder, expiresAt, sealedAt, released, waiters }: Item): boolean =>
   isNumber(fence) &&
   isText(holder) &&

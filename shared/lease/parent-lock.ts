@@ -5,13 +5,9 @@ import { parentLockKey } from '../table/keys.ts';
 import { type Writer, write } from '../table/write.ts';
 
 /**
- * The right to write an object whose parts belong to several lines, of any scope and environment (P3, R1.54, R1.94). A lease on another
- * key, with these differences: it guards nothing in the table, so nothing is sealed; and its holder is one attempt at one line, which ends
- * before the lease does, so nothing is renewed.
- *
- *     claims ─▶ lock ─▶ inspect again ─▶ intent, provider, record ─▶ release
- *
- * It is taken last, and nothing is waited for under it: no circle of waiters can come about (R1.95). A crash lets it run out.
+ * Locks a provider object that lines of several scopes or environments share (P3). Unlike a lease, it needs no fencing or renewal: it protects
+ * no table items and outlasts the single line attempt that holds it. It is taken last and nothing is waited for under it, which rules out
+ * deadlock. After a crash it expires.
  */
 export interface ParentLock {
   readonly holder: string;
@@ -23,7 +19,7 @@ export interface LockWorld extends Writer {
   readonly timing: { readonly skew: number };
 }
 
-/** The object is being written by another line: the job comes back. */
+/** Another line holds the lock; the job is retried. */
 export class ParentBusy extends Error {
   override readonly name = 'ParentBusy';
   readonly holder: string;
@@ -34,14 +30,14 @@ export class ParentBusy extends Error {
   }
 }
 
-/** One attempt at one line: a run that could hold it for all its lines would let two of them write at once. */
+/** The holder is a single line attempt, so two lines of one run also exclude each other. */
 // mutation-point: parent-lock.holder
 export const lockHolder = (run: string, line: string, attempt: number): string => `${run}#${line}#${attempt}`;
 
 /**
- * Takes the lock, or throws. One read and one write; nothing is written where it is held.
- *
- * @param hash of the object's identity. @param until when the holder's claim ends, by its own clock; nobody starts before, whatever clock they go by.
+ * Takes the lock with one read and at most one write.
+ * @param hash of the object's identity.
+ * @param until when the holder's job claim ends; the lock lasts until then plus clock skew.
  * @throws ParentBusy
  */
 export async function takeParentLock(world: LockWorld, hash: string, holder: string, until: number): Promise<ParentLock> {
@@ -56,7 +52,7 @@ export async function takeParentLock(world: LockWorld, hash: string, holder: str
   throw new ParentBusy(String(result.found?.['holder'] ?? 'somebody'));
 }
 
-/** Gives it back. Whatever becomes of that, it runs out by itself. */
+/** If the release fails, the lock expires on its own. */
 export async function releaseParentLock(world: LockWorld, hash: string, { holder, fence }: ParentLock): Promise<void> {
   await write(world, parentLockKey(hash), { set: { released: true } }, all(equal('holder', holder), equal('fence', fence)));
 }

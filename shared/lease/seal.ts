@@ -7,17 +7,15 @@ import { inBatches } from '../table/in-batches.ts';
 import { headKey, ledgerPrefix, scopePartition } from '../table/keys.ts';
 
 /**
- * Raises the fence of every ledger line and of the head, so that nothing an earlier holder still sends is accepted (P3), and ends every tool
- * job that another run has at work there (P9). On condition that the items exist, and touching nothing else: `version` stays, an absent item stays absent.
- * Sealing twice, or half, does no harm; the lease is marked sealed only after all of it.
- *
- * @throws Again while a job is not at its end.
+ * Raises the fence on the head and every ledger line, so late writes from earlier holders are rejected (P3), and stops other runs' tool jobs
+ * (P9). Idempotent; never creates an item or changes its `version`.
+ * @throws RetryLater while a tool job is still stopping.
  */
 export async function sealScope(world: EndsJobs, scope: string, run: string, fence: number): Promise<void> {
   const { table } = world;
   const lines = await table.query(scopePartition(scope), ledgerPrefix);
   const head = await table.get(headKey(scope));
-  // As they were when their fence was raised: from then on nobody but this run writes there.
+  // Use each item as of its fencing: no other run can change it afterwards.
   const sealed = await inBatches([...lines, ...(head ? [head] : [])], async (item) => ((item['fence'] as number) < fence ? raise(world, item, fence) : item));
   const atWork = sealed.filter((item) => item !== undefined && isOpenOfAnother(item['external'], run)) as Item[];
   await endRecorded(world, scope, fence, atWork.map(ledgerLineOf));
@@ -29,7 +27,7 @@ const isOpenOfAnother = (found: unknown, run: string): found is ToolRecord => {
   return isOpen(record) && record.run !== run;
 };
 
-/** The item as it lay there before; undefined where somebody with a newer fence was first: it is theirs to seal. */
+/** Returns the item as it was before the write, or undefined if it already has a newer fence. */
 async function raise({ table }: EndsJobs, item: Item, fence: number): Promise<Item | undefined> {
   const key = { pk: item.pk, sk: item.sk };
   const change = { set: { fence } };

@@ -15,8 +15,8 @@ const readsOnly: WriteGuard = {
 };
 
 /**
- * Resolves each provider block to the provider's own ids, once a run: a project given by name or by id is one project.
- * A block that cannot be resolved now is left out; its lines try again, and fail with the provider's answer.
+ * Resolves each provider block to provider ids once per run, so a project's name and id identify the same project. Unresolvable blocks are
+ * omitted; their lines retry and report the provider's error.
  */
 export async function resolveAccounts(world: World, run: Run, lines: readonly ActiveLine[], secrets: SecretSet): Promise<ReadonlyMap<string, Account>> {
   const blockOf = (line: ActiveLine) => JSON.stringify([line.adapter, line.op, line.provider]);

@@ -44,10 +44,8 @@ import { tendQuestion } from './tend-question.ts';
 import type { ControlWorld } from './world.ts';
 
 /**
- * One control step of a run: does what the run item says is due, whatever brought the message (P2). A run that is done gives
- * back a lease that a crash left with it; one that waits repeats what follows its waiting, which a crash may have cut off.
- *
- * @throws Again when the message must come back.
+ * Runs one control step. The stored phase decides what to do, not the message (P2).
+ * @throws RetryLater if the message must be redelivered.
  */
 export async function advance(world: ControlWorld, id: string, arrival?: Arrival): Promise<void> {
   const run = await readRun(world.table, id);
@@ -65,11 +63,11 @@ export async function advance(world: ControlWorld, id: string, arrival?: Arrival
   }
 }
 
-/** Whatever follows a run's rest and may have been cut off by a death; and whatever of the machine waits for it is let go. */
+/** Resumes a paused run if it is due. Otherwise completes cleanup that a crash may have interrupted, and releases any waiting Step Functions task. */
 async function atRest(world: ControlWorld, run: Run, arrival?: Arrival): Promise<void> {
   if (arrival) await world.machine.succeed(arrival.token, { next: 'done' });
   await dismissMachine(world, run);
-  // A death right after the run's end left its question open: nobody must be shown it.
+  // A crash just after the run ended can leave its approval request open.
   if (run.phase === 'done' && run.question && run.honoured?.q !== run.question.q) await closeQuestion(world, { ...run.question, run: run.id });
   if (run.phase === 'waiting' && isCancelled(run)) return void (await endWaiting(world, run, 'cancelled', run.stopping?.problem));
   await mendCard(world, run);
@@ -83,7 +81,7 @@ async function atRest(world: ControlWorld, run: Run, arrival?: Arrival): Promise
   await watchRedeploy(world, run);
 }
 
-/** A provider's pause is over, or a failed destroy is to be tried once more. */
+/** A provider's rate limit has ended, or a failed destroy is due for retry. */
 const isDueAgain = (world: ControlWorld, run: Run): boolean => run.resumeAt !== undefined && run.resumeAt <= world.clock.now();
 
 async function step(world: ControlWorld, run: Run, arrival?: Arrival): Promise<void> {
@@ -106,21 +104,17 @@ function settleAsKind(world: ControlWorld, run: Run): Promise<void> {
   return run.kind === 'plan' ? settlePlan(world, run) : settle(world, run);
 }
 
-/** Stopped by a person before a line of this round was let go. */
 const endCancelled = (world: ControlWorld, run: Run): Promise<void> => closeEarly(world, run, 'cancelled', 'It was cancelled.', run.stopping?.problem);
 
 const hasDied = (run: Run): boolean => run.stopping?.cause === 'died';
 
-/**
- * What an earlier round of the run has made is undone; with nothing made, the run ends here (P1). Of a gated run it was approved, and
- * nothing was being written: it stays, as after any re-plan that fails, whichever of its steps died.
- */
+/** Rolls back earlier rounds, or ends the run if they created nothing (P1). Approved changes from earlier rounds are kept, as after any failed replan. */
 async function endDeadPrepare(world: ControlWorld, run: Run): Promise<void> {
   if (run.kind === 'apply' && !run.gated && (await rollBack(world, run))) return;
   await closeEarly(world, run, 'failed', 'The run died while it was prepared.', run.problem);
 }
 
-/** Every line of the phase is final: no job of it can still be running (P1.4). What comes next is judged by the lines. */
+/** Chooses the next phase once every line has a result, so no job can still be running (P1.4). */
 async function phaseDone(world: ControlWorld, run: Run): Promise<void> {
   if (run.phase === 'planning' && isCancelled(run)) return endCancelled(world, run);
   if (run.phase === 'planning' && run.gated) return ask(world, run, await readLinesOfRound(world.table, run));
@@ -129,7 +123,7 @@ async function phaseDone(world: ControlWorld, run: Run): Promise<void> {
   await step(world, await saveOrAgain(world, run, { phase: 'settling', since: new Date(world.clock.now()).toISOString() }));
 }
 
-/** A line found its effects moved and nothing failed: the run plans again. With a failure beside it, an event's too, that wins (P7). */
+/** A stale plan is replanned unless a line or an awaited event also failed (P7). */
 async function movedOnly(world: ControlWorld, run: Run): Promise<boolean> {
   const status = statusOf(run, await readLinesOfRound(world.table, run));
   // mutation-point: phase.failure-beats-stale
@@ -141,7 +135,7 @@ async function mustUndo(world: ControlWorld, run: Run): Promise<boolean> {
   return hasDied(run) || mustRollBack(run, await readLinesOfRound(world.table, run));
 }
 
-/** What a tool is at work on is no ground to undo anything from. @throws Again while it is not at its end. */
+/** Rollback must not start while a tool job is running. @throws RetryLater until the jobs have stopped. */
 async function endOwnJobs(world: ControlWorld, run: Run, ledger: readonly LedgerLine[]): Promise<void> {
   const atWork = ownJobs(run, ledger);
   if (atWork.length === 0) return;
@@ -149,7 +143,7 @@ async function endOwnJobs(world: ControlWorld, run: Run, ledger: readonly Ledger
   if (entry.ours) await endRecorded(world, runScope(run), entry.tenure.fence, atWork);
 }
 
-/** Enters rolling back when the run has anything to remove or restore, in any of its rounds. False: there is nothing to undo. */
+/** Starts rolling back the changes of all rounds. Returns false if there are none. */
 async function rollBack(world: ControlWorld, run: Run): Promise<boolean> {
   const scope = runScope(run);
   const head = await readHead(world.table, scope);
@@ -165,10 +159,7 @@ async function rollBack(world: ControlWorld, run: Run): Promise<boolean> {
   return true;
 }
 
-/**
- * What the sweep and late messages find in a phase that is still open: a finished line whose tail was cut off repeats it; a
- * ready line without a live claim is queued; a dependency that is final is taken out of the sets (P2).
- */
+/** Recovers from lost messages: repeats the completion step of finished lines and queues ready lines that have no live claim (P2). */
 async function tendOpenWork(world: ControlWorld, run: Run, open: readonly { line: string; after: readonly string[] }[]): Promise<void> {
   const lines = (await readLinesOfRound(world.table, run)).filter((line) => line.phase === run.phase);
   await publishLockWaits(world, run, lines);

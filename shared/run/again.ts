@@ -1,7 +1,6 @@
 /**
- * The job cannot go on now: its message is handed back and becomes visible again after `seconds`. Never acknowledged (P1.1).
- * `claimed`: somebody else is at it, and may be done sooner; `later`: nothing can come of it before; `unavailable`: an AWS request
- * failed, and the handler logs it and backs off by receive count.
+ * Returns the job's message to the queue for `seconds` without acknowledging it (P1.1). `claimed`: another worker holds the job and may finish
+ * sooner. `later`: an earlier retry is pointless. `unavailable`: an AWS request failed; the handler logs it and backs off by receive count.
  */
 export class Again extends Error {
   override readonly name = 'Again';

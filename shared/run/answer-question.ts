@@ -8,11 +8,10 @@ import { logEvent } from './run-log.ts';
 import type { JobWorld } from './world.ts';
 
 /**
- * One person's answer to a run's question: written first, then the run is woken. Repeated after a crash it wakes the run again; a
- * second answer of the same person changes nothing. Whether the answer counts is the guard's to judge.
- *
- * @param answer with `told` and `at` where a recorded message brought it: when that came in.
- * @returns the answer of that person that stands.
+ * Stores a user's decision, then wakes the run. Safe to repeat: a user's second decision changes nothing. The approval check validates it
+ * later.
+ * @param answer has `told` and `at` if it came from a recorded event.
+ * @returns the user's stored decision.
  */
 export async function answerQuestion(
   world: JobWorld,
@@ -32,7 +31,6 @@ export async function answerQuestion(
 
 export const saidVerdict: Readonly<Record<Decision['verdict'], string>> = { approve: 'approved', reject: 'rejected' };
 
-/** A person answers a question once. The run was woken all the same: it may not have heard the first answer. */
 export function alreadyDecided({ verdict, at }: Decision, { id }: Run): LockkeeperError {
   return new LockkeeperError({
     code: 'ALREADY_DECIDED',
@@ -40,7 +38,7 @@ export function alreadyDecided({ verdict, at }: Decision, { id }: Run): Lockkeep
   });
 }
 
-/** What was taken back stays so, whatever is told of it late. */
+/** A late redelivery does not restore a withdrawn decision. */
 export function takenBack({ verdict, withdrawn = '' }: Decision): LockkeeperError {
   return new LockkeeperError({
     code: 'ALREADY_DECIDED',

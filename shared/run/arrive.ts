@@ -4,24 +4,23 @@ import { saveOrAgain } from './run-store.ts';
 import { toQuestion } from './tell-machine.ts';
 import type { ControlWorld } from './world.ts';
 
-/** A state of the machine that waits with a task token for the controller. */
+/** A Step Functions state that is waiting for the controller to complete its task token. */
 export interface Arrival {
   readonly step: 'ask' | 'guard' | 'replan';
   readonly token: string;
   /** When the state was entered, ISO 8601. */
   readonly entered: string;
-  /** The execution that waits; unknown to what an older version's machine sent. */
+  /** Name of the waiting execution. Absent in messages from older versions. */
   readonly execution?: string;
 }
 
-/** A round that was planned again without its machine began another execution: what the first one still brings is nobody's. */
+/** Replanning can start a new execution, which makes the previous execution's tasks obsolete. */
 export const isLeftBehind = (run: Run, { execution }: Arrival): boolean =>
   execution !== undefined && run.execution !== undefined && execution !== run.execution;
 
 /**
- * Takes in what a state brought, under the step's claim. Messages come late, twice and out of order, so each is judged by the phase it
- * finds: a state that waits for what the run has left behind is told where the run is; one that came in time is remembered until the
- * run has an answer. A question's own token is stored by the step that tends the question.
+ * Handles a state machine task under the step claim. Tasks can arrive late, twice or out of order: one that matches the run's phase is stored,
+ * and any other is completed so the execution catches up. `processApprovalRequest` stores the RequestApproval token.
  */
 export async function arrive(world: ControlWorld, run: Run, arrival: Arrival): Promise<Run> {
   const { phase } = run;
@@ -39,7 +38,7 @@ async function answered(world: ControlWorld, run: Run, { token }: Arrival, next:
   return run;
 }
 
-/** Somebody judged the answers before the machine went on. They are judged again by the guard; without any approval there is nothing to judge. */
+/** Tests only that an approval exists. The approval check validates it. */
 async function hasApproval(world: ControlWorld, run: Run): Promise<boolean> {
   const { q, digest } = questionOf(run);
   return (await readDecisions(world.table, { q, digest, run: run.id })).some(({ verdict }) => verdict === 'approve');
@@ -50,7 +49,7 @@ async function enterGuard(world: ControlWorld, run: Run, { token, entered }: Arr
   return saveOrAgain(world, run, { phase: 'guarding', status: 'open', guard: { token, entered }, since });
 }
 
-/** Remembers a token, only over one whose state was entered earlier: the other is nobody's any more. */
+/** Keeps the token of the most recently entered state, since retries invalidate older tokens. */
 async function remember(world: ControlWorld, run: Run, { step, token, entered }: Arrival): Promise<Run> {
   const name = step === 'guard' ? 'guard' : 'replan';
   const known = run[name];

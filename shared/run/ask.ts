@@ -25,11 +25,11 @@ import { hasApplied, settleAs } from './settle-asked.ts';
 import type { ControlWorld } from './world.ts';
 
 /**
- * Planning is done: what the run would do is put into one document, and people are asked (P7). A plan with refused or broken
- * lines ends the run without a question; one that would write nothing asks nothing and goes on to the guard.
+ * Builds the plan document and requests approval (P7). A plan with blocked or failed lines ends the run. A plan with no changes goes straight
+ * to the approval check.
  */
 export async function ask(world: ControlWorld, run: Run, planned: readonly RunLine[]): Promise<void> {
-  await openEverySecret(world, run, planned); // the redactor must know them before anything is stored
+  await openEverySecret(world, run, planned); // Registers secrets with the redactor before anything is stored.
   const lines = withoutSharedNames(await maskLines(world, planned));
   const since = refusedSince(run, lines);
   if (since) return closeEarly(world, run, 'stale', since.message, since);
@@ -58,7 +58,7 @@ async function askAbout(
   await recordPlanDiffs(world, digest, lines);
   // mutation-point: request.number
   const q = (run.question?.q ?? 0) + 1;
-  // Where nobody decides, the tick is what the run is bound to: it is judged by the guard.
+  // In an unprotected environment the dashboard request authorizes the run. The approval check validates it.
   const asksNobody = !wouldWrite(document) || (run.options.ticked !== undefined && run.protects?.length === 0);
   const expiresAt = (asksNobody ? run.options.ticked?.expiresAt : undefined) ?? world.clock.now() + (run.expiresMs ?? 0);
   const question = { q, digest, expiresAt };
@@ -77,10 +77,7 @@ async function askAbout(
   if (await putQuestion(world, asked)) await driveQuestion(world, asked);
 }
 
-/**
- * A plan that cannot be applied ends its run: nobody is asked about it. What an earlier round applied was approved and stays; then
- * the run settles, so that its receipt says so.
- */
+/** Fails the run without requesting approval. Changes approved in earlier rounds are kept and get a receipt. */
 async function endPlanned(world: ControlWorld, run: Run, lines: readonly RunLine[]): Promise<void> {
   if (await hasApplied(world, run)) return settleAs(world, run, 'failed');
   const stops = await readStops(world, run.id);
@@ -90,7 +87,7 @@ async function endPlanned(world: ControlWorld, run: Run, lines: readonly RunLine
   await close(world, run, report, await storeReport(world, report));
 }
 
-/** Says in `plan.stale` what came of planning again. A problem: what was approved cannot be read, so nobody can say what differs. */
+/** Completes the `plan.stale` records. Returns a problem if the approved plan cannot be read for comparison. */
 async function completeStops(world: ControlWorld, run: Run, document: PlanDocument, digest: string): Promise<Problem | undefined> {
   const before = (await readStops(world, run.id)).find((stop) => stop.replanned === null)?.approved;
   if (!before) return undefined;

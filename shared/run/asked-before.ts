@@ -4,13 +4,11 @@ import { olderAsking } from './open-runs.ts';
 import type { LineReport, MovedLiteral, ReportedQuestion, RunReport } from './report.ts';
 import type { ControlWorld } from './world.ts';
 
-/** As many literals as are told apart: people read the plan itself. */
 const mostTold = 20;
 
 /**
- * Which values that the plan file holds in clear are others than in the question before: this run's own, where the world moved and it asks
- * anew, or that of the older run whose place it takes. Whoever has that one in mind sees both values. Of anything else, and where nothing was
- * asked before, nothing is said: fingerprints tell that a value moved, and not what it is.
+ * Lists the plain-text plan values that changed since the previous approval request of this run, or of the run it supersedes. Other values are
+ * known only by fingerprint and cannot be shown.
  */
 export async function sinceAskedBefore(world: ControlWorld, run: Run, lines: readonly LineReport[]): Promise<ReportedQuestion['earlier']> {
   const earlier = await askedBefore(world, run);
@@ -27,14 +25,14 @@ async function askedBefore(world: ControlWorld, run: Run): Promise<RunReport | u
   return older && askedIn(world, older);
 }
 
-/** What a run has put to people last; undefined where its newest report is another one. */
+/** Returns undefined unless the run's latest report is its approval request. */
 async function askedIn({ objects }: ControlWorld, { report, question }: Run): Promise<RunReport | undefined> {
   const stored = report === undefined ? undefined : await objects.get(report);
   const found = stored && (JSON.parse(stored.body) as RunReport);
   return found?.status === 'awaiting' && found.question?.digest === question?.digest ? found : undefined;
 }
 
-/** Every attribute of which both plans say what it is to be, and at least one of them in clear, otherwise than the other. */
+/** Lists attributes whose planned value differs between the two plans and is plain text in at least one. */
 export function movedLiterals(earlier: readonly LineReport[], now: readonly LineReport[]): MovedLiteral[] {
   const fields = new Map(earlier.flatMap(({ id, changes }) => changes.flatMap(({ key, fields }) => fields.map((field) => [placeOf(id, key, field), field]))));
   return now.flatMap(({ id, changes }) =>

@@ -12,18 +12,16 @@ import { runScope } from './run-scope.ts';
 import type { ControlWorld } from './world.ts';
 
 /**
- * Stores what a question puts to people, before the run is parked: the lines with their changes, the digest, until when, and how often
- * the world moved before. Named by the question and by the attempt of its step, because each attempt has an expiry of its own; the run
- * item says which one counts.
- *
- * @param world whose redactor knows the run's secrets. @returns the object's key.
+ * Stores the report that approvers see. The key includes the step attempt because each attempt has its own expiry; the run item points to the
+ * valid one. The redactor must already know the run's secrets.
+ * @returns the object key.
  */
 export async function storeAsked(world: ControlWorld, run: Run, question: NonNullable<Run['question']>, lines: readonly RunLine[]): Promise<string> {
   const { digest, expiresAt } = question;
   const { approvers, required, allowSelf, channels } = run;
   const ledger = await readLedger(world.table, runScope(run));
   const done = run.round > 1 ? writtenBy(run.id, ledger) : [];
-  // What an approval lets go of, too: a line that left the plan, or a resource that its line wants no more, is nobody's from then on.
+  // Show approvers the resources that this plan will orphan.
   const drift = isRemoval(run.kind) ? [] : orphansOf(ledger, lines).drift;
   const planned = reportOf(run, {
     status: 'awaiting',

@@ -7,17 +7,15 @@ import { readPlanState } from './plan-state.ts';
 import { type DriftItem, isRemoval } from './report.ts';
 import type { ControlWorld } from './world.ts';
 
-/** Puts together what a gated run would do, and stores it under its digest. */
+/** Builds the plan document and stores it under its digest. */
 export async function assemblePlan(world: ControlWorld, run: Run, lines: readonly RunLine[]): Promise<{ document: PlanDocument; digest: string }> {
   const document = documentOf(run, await readPlanState(world, run), lines, (spec) => groupOf(world, run, spec));
   return { document, digest: await storePlan(world.objects, document) };
 }
 
 /**
- * What a gated run would do as one document. Whatever has no order of its own stands in order here: the same world gives the same bytes,
- * however the table lists it, whenever it is read and whatever the run is called.
- *
- * @param redeploys what is deployed with a line's writes, where anything is.
+ * Deterministic: lists are sorted, so the same state gives the same bytes regardless of read order, time or run id.
+ * @param redeploys returns the redeploy group that a line's writes trigger, if any.
  */
 export function documentOf(run: Run, state: PlanDocument['state'], lines: readonly RunLine[], redeploys: (spec: LineSpec) => string | undefined): PlanDocument {
   return {
@@ -59,7 +57,7 @@ const byResource = (a: Drifted, b: Drifted): number => (a.resource === b.resourc
 
 const distinct = <T extends string>(names: readonly T[]): T[] => [...new Set(names)].sort();
 
-/** What the plan file says to keep, by dotted path. */
+/** Dotted paths of the parameters that the plan file marks `keep`. */
 function keptPaths({ params }: Pick<LineSpec, 'params'>): string[] {
   const below = (value: PlanValue, path: string): string[] => {
     if (isKeep(value)) return [path];

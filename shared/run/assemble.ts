@@ -8,7 +8,7 @@ import { driftOfLines, type LineDrift } from './drift-of-lines.ts';
 import type { LineResult, Run, RunLine } from './items.ts';
 import { type DriftItem, isRemoval, type LineReport, type LineStatus, type ManualTodo, type RunReport, type RunStatus } from './report.ts';
 
-/** What a line came to over the phases of its round: an apply that was rolled back shows what was undone. */
+/** Combines a line's apply result with its rollback result. */
 function mergedResult(line: RunLine): LineResult {
   const now = line.result ?? { status: 'skipped', changes: [], outputs: {} };
   const before = line.applied;
@@ -44,15 +44,13 @@ function lineReport(line: RunLine, lines: readonly RunLine[], { inputs: all, ear
   };
 }
 
-/** What a person reads of it: the fingerprint of what was shown stays in the store. */
 function asShown({ shown: _, ...todo }: NonNullable<LineResult['manual']>): ManualTodo {
   return todo;
 }
 
-/** A run that waits for nobody's word any more, although a line of it did. */
 const isOver = (status: RunStatus): boolean => status !== 'partial' && status !== 'awaiting' && status !== 'complete';
 
-/** A step that nobody is to confirm: the run has ended, and a word about it would be refused. The next one asks for it again. */
+/** Removes the confirm command from a manual step, since an ended run would refuse it. */
 function withoutConfirm({ manual, problem, ...line }: LineReport): LineReport {
   if (!manual) return { ...line, ...(problem ? { problem } : {}) };
   const { confirm: _none, ...todo } = manual;
@@ -62,12 +60,11 @@ function withoutConfirm({ manual, problem, ...line }: LineReport): LineReport {
 
 const failing: ReadonlySet<LineStatus> = new Set(['failed', 'blocked', 'error', 'rollback_failed', 'destroy_failed']);
 
-/** What fails a run and rolls nothing back. */
 const outside: ReadonlySet<Code> = new Set(['EXTERNAL_FAILED', 'REDEPLOY_FAILED', 'WAIT_TIMEOUT']);
 
 const hasFailed = ({ status, problem }: LineResult): boolean => failing.has(status) || (problem !== undefined && outside.has(problem.code));
 
-/** The first line that failed its round and says why; lines that were skipped for its sake, and those that wait, are passed over. */
+/** The first failed line that has an error. Ignores waiting lines and skipped dependants. */
 export function firstFailure(lines: readonly RunLine[]): { readonly line: string; readonly problem: Problem } | undefined {
   for (const line of lines) {
     const result = mergedResult(line);
@@ -76,7 +73,7 @@ export function firstFailure(lines: readonly RunLine[]): { readonly line: string
   return undefined;
 }
 
-/** How a round ends, judged by its lines alone (R1.62). A failed outside event fails the run and rolls nothing back. */
+/** Derives the round's status from its stop cause and line results. */
 export function statusOf(run: Run, lines: readonly RunLine[]): RunStatus {
   if (run.stopping?.cause === 'died') return 'failed';
   if (run.stopping?.cause === 'superseded' || run.stopping?.cause === 'cancelled') return run.stopping.cause;
@@ -86,9 +83,9 @@ export function statusOf(run: Run, lines: readonly RunLine[]): RunStatus {
   return results.some((result) => result.status === 'waiting') ? 'partial' : 'complete';
 }
 
-/** Whether a round's failure asks for undoing what the run created: a failed or refused line does, a failed event does not. */
+/** A failed or blocked line triggers rollback. A failed external event does not. */
 export function mustRollBack(run: Run, lines: readonly RunLine[]): boolean {
-  // A step that died between the items of the rollback and its swap has moved results aside already.
+  // A crash while entering rollback may already have moved results to `applied`.
   const statuses = lines.map((line) => (line.applied ?? line.result)?.status);
   return run.kind === 'apply' && (statuses.includes('failed') || statuses.includes('blocked'));
 }
@@ -96,14 +93,14 @@ export function mustRollBack(run: Run, lines: readonly RunLine[]): boolean {
 export interface Closing {
   readonly status: RunStatus;
   readonly lines: readonly RunLine[];
-  /** Of a plan: where the values of its lines come from. */
+  /** For plans: the source of each line's values. */
   readonly inputs?: ReadonlyMap<string, NonNullable<LineReport['inputs']>>;
-  /** By line: labels of what earlier rounds of the run wrote. */
+  /** Labels of resources written in earlier rounds, by line. */
   readonly earlier?: ReadonlyMap<string, readonly string[]>;
   readonly managed: number;
   readonly finishedAt: string;
   readonly drift?: readonly DriftItem[];
-  /** Updates that stand although the run failed. */
+  /** Updates that were not rolled back. */
   readonly notUndone?: readonly string[];
   readonly stays?: readonly string[];
   readonly question?: RunReport['question'];
@@ -113,7 +110,6 @@ export interface Closing {
   readonly recovery?: RunReport['recovery'];
 }
 
-/** A receipt that knows nothing of what the stack did, and the other way round: whoever reads it is told. */
 const besideStack = ({ options: { beside } }: Run): Problem[] =>
   beside === undefined ? [] : [{ code: 'STACK_BYPASSED', message: `It was run with --local, beside the stack ${beside}, whose ledger knows nothing of it.` }];
 
@@ -127,7 +123,6 @@ const unverifiedHead = ({ honoured, commit }: Run): Problem[] =>
         },
       ];
 
-/** Who looks for what they made of it is told that it is gone (R0.17). */
 function deletedThough(lines: readonly RunLine[]): Problem[] {
   const notes = lines.flatMap((line) => {
     const changed = mergedResult(line).notes?.['changedOutside'];
@@ -139,7 +134,6 @@ function deletedThough(lines: readonly RunLine[]): Problem[] {
   }));
 }
 
-/** What a tool did beside what people had approved is said where nobody overlooks it. */
 const didOtherwise = (lines: readonly RunLine[]): Problem[] =>
   lines.flatMap((line): Problem[] => {
     const differs = mergedResult(line).notes?.['differs'];
@@ -168,7 +162,7 @@ const driftOf = (line: RunLine, result: LineResult | undefined): LineDrift => ({
   wants: (result?.changes ?? []).map(({ key }) => key),
 });
 
-/** The report of a round, lines in the order given. */
+/** Builds the report of a round, keeping the given line order. */
 export function reportOf(run: Run, closing: Closing): RunReport {
   const results = closing.lines.map(mergedResult);
   const reason = closing.problem ?? run.problem ?? run.stopping?.problem;

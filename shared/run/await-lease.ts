@@ -7,13 +7,13 @@ import { freedStep, saveRun } from './run-store.ts';
 import { limitLeaseWait } from './wait-limits.ts';
 import type { ControlWorld } from './world.ts';
 
-/** What a run works under, and the run whose lease ran out under it. */
+/** `tookOver` names the previous holder if its lease expired. */
 export interface Held {
   readonly tenure: Tenure;
   readonly tookOver?: string;
 }
 
-/** A run's lease, or undefined when the step ends here, because another run has it: the run comes back when that one is done. */
+/** Acquires the scope's lease. If another run holds it, schedules a retry and returns undefined. */
 export async function awaitLease(world: ControlWorld, run: Run): Promise<Held | undefined> {
   for (;;) {
     const grant = await grantLease(world, runScope(run), run.id, { ttl: run.leaseTtlMs });
@@ -26,7 +26,7 @@ export async function awaitLease(world: ControlWorld, run: Run): Promise<Held | 
 
 export const heldBy = ({ tenure, tookOver }: Extract<Grant, { granted: true }>): Held => (tookOver === undefined ? { tenure } : { tenure, tookOver });
 
-/** One delayed message at a time, for the end of the lease that is in the way; SQS delays by 900 s at most. */
+/** Keeps one delayed message queued for the lease's expiry. SQS allows a delay of at most 900 s. */
 async function comeBack(world: ControlWorld, run: Run, lease: Lease): Promise<void> {
   const now = world.clock.now();
   const { round, phase } = run;

@@ -9,7 +9,7 @@ import { blockIdOf, postOnce, readPosted } from './post-once.ts';
 import type { RunReport } from './report.ts';
 import type { ControlWorld } from './world.ts';
 
-/** Tells those who decided on the plan before it in one sentence what moved. */
+/** Tells the previous plan's approvers what changed, in the card's thread. */
 export async function tellWhatMoved(world: ControlWorld, chat: Chat, run: Run, place: ChatPlace, report: RunReport): Promise<void> {
   const { q, digest } = questionOf(run);
   const stop = (await readStops(world, run.id)).findLast(({ replanned }) => replanned === digest);
@@ -19,7 +19,7 @@ export async function tellWhatMoved(world: ControlWorld, chat: Chat, run: Run, p
   await postOnce(world, chat, run, purpose, place.channel, reply, place.ts);
 }
 
-/** Whoever decided on the question before this one, by the Slack id that policy knows them by, else by their login. */
+/** Returns Slack ids where policy maps them, otherwise GitHub logins. */
 async function peopleBefore(world: ControlWorld, run: Run, digest: string, q: number): Promise<string[]> {
   const decisions = await readDecisions(world.table, { digest, run: run.id, q });
   if (decisions.length === 0) return [];
@@ -29,16 +29,15 @@ async function peopleBefore(world: ControlWorld, run: Run, digest: string, q: nu
   return [...new Set(decisions.map(({ person }) => (person.through === 'slack' ? person.principal : undefined) ?? idOf(person.name) ?? person.name))];
 }
 
-/** Parts of a question's time after which it is said again, each once. What is past both is said once. */
+/** Fractions of the approval period at which to remind. If both have passed, only the later reminder is sent. */
 const reminders = [
   { part: 0.9, purpose: 'late' },
   { part: 0.5, purpose: 'half' },
 ] as const;
 
-/** Says once more that a question is open, when half of its time and nine tenths of it are over. */
 export async function remind(world: ControlWorld, chat: Chat, run: Run, place: ChatPlace): Promise<void> {
   const { q, digest, expiresAt } = questionOf(run);
-  // Approved, and kept waiting by a freeze: there is nobody to remind.
+  // No reminder is needed if the plan is approved and only a freeze blocks it.
   if (run.frozen?.q === q && (run.approvals?.by.length ?? 0) >= (run.required ?? 1)) return;
   const question = await readQuestion(world.table, digest, run.id, q);
   if (!question) return;

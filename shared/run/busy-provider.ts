@@ -14,7 +14,7 @@ export function busySeconds(run: string, line: string, waitedMs: number): number
   return Math.round(Math.min(60, Math.max(6, waitedMs / 4000)) * (1 - jitter));
 }
 
-/** The answer of a requeued line that must not call its provider: its plan is cancelled, or a long pause is not over. Renews the lease meanwhile. */
+/** Skips or defers a requeued line if its plan was cancelled or its provider's rate limit has not ended. Renews the lease meanwhile. */
 export async function heldBack(world: World, run: Run, line: RunLine): Promise<JobAnswer | undefined> {
   const cancelled = isCancelled(run) && run.phase !== 'rolling-back';
   if (cancelled && run.phase === 'planning' && line.deferredSince !== undefined && !runsTool(world, line))

@@ -1,14 +1,10 @@
 import type { LineResult, Run } from './items.ts';
 import { isRemoval, type LineStatus } from './report.ts';
 
-/** What of a line says that something may have been written for it. */
+/** Statuses of lines that may have written to a provider. */
 const touched: ReadonlySet<LineStatus> = new Set(['applied', 'failed', 'rolled_back', 'rollback_failed', 'destroyed', 'destroy_failed', 'waiting']);
 
-/**
- * What is left of a run that a person stopped, and what to type: nothing stays of one that had written nothing.
- *
- * @param stays what earlier rounds applied.
- */
+/** Describes what a cancelled run left behind and which command to run next. @param stays changes applied in earlier rounds. */
 export function cancelledHint({ id, kind }: Pick<Run, 'id' | 'kind'>, results: readonly Pick<LineResult, 'status'>[], stays: readonly string[] = []): string {
   const run = id.slice(0, 12);
   if (stays.length === 0 && !results.some(({ status }) => touched.has(status)))

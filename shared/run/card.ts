@@ -19,9 +19,8 @@ import { shownBy } from './shown-by.ts';
 import type { ControlWorld } from './world.ts';
 
 /**
- * Puts an open question in Slack, where policy says so: its card, once; what moved, below it, where it was asked before; and a reminder at
- * half and at nine tenths of its time. Every step of a parked run comes by here, so that what was late, lost or refused is made up for.
- * Slack holds no truth: whatever it does costs a line in the run's log, never the question.
+ * Posts the approval request's Slack card, thread replies and reminders. Called on every step of a parked run, so missed posts are retried.
+ * Slack errors are logged and never affect the request.
  */
 export async function showCard(world: ControlWorld, run: Run): Promise<void> {
   const { chat } = world;
@@ -39,27 +38,24 @@ export async function showCard(world: ControlWorld, run: Run): Promise<void> {
   });
 }
 
-/** The question was honoured: its card loses its buttons and says who approved. */
+/** Replaces the card's buttons with the approvers' names. */
 export async function showApproved(world: ControlWorld, run: Run, approvedBy: readonly string[]): Promise<void> {
   await change(world, run, async (facts) => approvedCard(shownBy(world, await readAsked(world, run)), { ...facts, approvedBy }));
 }
 
-/** How a round of the run ended, on the card it has; one that never had a question has none. */
+/** Shows the round's result on the card. Runs that never requested approval have no card. */
 export async function showEnd(world: ControlWorld, run: Run, report: RunReport): Promise<void> {
   if (report.status !== 'awaiting') await change(world, run, async (facts) => endedCard(shownBy(world, report), facts));
 }
 
-/** A run at rest whose card does not show that: its last edit did not get through, or the run died on the way to it. */
+/** Updates the card of a paused or finished run, in case its last edit was lost. */
 export async function mendCard(world: ControlWorld, run: Run): Promise<void> {
   if (!world.chat || !run.slack || !run.question || run.report === undefined) return;
   const report = await readAsked(world, run);
   await showEnd(world, run, report.status === 'awaiting' && run.outcome ? { ...report, status: run.outcome } : report);
 }
 
-/**
- * A card was clicked whose question is over: its end may not have reached Slack, or it is one of two, of which the run knows the other.
- * It is shown as things are now. A failure costs nothing but that.
- */
+/** Refreshes a card that was clicked after its request closed: it missed its final edit or is a duplicate. Errors are only logged. */
 export async function showFinal(world: ControlWorld, run: Run, clicked: ChatPlace): Promise<void> {
   const { chat } = world;
   const known = await readPosted(world, run, postedCard);
@@ -72,14 +68,14 @@ export async function showFinal(world: ControlWorld, run: Run, clicked: ChatPlac
   await tried(world, run, () => chat.update(clicked, strayCard(blockIdOf(run, 'stray'))));
 }
 
-/** Posts the card, or edits it where it shows something else. @returns where it lies; undefined: a newer commit's question is shown there by now. */
+/** Posts or updates the card. Returns its location, or undefined if a newer run now owns it. */
 async function put(world: ControlWorld, chat: Chat, run: Run, channel: string, message: ChatMessage): Promise<ChatPlace | undefined> {
   const known = await readPosted(world, run, postedCard);
   if (await takenBy(world, known)) return undefined;
   const place = await postOnce(world, chat, run, postedCard, channel, message);
   const shown = hashOf(message);
   if (known?.shown === shown) return place;
-  // Just posted, it shows it already; found again, nobody knows.
+  // A new post is already current; an existing one may not be.
   if (known) await chat.update(place, message);
   if (known?.shown === undefined) await saveShown(world, run, { card: { run: run.id } });
   await noteShown(world, run, { set: { shown } });
@@ -101,7 +97,7 @@ async function change(world: ControlWorld, run: Run, render: (facts: CardFacts) 
   });
 }
 
-/** The newer run whose card this is by now. One that was to be taken over by a run that died on the way is still its first one's. */
+/** The newer run that took over the card. An interrupted takeover does not count. */
 async function takenBy(world: ControlWorld, known: PostedMessage | undefined): Promise<{ readonly id: string; readonly card: PostedMessage } | undefined> {
   if (known?.passedTo === undefined) return undefined;
   const card = await readPosted(world, { id: known.passedTo }, postedCard);
@@ -109,11 +105,8 @@ async function takenBy(world: ControlWorld, known: PostedMessage | undefined): P
 }
 
 /**
- * Writes down what the card shows after an edit. Slack edits on no condition: whoever stood still before it has written over what a newer run
- * showed there meanwhile, and whoever dies between the two is made up for by the next click.
- *
- *     this run:   reads its card ──────────────────────────▶ edits it ─▶ finds it taken: the newer run shows its own again
- *     newer run:                  takes it over, edits it ─▶
+ * Records the card's content hash after an edit. Slack has no conditional edits, so a slow worker can overwrite a card that a newer run took
+ * over; that run is then asked to render it again. After a crash in between, the next click repairs the card.
  */
 async function noteShown(
   world: ControlWorld,
@@ -128,7 +121,7 @@ async function noteShown(
   await write(world, key, change, present);
 }
 
-/** The run that has the card now shows its own question, or its end, there once more, whatever it takes the card to show. */
+/** Clears the current owner's content hash and wakes that run, forcing it to render the card again. */
 async function showAnew(world: ControlWorld, passed: PostedMessage): Promise<void> {
   const by = await takenBy(world, passed);
   if (!by) return;
@@ -138,10 +131,9 @@ async function showAnew(world: ControlWorld, passed: PostedMessage): Promise<voi
   if (newer) await queueStep(world, newer);
 }
 
-/** How often an edit that failed is tried again by itself, each time after twice as long. A run that is over has no step that would. */
+/** Failed edits are retried with backoff, because a finished run has no further steps that would repair the card. */
 const mostTries = 4;
 
-/** An edit that did not get through, where nothing says that it never will, wakes the run once more. */
 async function orLater(world: ControlWorld, run: Run, { tries = 0 }: PostedMessage, edit: () => Promise<void>): Promise<void> {
   try {
     await edit();
@@ -156,7 +148,7 @@ async function orLater(world: ControlWorld, run: Run, { tries = 0 }: PostedMessa
 
 const passing: ReadonlySet<Code> = new Set(['PROVIDER_AGAIN', 'PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT']);
 
-/** Where the card lies; one whose post nobody knows the end of is looked for. */
+/** Searches the channel if the response to the original post was lost. */
 const placeOf = async (world: ControlWorld, chat: Chat, run: Run, known: PostedMessage) =>
   known.ts === undefined ? chat.find(known.channel, blockIdOf(run, postedCard), attemptOf(world, known)) : { channel: known.channel, ts: known.ts };
 
@@ -172,7 +164,7 @@ async function factsOf(world: ControlWorld, run: Run): Promise<CardFacts> {
   };
 }
 
-/** A stack that Slack was never set up for has nothing to say about it: the policy may be read by several stacks. */
+/** Missing Slack credentials are not an error, because several installations may share one policy. */
 async function tried(world: ControlWorld, run: Run, show: () => Promise<void>): Promise<void> {
   await attempt(world, run, async () => {
     try {

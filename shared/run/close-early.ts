@@ -11,10 +11,7 @@ import { runScope } from './run-scope.ts';
 import { hasApplied, settleAs } from './settle-asked.ts';
 import type { ControlWorld } from './world.ts';
 
-/**
- * Ends a run before any line of its round was worked on: refused, superseded, stale, or with nothing to do. Nothing was written but its
- * own items; what an earlier round applied was approved and stays: then the run settles, so that its receipt says so.
- */
+/** Ends a run before any line of its round has started. If earlier rounds applied approved changes, finalizes the run so they get a receipt. */
 export async function closeEarly(world: ControlWorld, run: Run, status: RunStatus, why: string, problem?: Problem): Promise<void> {
   const reason: Problem | undefined = problem ?? (status === 'complete' ? undefined : { code: status === 'stale' ? 'STALE' : 'SUPERSEDED', message: why });
   if (run.gated && !isUnreadable(problem?.code) && (await hasApplied(world, run))) return settleAs(world, run, status, reason ? { problem: reason } : {});

@@ -18,10 +18,8 @@ import { failStep } from './fail-step.ts';
 import type { ControlWorld } from './world.ts';
 
 /**
- * What one control message asks for: the intake step of an intake or of a person's command, what is due of a run, a look for what was
- * lost, a part of the nightly clean-up, or the line of a tool job that has ended.
- *
- * @throws Again when the message must come back; anything else that is thrown hands it back, too, until it is a dead letter.
+ * Routes a control queue message to its handler.
+ * @throws RetryLater to retry after a delay. Other errors are also retried, until the message is dead-lettered.
  */
 export async function controlStep(world: ControlWorld, message: ControlMessage): Promise<void> {
   if (message.format === 3) return lookForLost(world);
@@ -59,7 +57,6 @@ export async function controlStep(world: ControlWorld, message: ControlMessage):
   }
 }
 
-/** What a state of the machine brought with its message. */
 function arrivalOf(message: Exclude<ControlMessage, { format: 3 | 4 | 5 | 6 | 7 }>): Arrival | undefined {
   if (message.format === 1 || message.step === 'expired' || message.token === undefined || message.entered === undefined) return undefined;
   const { step, token, entered, execution } = message;

@@ -7,14 +7,13 @@ import { queueStep } from './phase.ts';
 import { runLifetime } from './run-log.ts';
 import type { JobWorld } from './world.ts';
 
-/** What starts a run. */
 export type NewRun = Pick<Run, 'intent' | 'repository' | 'plan' | 'environment' | 'scope' | 'commit' | 'branch' | 'options'> & {
   readonly pullRequest?: number;
   readonly triggeredBy?: string;
   readonly retryOf?: string;
 };
 
-/** A run's id: a hash of what started it, so that the same event never starts two (P6). */
+/** Derives the run id from its trigger, so a duplicate event cannot start a second run (P6). */
 export const runIdOf = (start: string, { plan, environment }: { readonly plan: { readonly name: string }; readonly environment: string }): string =>
   createHash('sha256')
     .update(JSON.stringify([start, plan.name, environment]))
@@ -22,16 +21,15 @@ export const runIdOf = (start: string, { plan, environment }: { readonly plan: {
     .slice(0, 32);
 
 /**
- * Records a run, create-only, and queues its first step. A run that is already there is queued again: the step does what is due.
- *
- * @param start what started it: an intake's id, or a fresh id for a person's command.
+ * Creates a run if it does not exist and queues its next step. Safe to repeat.
+ * @param start the inbound event's id, or a fresh id for a user's command.
  */
 export async function createRun(world: Pick<JobWorld, 'table' | 'ids' | 'queues' | 'clock'>, start: string, run: NewRun): Promise<string> {
   const id = runIdOf(start, run);
   const now = world.clock.now();
   const startedAt = new Date(now).toISOString();
   const due = { status: 'open', since: startedAt };
-  // Scans have a list of their own: there are many, and nobody is to look for a release among them.
+  // Scans are frequent, so they are indexed separately from other runs.
   const listed = { repo: run.repository.id, order: `${run.intent === 'drift' ? 'scan' : 'run'}#${startedAt}` };
   const format = run.options.restore ? 5 : formatOf(run);
   const fixed = { ...run, item: 'run', format, id, phase: 'preparing', round: 1, startedAt, ttl: Math.floor(now / 1000) + runLifetime };

@@ -20,7 +20,7 @@ import type { JobWorld } from './world.ts';
 
 const died = (what: string): Problem => ({ code: 'INTERRUPTED', message: `${what} died more often than the queue allows.` });
 
-/** A line's job that died: a job like any other, whose result is failure (P1). A live claim keeps the message. */
+/** Claims a dead-lettered line job and marks it failed (P1). Retries later if another worker holds the claim. */
 export async function deadLine(world: JobWorld, message: LineMessage, problem: Problem = died(`The job of line ${message.line}`)): Promise<void> {
   const run = await readRun(world.table, message.run);
   const line = await readRunLine(world.table, message.run, message.line);
@@ -31,7 +31,7 @@ export async function deadLine(world: JobWorld, message: LineMessage, problem: P
   if (answer === 'moved') return;
   if ('live' in answer) throw new Again(`line ${line.spec.id} is being worked on`, (answer.live - world.clock.now()) / 1000 + 1);
   const status = run.phase === 'rolling-back' ? 'rollback_failed' : run.phase === 'planning' ? 'error' : isRemoval(run.kind) ? 'destroy_failed' : 'failed';
-  // A redeploy that dies undoes nothing, as one that fails (P8).
+  // A crashed redeploy, like a failed one, triggers no rollback (P8).
   const result: LineResult = line.spec.redeploy ? redeployFailed(line.spec, problem.message) : { status, changes: [], outputs: {}, problem };
   world.log.error('a line died', { run: run.id, line: line.spec.id, phase: run.phase, code: problem.code });
   if (!(await saveLine(world, answer.claimed, { result }))) return;
@@ -40,19 +40,19 @@ export async function deadLine(world: JobWorld, message: LineMessage, problem: P
 }
 
 /**
- * A control step that died. The run stops with the error and the controller is woken: open work drains; with none open what the
- * run made is undone, else it settles (P1). A death while rolling back goes to settling; one while settling, or a second one while
- * preparing, ends the run: its lease runs out by itself, and the next run of the scope finishes or undoes what it left.
+ * Handles a dead-lettered control message. The run stops, running lines finish, and the run rolls back or finalizes (P1). A crash during
+ * rollback skips to finalization. A crash during finalization, or a second one while preparing, ends the run: its lease expires and the
+ * scope's next run cleans up.
  */
 export async function deadStep(world: JobWorld, message: ControlMessage): Promise<void> {
-  // The next tick of the schedule asks again.
+  // The schedule sends these messages again.
   if (message.format === 4) return world.log.error('a clean-up died');
   if (message.format === 3) return world.log.error('a look for lost events died');
-  // What it was to show, or to judge, is still marked in the table: the sweep asks again.
+  // The pending work is still marked in the table, so the sweep retries it.
   if (message.format === 5) return world.log.error('a step of the dashboard died', { repository: message.group });
-  // Its schedule has not moved on: the next tick asks for the same scans.
+  // The scan schedule has not advanced, so the same scans are requested again.
   if (message.format === 6) return world.log.error('scans could not be started', { repository: message.group, environment: message.environment });
-  // Its line looks by itself, too.
+  // The line also polls its tool job.
   if (message.format === 7) return world.log.error('the end of a tool job was not told to its line');
   if (isCommandId(message.run)) return answerCommand(world, message.run, 'died', { problem: died('The command') });
   if (isClickId(message.run)) return deadClick(world, message.run);
@@ -60,11 +60,11 @@ export async function deadStep(world: JobWorld, message: ControlMessage): Promis
   if (item?.['kind'] === 'intake') return deadIntake(world, message.run);
   const run = await readRun(world.table, message.run);
   if (!run || run.phase === 'done' || run.phase === 'waiting') return;
-  if (run.stopping?.cause === 'died' && run.stopping.attempt === run.step?.attempt) return retryStep(world, run); // told twice
+  if (run.stopping?.cause === 'died' && run.stopping.attempt === run.step?.attempt) return retryStep(world, run); // Duplicate delivery.
   await stopRun(world, run, died(`The ${run.phase} step`));
 }
 
-/** Stops a run whose control step cannot succeed, as {@link deadStep} describes. */
+/** Stops a run whose control step cannot succeed, as {@link handleDeadStep} describes. */
 export async function stopRun(world: JobWorld, run: Run, problem: Problem): Promise<void> {
   const claimed = await claimStep(world, run);
   world.log.error('a control step died', { run: run.id, phase: run.phase, code: problem.code });
@@ -78,7 +78,7 @@ export async function stopRun(world: JobWorld, run: Run, problem: Problem): Prom
     world.log.info('run ended', { run: run.id, kind: run.kind, status: 'failed', environment: run.environment, scope: run.scope });
     return;
   }
-  // On the way to a question nothing was being written: it ends failed, whoever has the lease by now.
+  // No write was in progress in these phases, so the run ends as failed even if it has lost the lease.
   const ending = next === 'settling' && beforeItsLines.has(run.phase) ? { ending: 'failed' as const } : {};
   const since = run.stopping?.since ?? world.clock.now();
   const stopping = { cause: 'died', round: run.round, phase: run.phase, attempt, problem, since } as const;
@@ -94,7 +94,6 @@ async function retryStep(world: JobWorld, run: Run): Promise<void> {
 
 const beforeItsLines: ReadonlySet<Phase> = new Set(['preparing', 'awaiting', 'guarding']);
 
-/** The phase a run goes on in after one of its steps died. */
 async function afterDeath(world: JobWorld, run: Run): Promise<Phase> {
   const again = run.stopping?.cause === 'died' && run.stopping.phase === run.phase;
   if (run.phase === 'settling') return 'done';
@@ -106,11 +105,11 @@ async function afterDeath(world: JobWorld, run: Run): Promise<Phase> {
 
 async function deadIntake(world: JobWorld, id: string): Promise<void> {
   world.log.error('an intake died', { intake: id });
-  // It stays as it is for GitHub's redelivery, but out of the sweep's list: the sweep would only kill it again.
+  // Keep the event for GitHub's redelivery, but hide it from the sweep, which would only repeat the crash.
   await write(world, runKey(id), { set: { status: 'died' }, remove: ['since'] }, equal('status', 'recorded'));
 }
 
-/** Whoever clicked is told nothing: the question stays, and so do its buttons. */
+/** The user is not notified. The approval request stays open, so they can click again. */
 async function deadClick(world: JobWorld, id: string): Promise<void> {
   world.log.error('a click in Slack died', { delivery: id });
   await closeClick(world, id, 'died');

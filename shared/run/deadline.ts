@@ -2,9 +2,9 @@ import type { WriteGuard } from '../engine/bind.ts';
 import type { Clock } from '../ports/clock.ts';
 import { Again } from './again.ts';
 
-/** A job's own deadline: the earlier of its claim's `until` and its tenure's, on the own clock (P1.2). */
+/** The earlier of the job claim's expiry and the lease deadline, on the local clock (P1.2). */
 export interface Deadline extends WriteGuard {
-  /** Throws unless a write that takes `ms` at most would end before the deadline. The job is then handed back, not failed. */
+  /** Throws RetryLater if a write lasting `ms` could end after the deadline. */
   beforeWrite(ms: number): void;
 }
 

@@ -11,7 +11,7 @@ import type { ReportedDecision } from './report.ts';
 import { logEvent } from './run-log.ts';
 import type { ControlWorld } from './world.ts';
 
-/** Decisions as receipts and people see them. Nobody verified the person at the terminal of an embedded stack. */
+/** Converts decisions for reports and receipts. Local users are not authenticated, so they are marked unverified. */
 export const reportedDecisions = (decisions: readonly Decision[]): ReportedDecision[] =>
   decisions.map(({ verdict, person, at }) => ({
     verdict,
@@ -22,23 +22,21 @@ export const reportedDecisions = (decisions: readonly Decision[]): ReportedDecis
   }));
 
 /**
- * What the answers to a run's question come to now, by who may decide now. Those that do not count are named in the run's log and beside
- * the decision, each once.
- *
- * @param policy of the default branch, where the caller has read it.
+ * Evaluates the run's decisions against the currently eligible approvers. Logs each ignored decision once.
+ * @param policy the default branch's policy, if already loaded.
  */
 export async function judgeAsked(world: ControlWorld, run: Run, policy?: Policy): Promise<Judged> {
   const question = { ...questionOf(run), run: run.id };
   const answers = await readDecisions(world.table, question);
   const decisions = world.codeHost.unverified ? withoutHost(answers) : answers;
   const people = decisions.map(({ person }) => person);
-  // Nobody's word at their own machine hangs on policy.
+  // Local decisions do not depend on policy.
   const known = policy ?? (people.some(({ through }) => through !== 'machine') ? await policyNow(world, run) : policyOf());
   if (known === undefined) return { counted: [], ignored: [] };
   // mutation-point: decision.none-yet
   if (decisions.length === 0) return { counted: [], ignored: [], approvals: { by: [], required: run.required ?? 1 } };
   const judged = judgeDecisions(decisions, await electorateFor(world, known, run, people));
-  // What cannot be known without the host is no news about anybody.
+  // During a GitHub outage eligibility is unknown, so no decision is marked as ignored.
   for (const { decision, code, why } of world.codeHost.unverified ? [] : judged.ignored) {
     const masked = world.redactor.mask(why);
     if (!(await noteIgnored(world, question, decision, masked))) continue;
@@ -48,16 +46,13 @@ export async function judgeAsked(world: ControlWorld, run: Run, policy?: Policy)
   return judged;
 }
 
-/**
- * The answers that can be judged while the host is away: those of AWS principals. A rejection through anything else may count as soon as it
- * answers, so that with one nothing is approved until then.
- */
+/** During a GitHub outage only AWS principals can be verified. An unverifiable rejection may prove valid later, so it blocks all approvals. */
 function withoutHost(answers: readonly Decision[]): Decision[] {
   const blocked = answers.some(({ verdict, person, ignored }) => verdict === 'reject' && person.through !== 'aws' && ignored === undefined);
   return answers.filter(({ verdict, person }) => person.through === 'aws' && !(blocked && verdict === 'approve'));
 }
 
-/** Why one answer does not count now, for whoever gave it; undefined: it counts. The run's own step judges it again, and notes it. */
+/** Explains to a user why their decision does not count, or returns undefined if it does. Stores nothing. */
 export async function whyIgnored(world: ControlWorld, run: Run, decision: Decision): Promise<Problem | undefined> {
   const policy = await policyNow(world, run);
   if (!policy) return { code: 'POLICY_INVALID', message: 'The answer is recorded. While the policy has a mistake in it nobody can decide.' };
@@ -69,7 +64,7 @@ async function ignoredBy(world: ControlWorld, policy: Policy, run: Run, decision
   return judgeDecisions([decision], await electorateFor(world, policy, run, [decision.person])).ignored[0];
 }
 
-/** Notes beside an answer why it does not count, where it does not, so that it stands in nobody's place. Returns whether it stands in none now. */
+/** Marks an ineligible decision as ignored, so a valid one can replace it. Returns whether it is ignored. */
 export async function standsForNothing(world: ControlWorld, run: Run, decision: Decision): Promise<boolean> {
   const policy = await policyNow(world, run);
   const found = policy && (await ignoredBy(world, policy, run, decision));
@@ -77,7 +72,7 @@ export async function standsForNothing(world: ControlWorld, run: Run, decision: 
   return found !== undefined;
 }
 
-/** A mistake in the policy names no approver: nobody's answer counts before it is mended, and the question stays. */
+/** An invalid policy names no approvers, so the request stays open until the policy is fixed. */
 async function policyNow(world: ControlWorld, run: Run): Promise<Policy | undefined> {
   try {
     return await loadPolicy(world, run.repository);
@@ -90,9 +85,8 @@ async function policyNow(world: ControlWorld, run: Run): Promise<Policy | undefi
 }
 
 /**
- * The answers that were judged, none of which can be taken back any more: asked right before anything comes of them (P7).
- *
- * @throws Again when one was withdrawn, or changed, since it was read: all are judged again.
+ * Locks decisions against withdrawal just before the run acts on them (P7).
+ * @throws RetryLater if one changed since it was read.
  */
 export async function sureOf(world: ControlWorld, run: Run, counted: readonly Decision[]): Promise<readonly Decision[]> {
   if (await makeSureOf(world, { ...questionOf(run), run: run.id }, counted, run.step?.attempt ?? 0)) return counted;

@@ -1,13 +1,13 @@
-/** The clock of a wait for a deployment. Events only speed it up: the sweep polls, and a deadline ends it. */
+/** Deployment waits are polled by the sweep and end at a deadline. Events only speed them up. */
 
 import type { LineResult, Run, RunLine } from './items.ts';
 import { readLinesOfRound, saveRun } from './run-store.ts';
 import type { JobWorld } from './world.ts';
 
 const HOURS = 2;
-/** Room for a queued build and a rebuild, ms. */
+/** In ms. Long enough for a queued build and a rebuild. */
 export const longestDeployWait = HOURS * 3_600_000;
-/** The round has just asked the provider, so polling starts this much later, ms. */
+/** In ms. The round has just queried the provider, so the first poll can wait. */
 export const firstPollAfter = 60_000;
 
 const awaitedLine = (result: LineResult | undefined): string | undefined =>

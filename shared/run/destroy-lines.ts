@@ -3,9 +3,8 @@ import type { LineSpec } from './items.ts';
 import type { PhaseLine } from './phase.ts';
 
 /**
- * The lines of a ledger that hold something, as a destroy or rollback works on them: what stands on a line goes before it
- * (R1.67). Built from the ledger alone; the plan may be gone. Lines remember what they needed when they were last prepared,
- * so those of different plans may name each other in a circle: the reference that closes it is left out.
+ * Orders ledger lines for a destroy or rollback, dependants first. Uses only the ledger, since the plan file may be gone. Dependencies
+ * recorded by different plan versions can form a cycle; the closing edge is dropped.
  */
 export function destroyLines(ledger: readonly LedgerLine[], holds: (line: LedgerLine) => boolean = (line) => line.entries.length > 0): PhaseLine[] {
   const held = ledger.filter(holds);
@@ -16,7 +15,6 @@ export function destroyLines(ledger: readonly LedgerLine[], holds: (line: Ledger
   });
 }
 
-/** Line → the lines that stand on it, without circles. */
 function standingOn(held: readonly LedgerLine[]): ReadonlyMap<string, readonly string[]> {
   const needs = withoutCircles(new Map(held.map((line) => [line.line, line.needs])));
   const standing = new Map<string, string[]>(held.map((line) => [line.line, []]));
@@ -24,7 +22,7 @@ function standingOn(held: readonly LedgerLine[]): ReadonlyMap<string, readonly s
   return standing;
 }
 
-/** Depth first, without recursion: a reference into the path that is being walked is dropped. */
+/** Iterative depth-first search that drops back edges. */
 function withoutCircles(needs: ReadonlyMap<string, readonly string[]>): ReadonlyMap<string, readonly string[]> {
   const kept = new Map<string, string[]>([...needs.keys()].map((line) => [line, []]));
   const state = new Map<string, 'open' | 'closed'>();

@@ -2,18 +2,14 @@ import { identityHash } from '../ledger/identity.ts';
 import type { RunLine } from './items.ts';
 import type { DriftItem } from './report.ts';
 
-/** What one line met. */
 export interface LineDrift {
   readonly line: RunLine;
   readonly drift: readonly DriftItem[];
-  /** Keys of everything it wants. */
+  /** Keys of the resources that the line declares. */
   readonly wants: readonly string[];
 }
 
-/**
- * The drift that the lines of a run met. What one of them wants is not unmanaged, whoever found it lying there, and what several found
- * is one thing (R0.2).
- */
+/** Merges the drift of all lines. An unmanaged resource is listed once, and not at all if another line declares it. */
 export function driftOfLines(lines: readonly LineDrift[]): DriftItem[] {
   const wanted = new Set(lines.flatMap(({ line, wants }) => wants.map((key) => identityIn(line, key))));
   const told = new Set<string>();

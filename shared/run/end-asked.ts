@@ -18,10 +18,7 @@ import { readLinesOfRound } from './run-store.ts';
 import { hasApplied, settleAs } from './settle-asked.ts';
 import type { ControlWorld } from './world.ts';
 
-/**
- * Ends a run at its question: rejected, expired, died, or another run took its place. What an earlier round applied was approved and
- * stays; then the run settles, so that its receipt says so.
- */
+/** Ends a run that is waiting for approval. Changes approved in earlier rounds are kept and get a receipt. */
 export async function endAsked(
   world: ControlWorld,
   run: Run,
@@ -35,7 +32,7 @@ export async function endAsked(
   else await endWithoutTrace(world, problem ? { ...run, problem } : run, status, answers);
 }
 
-/** Why what enough people approved ran out all the same: a freeze kept it, or nobody came to let it go on in time. */
+/** The error for an approved plan that expired, either during a freeze or before it could be applied. */
 export const ranOut = (run: Run, freeze?: Freeze): Problem =>
   freeze
     ? frozenProblem(freeze, run.options.ticked ? undefined : run)

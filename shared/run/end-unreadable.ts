@@ -4,7 +4,7 @@ import type { Run } from './items.ts';
 import { readRun } from './run-store.ts';
 import type { ControlWorld } from './world.ts';
 
-/** Ends a run with the code where it turns out, before any line of it is at work, that nobody can say what its scope manages. */
+/** Runs `step`, and fails the run if the scope's stored state proves unreadable before any line has started. */
 export async function orEndUnreadable(world: ControlWorld, run: Run, step: () => Promise<void>): Promise<void> {
   try {
     await step();

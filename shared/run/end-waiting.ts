@@ -11,10 +11,8 @@ import { readRunLines, saveRun } from './run-store.ts';
 import type { ControlWorld } from './world.ts';
 
 /**
- * Ends a run that waits for an event: another one took its place, or a person stopped it. It settled when it began to wait, so that the chain
- * of receipts has all that it did; this is only its end. What another run took over is that one's to show.
- *
- * @returns whether it has ended: one that was resumed meanwhile goes on.
+ * Ends a superseded or cancelled run that is waiting for an event. Its receipt was already written when the wait began.
+ * @returns false if the run was resumed meanwhile.
  */
 export async function endWaiting(world: ControlWorld, run: Run, status: 'superseded' | 'cancelled', problem: Problem | undefined): Promise<boolean> {
   const lines = (await readRunLines(world.table, run.id)).filter((line) => line.round === run.round);
@@ -24,7 +22,7 @@ export async function endWaiting(world: ControlWorld, run: Run, status: 'superse
   const key = await storeReport(world, report);
   if (status === 'cancelled') await publish(world, run, report);
   else await publishSuperseded(world, run, report);
-  // Before its end: whoever comes back here after a death finds it ended, and looks no further.
+  // Delete secrets first: a retry after a crash does not revisit an ended run.
   await forgetSecrets(world, run);
   if (status === 'cancelled') await dropOpenRuns(world, runScope(run), [run.id]);
   const ended = { phase: 'done' as const, outcome: status, status, report: key, ...told };

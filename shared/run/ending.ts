@@ -19,12 +19,12 @@ import { freedStep, readRunLines, saveOrAgain } from './run-store.ts';
 import { dismissMachine, tellMachine } from './tell-machine.ts';
 import type { ControlWorld } from './world.ts';
 
-/** The final status, then whatever of the machine waits for it, then the lease: its release is the last write of the step (P3). Sealed values go first. */
+/** Ends a run: deletes its secrets, saves the final status, releases the state machine and then the lease (P3). */
 export async function close(world: ControlWorld, run: Run, report: RunReport, key: string, lines: readonly RunLine[] = []): Promise<void> {
   await forgetSecrets(world, run);
   const retryAt = retryOf(world, run, report);
   const due = retryAt === undefined ? {} : { since: new Date(retryAt).toISOString(), resumeAt: retryAt };
-  // Let go on while the host was silent, it may well end so: the sweep tells it again when the host answers.
+  // After a break-glass approval GitHub may still be down, so the sweep publishes the result again later.
   const untold = run.honoured?.head === undefined ? {} : { untold: true as const, status: 'untold', since: new Date(world.clock.now()).toISOString() };
   const problem = report.problem ? { problem: report.problem } : {};
   const change = {
@@ -38,13 +38,13 @@ export async function close(world: ControlWorld, run: Run, report: RunReport, ke
     ...problem,
   };
   await noteEnd(world, run, report);
-  // Whoever loses this swap must not release the lease: the run is somebody else's to end.
+  // If this save loses, another step ends the run and releases the lease.
   await saveOrAgain(world, run, change, 'since' in change ? ['cursor'] : ['since', 'cursor']);
   await logEvent(world, run, 'settled', { detail: report.status });
   world.log.info('run ended', { run: run.id, kind: report.kind, status: report.status, environment: run.environment, scope: run.scope });
   if (report.stops !== undefined) await announceStops(world, run);
   await announce(world, report);
-  // One the guard has honoured was closed then, and its state left.
+  // A consumed request was already closed by the approval check.
   const asks = run.question && run.honoured?.q !== run.question.q;
   // mutation-point: request.close-on-finalize
   if (run.question && asks) await closeQuestion(world, { ...run.question, run: run.id });
@@ -55,10 +55,7 @@ export async function close(world: ControlWorld, run: Run, report: RunReport, ke
   await lookAfterEnd(world, run, report);
 }
 
-/**
- * A round that waits: noted as open, its lease given back, and the head's notes looked at once more, because the event may
- * have come while nobody waited for it (P5).
- */
+/** Pauses a run until an external event. Releases the lease and rechecks the head's event notes, since the event may already have arrived (P5). */
 export async function wait(world: ControlWorld, run: Run, report: RunReport, key: string): Promise<void> {
   await forgetSecrets(world, run, 'wait');
   await addOpenRun(world, runScope(run), run.id);
@@ -81,9 +78,9 @@ export async function wait(world: ControlWorld, run: Run, report: RunReport, key
   await afterWait(world, waiting);
 }
 
-/** What follows a run's `waiting`, and is repeated by whoever finds it so: a death in between must not lose the event. */
+/** Repeated on every step of a waiting run, so a crash cannot lose the event. */
 export async function afterWait(world: ControlWorld, waiting: Run): Promise<void> {
-  // Under the lease still: whoever has it next uses up the notes that it finds.
+  // Read before releasing the lease, because the next holder consumes the notes.
   const head = await readHead(world.table, runScope(waiting));
   await releaseAndWake(world, waiting);
   // mutation-point: deployment.check-notes
@@ -92,7 +89,7 @@ export async function afterWait(world: ControlWorld, waiting: Run): Promise<void
 
 const ended = (run: Run, report: RunReport, key: string) => ({ outcome: report.status, report: key, step: freedStep(run) });
 
-/** Tells the bus that a run has ended. Nobody decides by it, so a bus that does not answer costs a line in the log. */
+/** The event is informational, so bus errors are only logged. */
 async function announce(world: ControlWorld, { run, kind, status, repository, environment, scope, commit }: RunReport): Promise<void> {
   try {
     await world.bus.announce('run.settled', { run, kind, status, repository, environment, scope, commit });
@@ -102,8 +99,8 @@ async function announce(world: ControlWorld, { run, kind, status, repository, en
 }
 
 /**
- * A destroy that failed is tried again by the sweep, less and less often, at most daily (P4). So is a run that died before it
- * could ask its host whether it is one. One of the nightly clean-up is not: the next night makes another.
+ * When the sweep should retry a failed pull request destroy, or a run that crashed before learning whether it is one (P4). Clean-up runs are
+ * not retried; the next night starts a new one.
  */
 function retryOf(world: ControlWorld, run: Run, report: RunReport): number | undefined {
   const unasked = run.stopping?.cause === 'died' && run.kind === undefined && run.intent === 'follow';
@@ -112,7 +109,7 @@ function retryOf(world: ControlWorld, run: Run, report: RunReport): number | und
   return world.clock.now() + untilNextRound(run.round);
 }
 
-/** Keeps a complete apply in the sweep's index while no build has taken what it wrote. */
+/** Keeps a complete apply in the sweep's index until a build has picked up its values. */
 function watchOf(world: ControlWorld, run: Run, report: RunReport, lines: readonly RunLine[]): { status?: string; since?: string; watchUntil?: number } {
   const retriable = report.kind === 'apply' && report.status === 'complete' && !run.options.ticked && run.honoured?.head === undefined;
   if (!retriable || world.stack === 'embedded' || !lines.some(({ result }) => result?.buildPending)) return {};

@@ -9,27 +9,24 @@ import { runLifetime } from './run-log.ts';
 import { claimMargin, freeStep, type RunChange, readRunLines, saveRun } from './run-store.ts';
 import type { JobWorld } from './world.ts';
 
-/** What a run is about to work on. */
 export interface Entering {
   readonly phase: LinePhase;
   readonly lines: readonly PhaseLine[];
-  /** What the swap changes beside the phase. */
+  /** Other run fields to save with the phase. */
   readonly change: RunChange;
-  /** Fence of the lease it works under; 0 without one. */
+  /** The lease's fence, or 0 without a lease. */
   readonly fence: number;
-  /** Makes what else a line needs before it starts. */
+  /** Creates any other items that a line needs before it starts. */
   readonly alsoPut?: (spec: LineSpec) => Promise<void>;
 }
 
-/** How many lines' items are put before the step looks at its time. */
+/** Lines written between checks of the remaining time. */
 const batchSize = 16;
 
 /**
- * Items, then the swap, then the queue (P2). The items are put under the step's claim and before the swap: no line of the phase
- * can be at work yet. A step whose time is up keeps its place, valid for this work and this fence, and queues itself again:
- * undefined. So does one that a swap by somebody else overtook, by throwing.
- *
- * @throws Again when the run moved on meanwhile.
+ * Writes the phase's line items, swaps the phase, then queues the ready lines, in that order (P2). If time runs short, saves a cursor, queues
+ * another step and returns undefined.
+ * @throws RetryLater if the run changed meanwhile.
  */
 export async function enterPhase(world: JobWorld, run: Run, entering: Entering): Promise<Run | undefined> {
   const { phase, fence, change } = entering;
@@ -51,7 +48,7 @@ export async function enterPhase(world: JobWorld, run: Run, entering: Entering):
   return swapped;
 }
 
-/** Puts what is not yet of this round and phase, from `start` on; the line to go on from when half of the step's time is gone. */
+/** Writes line items from index `start`. Returns the index to resume at if half the step's time is used. */
 async function putItems(world: JobWorld, run: Run, { phase, lines, alsoPut }: Entering, start: number): Promise<number | undefined> {
   const halfTime = (run.step?.until ?? 0) - claimMargin - world.timing.functionTimeout / 2;
   const known = new Map((await readRunLines(world.table, run.id)).map((line) => [line.spec.id, line]));
@@ -71,11 +68,7 @@ async function putItems(world: JobWorld, run: Run, { phase, lines, alsoPut }: En
   return undefined;
 }
 
-/**
- * A step that comes late must not put the items of its phase over those of a later one (P1.2): what it reads of the lines by then is theirs.
- *
- * @throws Again when its claim could run out while it writes.
- */
+/** Stops a slow step from overwriting the items of a later phase (P1.2). @throws RetryLater if its claim could expire during the write. */
 function refuseLate({ clock, timing }: JobWorld, { id, step }: Run): void {
   if (step && clock.now() + timing.storeTimeout > step.until) throw new Again(`a step of run ${id} is late`, 0);
 }
@@ -112,7 +105,7 @@ async function putLine(world: JobWorld, run: Run, spec: LineSpec, phase: LinePha
   await write(world, key, change, all(equal('round', known.round), equal('phase', known.phase)));
 }
 
-/** What the line applied, with the ids it meant: what it is rolled back by is made of its ledger alone, and says them no more. */
+/** Copies the resolved account into the result, because the rollback spec is built from the ledger and lacks it. */
 function withAccount({ spec }: RunLine, result: LineResult): LineResult {
   const account = result.account ?? spec.account;
   return account ? { ...result, account } : result;

@@ -7,23 +7,21 @@ import { digestPrefix } from './questions.ts';
 import type { RunReport } from './report.ts';
 import type { ControlWorld } from './world.ts';
 
-/** A stored plan, whoever it was put to, and what they were shown of it. */
 export interface AskedPlan {
   readonly digest: string;
   readonly document: PlanDocument;
   /** Oldest first. */
   readonly questions: readonly Question[];
-  /** What was shown with its newest question, masked. Absent where that is older than 90 days, or was asked by an earlier version. */
+  /** The masked report of the latest approval request. Absent after 90 days, or if an older version made the request. */
   readonly shown?: RunReport;
 }
 
 type Reads = Pick<ControlWorld, 'table' | 'objects'>;
 
 /**
- * The one plan of a repository whose digest begins so: among its open questions and what its latest runs have asked, or any of it by its
- * whole digest. It is hashed again before anything of it is believed.
- *
- * @throws LockkeeperError USAGE for what is no beginning of a digest, and when several begin so; NOT_FOUND; PLAN_CORRUPT; RECEIPT_VERSION.
+ * Finds a plan and verifies its digest. A prefix matches open approval requests and recent runs; a full digest matches any plan of the
+ * repository.
+ * @throws LockkeeperError USAGE for an invalid or ambiguous prefix; NOT_FOUND; PLAN_CORRUPT; RECEIPT_VERSION.
  */
 export async function findPlan(reads: Reads, repository: string, wanted: string): Promise<AskedPlan> {
   const prefix = digestPrefix(wanted);

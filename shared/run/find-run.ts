@@ -4,11 +4,7 @@ import { latestRuns, latestScans } from './latest-runs.ts';
 import { readRun } from './run-store.ts';
 import type { JobWorld } from './world.ts';
 
-/**
- * The run of that id, or the only one of the latest whose id begins so.
- *
- * @throws LockkeeperError NOT_FOUND; USAGE when several begin so.
- */
+/** Finds a run by id, or a recent run by id prefix. @throws LockkeeperError NOT_FOUND; USAGE if the prefix is ambiguous. */
 export async function findRun(store: Pick<JobWorld, 'table'>, repository: string, wanted: string): Promise<Run> {
   const exact = await readRun(store.table, wanted);
   if (exact?.repository.id === repository) return exact;
@@ -21,7 +17,7 @@ export async function findRun(store: Pick<JobWorld, 'table'>, repository: string
   throw new LockkeeperError({ code: 'USAGE', message, hint: 'Give more of the id.' });
 }
 
-/** Plans and runs are named alike: whoever gives the one for the other is told which run asks about that plan. */
+/** Plan digests look like run ids, so the error names the right run if the user gave a digest. */
 function noRun(wanted: string, runs: readonly Run[]): LockkeeperError {
   const message = `There is no run ${JSON.stringify(wanted)} here.`;
   const asks = wanted.length >= 12 ? runs.find(({ question }) => question?.digest.startsWith(wanted.toLowerCase())) : undefined;

@@ -8,12 +8,9 @@ import { readRunLines } from './run-store.ts';
 import type { JobWorld } from './world.ts';
 
 /**
- * Deletes a run's set of secrets, and with it the salt of its key: nothing that its lines sealed can be opened any more. They live no longer
- * than the round that needed them, but for outputs that are given once: a line that waits for something else has no other way to them, so the
- * salt stays, and what other lines sealed is taken away. A step that comes late takes nothing away from what goes on by now: neither from a
- * later round, nor, where it parks the run, from the lines that an answer has let go on.
- *
- * @param after `plan`: the run asks, and only what its plan needed goes; `wait`: it has another round.
+ * Deletes the run's secrets and key salt, which makes its encrypted outputs unreadable. If a waiting line still needs a one-time output, keeps
+ * the salt and deletes the other outputs instead. Writes are conditional, so a slow step cannot delete the secrets of a later round or phase.
+ * @param after `plan`: the run is requesting approval. `wait`: the run will have another round.
  */
 export async function forgetSecrets(world: JobWorld, run: Run, after: 'plan' | 'wait' | 'end' = 'end'): Promise<void> {
   const key = sealedKey(run.id);
@@ -23,7 +20,7 @@ export async function forgetSecrets(world: JobWorld, run: Run, after: 'plan' | '
   const lines = after === 'end' && hasOwnKey ? [] : await readRunLines(world.table, run.id);
   const sealed = lines.filter((line) => line.sealed !== undefined);
   const awaited = after === 'end' ? [] : sealed.filter((line) => isAwaited(line, lines));
-  // An older version sealed what lines gave under the stack's key: that is not deleted with the set.
+  // Older versions encrypted outputs with the installation's key, so those must be deleted explicitly.
   if (awaited.length > 0 || !hasOwnKey)
     await unseal(
       world,
@@ -35,7 +32,7 @@ export async function forgetSecrets(world: JobWorld, run: Run, after: 'plan' | '
   await write(world, key, awaited.length > 0 ? { remove: ['sealed'] } : { delete: true }, any(lacks('round'), below('round', run.round), ofThisRound));
 }
 
-/** Takes away what these lines sealed, of this round and what its step knows of it. */
+/** Skips lines that have advanced to a later round or phase. */
 async function unseal(world: JobWorld, run: Run, after: 'plan' | 'wait' | 'end', lines: readonly RunLine[]): Promise<void> {
   const isPast = ({ round, phase }: RunLine) => round < run.round || (round === run.round && (after !== 'plan' || phase === 'planning'));
   await inBatches(lines.filter(isPast), ({ spec, round, phase }) =>
@@ -43,7 +40,7 @@ async function unseal(world: JobWorld, run: Run, after: 'plan' | 'wait' | 'end',
   );
 }
 
-/** Whether a line that waits for something else needs what this one was given once. */
+/** Whether a waiting line refers to a one-time output of this line. */
 const isAwaited = ({ spec, result }: RunLine, lines: readonly RunLine[]): boolean =>
   lines.some(
     (other) =>

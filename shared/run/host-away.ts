@@ -7,20 +7,20 @@ import { write } from '../table/write.ts';
 import type { Run } from './items.ts';
 import type { ControlWorld } from './world.ts';
 
-/** How long the host must have been silent before anything goes on without it, ms: a hiccup opens nothing. */
+/** How long GitHub must be unavailable before break-glass approval is allowed. */
 export const silence = 5 * 60_000;
-/** How far apart two looks may lie that are one silence, ms: what happened in a longer gap nobody saw. */
+/** Failed probes further apart than this count as separate outages. */
 const oneSilence = 3 * 60_000;
 
-/** A step's look at its host, and what it came to. */
+/** Ports whose code host records whether its calls got a response. */
 export interface WatchedHost {
   readonly world: ControlWorld;
-  /** Whether a failure was the host's silence. One that refuses (403, 404, a rate limit) is not away. */
+  /** Refusals (403, 404, rate limits) are not outages. */
   readonly away: (error: unknown) => boolean;
   readonly wasSilent: () => boolean;
-  /** It was asked, and left no question without an answer; a refusal is one. */
+  /** At least one call was made, and every call got a response. */
   readonly hasAnswered: () => boolean;
-  /** The policy that was read, where it was: its text, absent where the default branch has none. */
+  /** Undefined if the policy was not read. `text` is absent if the default branch has no policy file. */
   readonly policy: () => { readonly text?: string } | undefined;
 }
 
@@ -70,23 +70,19 @@ export function watchedHost(world: ControlWorld): WatchedHost {
   };
 }
 
-/** The silence as it is known now: it began with the first of the looks that lie near each other. */
+/** Records a failed probe, extending the current outage or starting a new one. */
 export function silenceOf({ away }: Run, now: number): NonNullable<Run['away']> {
   return away && now - away.last <= oneSilence ? { since: away.since, last: now } : { since: now, last: now };
 }
 
 export const isLong = ({ since, last }: NonNullable<Run['away']>): boolean => last - since >= silence;
 
-/** How often a run looks whether the host answers, s. */
 export const nextLook = 60;
 
-/** Whether a look says something that the one before it did not: messages that come at once must not each bring the next. */
+/** Stops duplicate messages from each scheduling their own probe. */
 export const isNextLook = ({ away }: Run, now: number): boolean => away === undefined || now - away.last >= (nextLook * 1000) / 2;
 
-/**
- * A look that was answered ends the silence: two hiccups are not one outage. It leaves the run's version, so that no step at work loses its own
- * write to it; over a silence that has begun since, it only makes that one longer.
- */
+/** Resets the outage timer after a response. Leaves the run's version unchanged so concurrent steps can still save. A race can only delay break-glass. */
 export async function endSilence(world: ControlWorld, { id, away }: Run): Promise<void> {
   if (away) await write(world, runKey(id), { remove: ['away'] }, present);
 }

@@ -20,16 +20,16 @@ import type { Ticked } from '../ticks/ticked.ts';
 import type { DriftItem, LineStatus, ManualTodo, RunKind, RunStatus } from './report.ts';
 import type { Waiting } from './tell-machine.ts';
 
-/** Where a run stands. Advanced by compare-and-swap on the run item alone. */
+/** Changed only by compare-and-swap on the run item. */
 export type Phase = 'preparing' | 'planning' | 'awaiting' | 'guarding' | 'applying' | 'waiting' | 'rolling-back' | 'settling' | 'done';
-/** The phases in which lines are worked on. */
+/** The phases that run line jobs. */
 export type LinePhase = 'planning' | 'applying' | 'rolling-back';
 
-/** Why a run stops. `failed` holds for its round; the others until the end, and no phase swap clears them (P1). */
+/** Why a run is stopping. `failed` and `stale` last for one round; other causes are permanent (P1). `died` means a control step was dead-lettered. */
 export interface Stopping {
   readonly cause: 'failed' | 'stale' | 'superseded' | 'cancelled' | 'died';
   readonly round: number;
-  /** The phase in which a step died, and the attempt by which the death was written down: without a later one it is the same death. */
+  /** The phase and step attempt of a crash, used to recognize duplicate dead letters. */
   readonly phase?: Phase;
   readonly attempt?: number;
   readonly problem?: Problem;
@@ -38,54 +38,54 @@ export interface Stopping {
 }
 
 export interface RunOptions {
-  /** Overwrite what was edited outside, and nothing else (R0.10): in every line, or in these. */
+  /** Overwrite changes made outside Lockkeeper, in all lines or the listed ones. */
   readonly reconcile?: boolean | readonly string[];
-  /** The line whose lift this run was made for: what the lift lets it take over, it may, and no other run may. */
+  /** The line whose adoption override started this run. Only this run may use the override. */
   readonly adopt?: string;
-  /** The line whose acceptance this run was made for: where nothing was shown before, what the run finds edited is what was accepted. */
+  /** The line whose `accept` override started this run. If no drift was shown earlier, the drift this run finds is accepted. */
   readonly accept?: string;
-  /** Lines whose resources are deleted and made anew. */
+  /** Lines whose resources are deleted and recreated. */
   readonly recreate?: readonly string[];
-  /** Started by the nightly clean-up: it removes what its pull request or branch left, or nothing. */
+  /** Started by the nightly clean-up. The run may only destroy. */
   readonly cleanUp?: true;
-  /** A plan of what merging this pull request's commit would do: read-only, with no secret and with credentials that can only read. */
+  /** Previews the effect of merging a pull request, with read-only credentials and no secrets. */
   readonly afterMerge?: true;
-  /** Of a prune: the run whose creations it removes, in the place of orphans. */
+  /** Prune only: remove the resources this run created instead of orphans. */
   readonly undo?: string;
   /** With `undo`: also restore the values that run updated. */
   readonly restore?: true;
-  /** Of a prune: the one line whose orphans it removes. Absent: those of every line. */
+  /** Prune only: limit removal to this line's orphans. */
   readonly only?: string;
-  /** Of a run that shows first what it would do: whether it is to do it. */
+  /** Without this, a prune or recovery only shows a preview. */
   readonly confirmed?: true;
-  /** Of a scan (kind `drift`): what started it, and which lines it looks at. */
+  /** Scans only: the trigger and the lines to scan. */
   readonly scan?: ScanOptions;
-  /** Started by a tick of the dashboard, and bound to what was ticked. */
+  /** The dashboard request that started the run and limits its changes. */
   readonly ticked?: Ticked;
   /** What to do while another run holds the lease. */
   readonly busy: 'wait' | 'fail';
-  /** The deployed stack that the repository names, and that this run was made beside (`--local`). */
+  /** The installation that this run bypassed with `--local`. */
   readonly beside?: string;
 }
 
 /** The item `RUN#<id>` / `META`. */
 export interface Run {
   readonly id: string;
-  /** What was asked for. `follow`: whatever the pull request's present state demands, judged under the lease (P6). */
+  /** The requested kind. `follow` becomes an apply or a destroy, depending on the pull request or branch as read under the lease (P6). */
   readonly intent: 'follow' | RunKind;
-  /** What it turned out to be; set by prepare. */
+  /** The actual kind, set while preparing. */
   readonly kind?: RunKind;
   readonly repository: Repository;
-  /** `object`: the bucket's copy of a plan file that lies in no commit (a person's working tree). */
+  /** `object` is the bucket key of an uncommitted plan file. */
   readonly plan: { readonly name: string; readonly path: string; readonly object?: string; readonly hash?: string };
   readonly environment: string;
   readonly scope: string;
   readonly commit: string;
   readonly branch: string;
   readonly pullRequest?: number;
-  /** GitHub login of whoever made what started it, where that was a person: they decide nothing about it. */
+  /** GitHub login of the user who triggered the run. Used to refuse self-approval. */
   readonly triggeredBy?: string;
-  /** The run it is a retry of: somebody looks for what becomes of it. */
+  /** Id of the run that this run retries. */
   readonly retryOf?: string;
   readonly options: RunOptions;
   /** From the plan file: a failure also restores updated values. */
@@ -94,98 +94,92 @@ export interface Run {
   readonly round: number;
   readonly stopping?: Stopping;
   readonly step?: { readonly attempt: number; readonly until: number };
-  /** Where putting the items of a phase goes on: valid for that kind of work, under that fence. */
+  /** Progress in writing a phase's items. Valid only for the same phase and fence. */
   readonly cursor?: Cursor;
-  /** Until when a run that waits for the lease has a delayed message of its own, epoch ms. */
+  /** When the queued lease retry message is due, epoch ms. */
   readonly waitsUntil?: number;
   /** When the run began to wait for the lease in this round and phase, epoch ms. */
   readonly leaseWait?: { readonly round: number; readonly phase: Phase; readonly since: number };
   readonly outcome?: RunStatus;
-  /** How it ends once it has settled, where its lines do not say so: rejected or expired after an earlier round applied something. */
+  /** Overrides the status derived from the lines, for example after a rejection in a later round. */
   readonly ending?: RunStatus;
-  /** The answers that ended it so. */
+  /** The decisions that led to `ending`. */
   readonly answers?: readonly Decision[];
   readonly problem?: Problem;
   readonly warnings?: readonly Problem[];
   readonly tookOver?: string;
-  /** It ended while the host was silent, and its surfaces do not say so yet. */
+  /** The run ended during a GitHub outage and its result is not published yet. */
   readonly untold?: true;
-  /** Object that holds its newest report. */
+  /** Object key of the latest report. */
   readonly report?: string;
-  /** It writes in a protected environment: planned first, applied only as approved. */
+  /** The run plans first and applies only approved effects. */
   readonly gated?: true;
-  /** The protected environments it writes: who decides is said for each. */
+  /** The protected environments that the run writes to. */
   readonly protects?: readonly string[];
-  /** How long its lease stands without renewal, ms, where the policy says so: as it was when it was prepared. */
+  /** Lease duration from policy when the run was prepared. */
   readonly leaseTtlMs?: number;
-  /** How long its questions stay open, ms: the policy's when it was planned. */
+  /** Lifetime of approval requests, from policy at planning time. */
   readonly expiresMs?: number;
-  /** Whom the policy named as approvers when it was planned, for people to see. Who may decide is judged by the policy of that moment. */
+  /** Approvers at planning time, for display only. Decisions are validated against current policy. */
   readonly approvers?: readonly string[];
-  /** Where in Slack its questions are put, as the policy said when it was planned. Absent: nowhere. */
+  /** Where to post approval requests, from policy at planning time. */
   readonly slack?: SlackPlace;
-  /** How many people had to approve by that policy, and whether one's own counted. For people to see, too. */
+  /** `required` (number of approvals) and `allowSelf` are for display only. */
   readonly required?: number;
   readonly allowSelf?: boolean;
   /** The channels that policy allowed when the plan was made, for display only. Absent: all. */
   readonly channels?: readonly ApprovalChannel[];
-  /** Who has approved question `q` so far, where that is not enough: as it was last judged. */
+  /** Partial approvals of request `q`, as last evaluated. */
   readonly approvals?: { readonly q: number; readonly by: readonly string[]; readonly required: number };
-  /**
-   * What the host said when it was planned, for a guard that cannot ask it: the object, and the SHA-256 of what lies there; `policy`: of the policy
-   * in it, as it was read last.
-   */
+  /** The GitHub snapshot for break-glass approval: its object key, its SHA-256 and the hash of the policy it contains. */
   readonly seen?: { readonly object: string; readonly hash: string; readonly policy?: string };
-  /** Since when the host has not answered any look, and when that was last seen, epoch ms. */
+  /** First and latest failed probe of the current GitHub outage, epoch ms. */
   readonly away?: { readonly since: number; readonly last: number };
-  /** The freeze that keeps question `q` from being applied, as it was last shown. */
+  /** The freeze that blocks request `q`, as last published. */
   readonly frozen?: Freeze & { readonly q: number };
-  /** The question its present plan is put in, or was; numbered over the run. */
+  /** The latest approval request. `q` is its sequence number within the run. */
   readonly question?: { readonly q: number; readonly digest: string; readonly expiresAt: number };
-  /** What the guard honoured: judged once, under the lease (P7). An empty list of decisions: there was nothing to decide. */
+  /** The approval consumed by the approval check (P7). `decisions` is empty if none was required. */
   readonly honoured?: {
     readonly q: number;
     readonly digest: string;
     readonly decisions: readonly Decision[];
     readonly expiresAt: number;
     readonly fence: number;
-    /** The round whose guard honoured it: a later one asks whether it has run out. */
+    /** The round that consumed the approval. Later rounds check its expiry again. */
     readonly round: number;
-    /** An earlier round has let go what was approved: a freeze stops it no more. */
+    /** An earlier round started applying, so a freeze no longer stops the run. */
     readonly begun?: true;
-    /** The host did not answer: nobody could see that the commit is still what is to be released. */
+    /** Break-glass: GitHub could not confirm that the commit was still the latest. */
     readonly head?: 'unverified';
   };
-  /**
-   * The question whose decision is rechecked, in which round, and under which fence; `holds`: the fresh plan came to the same. While its
-   * round is planned the run is on its way back to the guard, and not to a question.
-   */
+  /** The recheck of request `q`. `holds` is set once the fresh plan has matched the approved plan. */
   readonly recheck?: { readonly q: number; readonly round: number; readonly fence: number; readonly holds?: true };
-  /** The fence under which its last round that applied anything was let go, while a later one is planned. */
+  /** Fence of the last round that applied changes, kept while a later round plans. */
   readonly appliedUnder?: number;
-  /** Its row stands on the repository's dashboard, as policy said when it was prepared. */
+  /** The run appears on the dashboard. */
   readonly board?: true;
-  /** The execution of the state machine that drives its questions. */
+  /** Name of the Step Functions execution that handles the run's approval requests. */
   readonly execution?: string;
-  /** What the Guard and Replan states wait with, until they are answered. */
+  /** Task tokens of the Guard and Replan states. */
   readonly guard?: Waiting;
   readonly replan?: Waiting;
-  /** The files of commits that its stacks are made of, by commit. */
+  /** Source archives for stack lines, by commit. */
   readonly sources?: Readonly<Record<string, SourceOf>>;
-  /** Of a scan: how far what it saw is known; see {@link AsOf}. */
+  /** Scans only: see {@link AsOf}. */
   readonly asOf?: AsOf;
-  /** Of a scan: policy wants nobody told of new drift. */
+  /** Scans only: policy disables notifications of new drift. */
   readonly silent?: true;
-  /** Scans look at its scope: at its end it says what it saw of the lines itself. */
+  /** Drift scans cover this scope, so the run updates the scan results when it ends. */
   readonly watched?: true;
-  /** Of a plan: the scope whose entries an apply would take over first. */
+  /** Plans only: the scope whose ledger entries an apply would take over. */
   readonly predecessor?: string;
   readonly startedAt: string;
   /** When the sweep may start another round by itself (a provider's pause, a failed destroy), epoch ms. */
   readonly resumeAt?: number;
   /** When the run began to wait for a deployment, epoch ms, by approval request and awaited line. Kept across rounds. */
   readonly deployWaits?: Readonly<Record<string, number>>;
-  /** Of a complete run whose redeploy is still due: until when the sweep follows the build, epoch ms. */
+  /** For a complete run with a pending redeploy: when the sweep stops polling the build, epoch ms. */
   readonly watchUntil?: number;
   readonly version: string;
 }
@@ -197,42 +191,42 @@ export interface Cursor {
   readonly fence: number;
 }
 
-/** What a worker needs to know of its line, fixed when the run is prepared. */
+/** The input of a line job, fixed when the run is prepared. */
 export interface LineSpec {
   readonly id: string;
-  /** Its place in the order of the plan. */
+  /** Position in the plan. */
   readonly order: number;
   readonly adapter: string;
   readonly op: string;
   readonly params: Params;
   readonly provider: ProviderBlock;
-  /** The provider block resolved to ids; absent when that failed: the worker tries again. */
+  /** The provider block resolved to ids. If absent, the worker resolves it. */
   readonly account?: Readonly<Record<string, string>>;
-  /** The environment its op says it writes. */
+  /** The environment that the line writes to. */
   readonly writes?: string;
   readonly needs: readonly string[];
-  /** In a gated run: the effects that were approved for it. Its fresh ones must be among them right before its first write. */
+  /** Approved effects. Just before its first write, the line checks that its fresh effects are a subset of these. */
   readonly approved?: readonly Effect[];
-  /** Of a plan that shows what a merge would do: why the line is not looked at before. */
+  /** Merge previews only: why the line cannot be planned before the merge. */
   readonly deferred?: string;
-  /** What the op's preflight found. */
+  /** An error from the op's preflight check. */
   readonly refusal?: Problem;
   readonly warnings?: readonly Problem[];
-  /** Paths of attributes whose live values policy lets people see. */
+  /** Attribute paths whose live values policy allows to be displayed. */
   readonly shows?: readonly string[];
-  /** What policy lets differ of it. */
+  /** Policy's drift ignore rules for this line. */
   readonly ignores?: readonly IgnoreRule[];
-  /** The first of the lines that would look at the same place for what nobody manages: it looks for all of them. */
+  /** This line lists unmanaged resources on behalf of all lines with the same provider location. */
   readonly lists?: true;
   /** Lines that wait for this one in the present phase. */
   readonly dependants: readonly string[];
-  /** It is no line of the plan, but the redeploy of what these lines write; `group` is the op's word for what is deployed (P8). */
+  /** Marks a synthetic line that redeploys after `lines` have written. `group` identifies the deployment target (P8). */
   readonly redeploy?: { readonly group: string; readonly lines: readonly string[]; readonly afterRestore?: true };
-  /** The redeploy of what it writes: that one gives its external outputs. */
+  /** The redeploy line that provides this line's external outputs. */
   readonly redeployedBy?: string;
-  /** Redeploys whose outputs it needs. */
+  /** Redeploy lines whose outputs this line needs. */
   readonly awaits?: readonly string[];
-  /** Of a line that is a stack. `saved`: the plan that was approved. */
+  /** Stack lines only. `saved` is the approved plan file. */
   readonly stack?: StackSpec & { readonly saved?: KeptObject };
   readonly links?: StackLinks;
 }
@@ -247,15 +241,15 @@ export interface StackLinks {
   readonly usedOutputs: readonly string[];
 }
 
-/** What the tool of a stack is given, as policy said when the line was prepared. */
+/** Tool settings for a stack line, from policy at prepare time. */
 export interface StackSpec {
   /** Environment → id of the backend that its `TF_CLI_ARGS_init` selects. Absent if no environment selects one. */
   readonly backends?: Readonly<Record<string, string>>;
-  /** Variables of its environment, in clear. */
+  /** Plain-text environment variables. */
   readonly env: Readonly<Record<string, string>>;
   /** Variable → address of the secret that it is set to. */
   readonly secrets: Readonly<Record<string, string>>;
-  /** ARNs of the roles of a plan and of an apply. Absent: none. */
+  /** ARNs of the IAM roles to assume for plan and apply. */
   readonly planRole?: string;
   readonly applyRole?: string;
   readonly timeLimitMs: number;
@@ -263,33 +257,31 @@ export interface StackSpec {
   readonly show: readonly string[];
 }
 
-/** An encrypted object of the bucket, with what opens it sealed under the long-lived key. */
+/** An encrypted bucket object. `sealed` is its data key, encrypted with the long-lived key. */
 export interface KeptObject {
   readonly object: string;
   readonly sealed: string;
-  /** SHA-256, hex, of what is inside. */
+  /** Hex SHA-256 of the plaintext. */
   readonly sha256: string;
 }
 
-/** The files of a commit, or why there are none. */
+/** A commit's source archive, or the error that prevented creating it. */
 export type SourceOf = KeptObject | { readonly problem: Problem };
 
-/** What the job of a stack leaves for the jobs after it, and for whoever looks closer. */
 export interface StackResult {
-  /** Path and workspace: which stack of its repository it is. */
+  /** Path and workspace, which identify the stack in its repository. */
   readonly key: string;
-  /** The saved plan, where people are asked about it. */
+  /** The saved plan, if the run requires approval. */
   readonly saved?: KeptObject;
-  /** The tool's own words, masked: with what opens them, for people who may read this item and the bucket. Shown nowhere else. */
+  /** Masked tool output and its key. Reading it requires access to both this item and the bucket. */
   readonly words?: SealedObject;
   /** The complete diff of the plan, under the same access rule as `words`. */
   readonly diff?: SealedObject;
   readonly warnings?: readonly Problem[];
-  /** Which version of the tool it was. */
+  /** The tool's version. */
   readonly version?: string;
 }
 
-/** What a job makes of its line. */
 export interface LineResult {
   readonly status: LineStatus;
   readonly changes: readonly ShownChange[];
@@ -302,60 +294,58 @@ export interface LineResult {
   readonly waitingFor?: string;
   readonly waitingOn?: string;
   readonly notes?: Readonly<Record<string, string>>;
-  /** What a person has to do, and the fingerprint of exactly that: a confirmation is bound to it. */
+  /** A manual step. Confirmations are bound to the `shown` fingerprint. */
   readonly manual?: ManualTodo & { readonly shown: Fingerprint };
-  /** The provider's ids that the job resolved itself, because prepare could not. */
+  /** Provider ids resolved by the job because the prepare step could not. */
   readonly account?: Readonly<Record<string, string>>;
-  /** The outside event its external outputs come from has failed: lines that need them are skipped with this. */
+  /** The awaited external event failed. Lines that need its outputs are skipped with this error. */
   readonly externalFailed?: Problem;
-  /** Fingerprints of the outputs that its resources gave once, when they were made: those of their making in this run, too. */
+  /** Fingerprints of one-time outputs, which a provider returns only on creation. */
   readonly once?: Readonly<Record<string, Fingerprint>>;
-  /** What a plan of a gated run would do, as people approve it. */
+  /** Planned writes, for the plan document. */
   readonly effects?: readonly Effect[];
-  /** The resources it would leave as they are, for the same plan. */
+  /** Unchanged resources, for the plan document. */
   readonly seen?: readonly Effect[];
-  /** What was edited outside and a person has left as it is, by resource. */
+  /** Drift that a user has accepted, by resource. */
   readonly accepted?: readonly Accepted[];
-  /** What of its resources policy lets differ: the key of one, or `key#path`. */
+  /** Differences that policy ignores, as `key` or `key#path`. */
   readonly ignored?: readonly string[];
-  /** What a plan's line names, to be compared with what the other lines name. */
+  /** Resources that the line declares, used to detect conflicts between lines. */
   readonly names?: readonly NamedResource[];
-  /** Of a scan: what it saw of the line's resources. */
+  /** Scans only: the state of the line's resources. */
   readonly scanned?: ScannedLine;
-  /** Its effects were not among the approved ones, or the round was over: nothing was written, and the run is planned again. */
+  /** The plan was stale. The line wrote nothing and the run replans. */
   readonly moved?: true;
-  /** What a destroy or a rollback left where it is, each with the reason. */
+  /** Resources that a destroy or rollback left in place, with reasons. */
   readonly kept?: readonly string[];
-  /** Of a redeploy that was started: lines whose writes it deploys. */
+  /** Redeploys only: the lines whose writes are being deployed. */
   readonly redeployed?: readonly string[];
-  /** Of a redeploy: the build that is to take the values has not finished. */
+  /** Redeploys only: the build has not finished. */
   readonly buildPending?: true;
-  /** When the provider wants to be asked again, epoch ms. */
+  /** When the provider allows the next request, epoch ms. */
   readonly resumeAt?: number;
-  /** Of a line that is a stack. */
   readonly stack?: StackResult;
 }
 
-/** One resource that a planned line names. */
 export interface NamedResource {
-  /** Hash of its identity. */
+  /** Identity hash. */
   readonly identity: string;
   readonly label: string;
-  /** The line would write it. */
+  /** The line would write to the resource. */
   readonly writes?: true;
-  /** It is in the line's ledger. */
+  /** The resource is in the line's ledger. */
   readonly owns?: true;
-  /** It is another line's, and this one keeps whatever that makes of it. */
+  /** Another line manages the resource; this line uses `keep`. */
   readonly keeps?: true;
 }
 
-/** What a job answers: a result, with the sensitive outputs that other lines need; or after how many seconds it comes back. */
+/** A line's result with the sensitive outputs that other lines need, or a request to retry after `later` seconds. */
 export type JobAnswer = { readonly result: LineResult; readonly secret?: Readonly<Record<string, Scalar>> | undefined } | Requeue;
 
 export interface Requeue {
   readonly later: number;
   readonly pollingSince?: number;
-  /** The answer of a busy provider that named no time. A back-off replaces `later`. */
+  /** The error of a busy provider that gave no retry time. Backoff replaces `later`. */
   readonly busy?: string;
   /** For the result, if the deadline has passed. */
   readonly notes?: Readonly<Record<string, string>>;
@@ -367,13 +357,13 @@ export interface RunLine {
   readonly spec: LineSpec;
   readonly round: number;
   readonly phase: LinePhase;
-  /** Only grows, over phases and rounds. */
+  /** Never reset between phases or rounds. */
   readonly attempt: number;
   readonly until: number;
   readonly result?: LineResult;
   /** The apply's result, kept while the line is rolled back. */
   readonly applied?: LineResult;
-  /** Sensitive outputs that its job has seen, sealed under the run's own key, which is deleted when the round is over. */
+  /** Sensitive outputs, encrypted with the run's key, which is deleted when the round ends. */
   readonly sealed?: string;
   /** When a provisioning poll began, epoch ms. */
   readonly pollingSince?: number;
@@ -381,38 +371,36 @@ export interface RunLine {
   readonly deferredSince?: number;
   /** The end of a provider's pause that is longer than one message delay, epoch ms. */
   readonly notBefore?: number;
-  /** The tool job that plans it in its present round and phase (P9). */
+  /** The tool job that plans the line in this round and phase (P9). */
   readonly tool?: ToolRecord;
-  /** Planning it was begun anew, because a job of it came to nothing. `tries`: how often, for conditions. */
+  /** Retry state after a planning tool job gave no result. `tries` repeats the count for conditional writes. */
   readonly again?: Retried;
   readonly tries?: number;
   /** Who holds its tool's lock, which job found that, and how long that job took. Empty once the wait is over. */
   readonly lockWait?: { readonly holder?: string; readonly token?: string; readonly attemptMs?: number };
-  /** Of a stack in a scan: how it was before its look began. */
+  /** Scans only: the stack's activity before the scan began. */
   readonly quiet?: Quietness;
 }
 
-/** Whether nobody was at work on a line, and what a later look is told from this one by. */
+/** `quiet`: no run was working on the line. `mark` is compared later to detect activity in between. */
 export interface Quietness {
   readonly quiet: boolean;
   readonly mark: string;
 }
 
-/** Whether what the run plans at present is a recheck of what was approved. */
 export const isRechecking = ({ phase, round, recheck }: Pick<Run, 'phase' | 'round' | 'recheck'>): boolean =>
   (phase === 'preparing' || phase === 'planning') && recheck?.round === round && recheck.holds === undefined;
 
-/** Whether what a run's lines would write is worked out as people approve it: they are asked, or shown boxes that stand for it. */
+/** Approval requests and dashboard checkboxes both need the lines' effects. */
 export const namesEffects = ({ gated, kind }: Pick<Run, 'gated' | 'kind'>): boolean => gated === true || kind === 'drift';
 
-/** The question of a run that has been asked about. */
+/** Only valid once the run has requested approval. */
 export const questionOf = (run: Run): NonNullable<Run['question']> => run.question as NonNullable<Run['question']>;
 
 /**
- * A run's item. Format 2 is that of intents which code that knows format 1 alone would take for an apply, format 3 that of a prune which undoes
- * a run, and which older code would take for one of every orphan, or a plan of what a merge would do, for which it would open secrets, and format 4
- * that of a scan, or of what a tick is bound to, which it would take for an apply of everything: it refuses them, and the message comes back until newer code takes it.
- * Format 5 is `undo --restore`, for which older code would delete without restoring.
+ * Validates a run item. A higher format makes older code refuse a run that it would misread, so the message is retried until newer code takes
+ * it. 2: prune and recover (read as apply). 3: undo (read as a full prune) and merge previews (would resolve secrets). 4: scans and dashboard
+ * requests (read as a full apply). 5: `undo --restore` (would delete without restoring).
  */
 export function runOf(item: Item): Run {
   refuseDamaged(

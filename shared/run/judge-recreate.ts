@@ -8,8 +8,8 @@ import { runScope } from './run-scope.ts';
 import type { ControlWorld } from './world.ts';
 
 /**
- * Why the lines that are to be recreated cannot be: only what Lockkeeper made in this scope is deleted and made anew (R1.81). A line that holds
- * nothing is simply made: the run before may have come no further than the delete.
+ * Only resources that Lockkeeper created in this scope can be recreated. An empty line is allowed, since an earlier attempt may have stopped
+ * after the delete.
  */
 export async function judgeRecreate(world: Pick<ControlWorld, 'table'>, run: Run, lines: readonly Pick<ActiveLine, 'id'>[]): Promise<Problem | undefined> {
   const { recreate = [] } = run.options;

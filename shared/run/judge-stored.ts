@@ -16,9 +16,7 @@ async function newestReceipt(world: ControlWorld, run: Run): Promise<LatestRecei
 }
 
 /**
- * Before anything of a run begins: its scope's newest receipt, head and ledger can be read, and a scope that has a receipt has a head. What is
- * damaged, newer or gone is never "nothing managed" (R1.83).
- *
+ * Checks that the scope's latest receipt, head and ledger are readable, so damaged or missing state is never mistaken for an empty scope.
  * @throws LockkeeperError RECEIPT_CORRUPT, RECEIPT_VERSION, LEDGER_LOST.
  */
 export async function judgeStored(world: ControlWorld, run: Run): Promise<void> {
@@ -28,8 +26,7 @@ export async function judgeStored(world: ControlWorld, run: Run): Promise<void> 
 }
 
 /**
- * The same under the lease, where nobody empties a ledger line meanwhile: each line under which the newest receipt has something is there.
- *
+ * Checks that every non-empty line of the latest receipt is still in the ledger. Call under the lease.
  * @throws LockkeeperError RECEIPT_CORRUPT, RECEIPT_VERSION, LEDGER_LOST.
  */
 export async function judgeLedger(world: ControlWorld, run: Run): Promise<void> {

@@ -21,19 +21,17 @@ export interface LoadedPlan {
   readonly rollback?: 'restore' | undefined;
   readonly lines: readonly ActiveLine[];
   readonly warnings: readonly Problem[];
-  /** The policy of the repository's default branch, as it is now. */
+  /** The current policy of the default branch. */
   readonly policy: Policy;
   /** The text of both files. */
   readonly source: { readonly plan: string; readonly policy?: string };
 }
 
-/** What says which plan file is meant, and for which release. */
 export type Planned = Pick<Run, 'repository' | 'plan' | 'environment' | 'scope' | 'commit' | 'branch' | 'pullRequest'>;
 
 /**
- * Reads the plan file at the run's commit, checks it, and makes the lines this run works on.
- *
- * @throws LockkeeperError with the first mistake; `details.problems` holds them all.
+ * Reads the plan file at the run's commit, validates it against policy and returns its active lines.
+ * @throws LockkeeperError with the first error; `details.problems` lists all.
  */
 export async function loadPlan(world: ControlWorld, run: Planned): Promise<LoadedPlan> {
   const { bytes, hash, rollback, lines, warnings } = await readLines(world, run);
@@ -56,11 +54,7 @@ export async function loadPlan(world: ControlWorld, run: Planned): Promise<Loade
   return { hash, rollback, lines, warnings: [...warnings, ...(await policyChanged(world, run)), ...doubts], policy, source };
 }
 
-/**
- * The plan file at a commit, and the lines of it that a run there would work on.
- *
- * @throws LockkeeperError as {@link loadPlan}, but for what policy says.
- */
+/** Like {@link loadPlan}, without the policy checks. */
 export async function readLines(
   world: ControlWorld,
   run: Planned,
@@ -73,7 +67,7 @@ export async function readLines(
   return { bytes, hash: plan.hash, rollback: plan.rollback, lines, warnings: [...warnings, ...hostNameWarnings(plan, contextOf(run))] };
 }
 
-/** What the parameters of one line may take in its item, beside what a run writes there. */
+/** Leaves room for the result in the line's table item. */
 const largestParams = 200 * 1024;
 
 function refuseLargeLines(lines: readonly ActiveLine[]): void {
@@ -100,18 +94,14 @@ function manyProblems(problems: readonly Problem[]): LockkeeperError {
   return new LockkeeperError(more.length === 0 ? first : { ...first, details: { ...first.details, problems } });
 }
 
-/** The protected environments that a run writes: its own, or one that a line's op writes. With any, people decide first (R1.25, R1.26). */
+/** The protected environments that the run or any of its lines writes to. If there are any, the run requires approval. */
 export function protectedBy(world: ControlWorld, run: Planned, { policy, lines }: LoadedPlan): string[] {
   const writes = (line: ActiveLine) => world.registry.find(line.adapter, line.op)?.writesEnvironment(line.params, line.provider, contextOf(run));
   const written = new Set([run.environment, ...lines.map((line) => writes(line) ?? run.environment)]);
   return [...written].filter((environment) => isProtected(policy, environment)).sort();
 }
 
-/**
- * Reads the plan; a mistake in it, or a refusal, ends the run before anything else happens (R1.42): undefined.
- *
- * @param end what else its end takes, with the masked problem, before it.
- */
+/** Loads the plan. If it is invalid or denied by policy, fails the run and returns undefined. */
 export async function loadOrEnd(world: ControlWorld, run: Run, end?: (problem: Problem) => Promise<void>): Promise<LoadedPlan | undefined> {
   try {
     return await loadPlan(world, run);
@@ -125,6 +115,6 @@ export async function loadOrEnd(world: ControlWorld, run: Run, end?: (problem: P
   }
 }
 
-/** Mistakes of the plan and refusals end the run; a host or store that does not answer is tried again. */
+/** Plan and policy errors end the run. Infrastructure errors are retried. */
 const endsTheRun = (problem: Problem): boolean =>
   !['INTERNAL', 'CODE_HOST', 'STORE_UNREACHABLE'].includes(problem.code) && !problem.code.startsWith('PROVIDER_');

@@ -7,11 +7,9 @@ import type { Repository } from '../ports/code-host.ts';
 import type { ControlWorld } from './world.ts';
 
 /**
- * The policy of a repository: `lockkeeper.yaml` at the tip of its default branch, whatever a pull request says of it. Without the
- * file the defaults hold. Neither a mistake in it nor a branch that cannot be read falls back to them.
- *
- * @throws LockkeeperError POLICY_INVALID with the first mistake, `details.problems` holds them all; what the host throws when the
- * branch cannot be read.
+ * Loads `lockkeeper.yaml` from the tip of the default branch, never from a pull request. Defaults apply only if the file is absent, not if it
+ * is invalid or unreadable.
+ * @throws LockkeeperError POLICY_INVALID (`details.problems` lists all errors), or the code host's error.
  */
 export async function loadPolicy(world: PolicyWorld, repository: Repository): Promise<Policy> {
   return policyOfText(world, await policyText(world, repository));
@@ -19,11 +17,11 @@ export async function loadPolicy(world: PolicyWorld, repository: Repository): Pr
 
 type PolicyWorld = Pick<ControlWorld, 'codeHost'> & Partial<Pick<ControlWorld, 'timing'>>;
 
-/** What the file's text comes to. @throws LockkeeperError POLICY_INVALID. */
+/** @throws LockkeeperError POLICY_INVALID. */
 export const policyOfText = ({ timing }: Pick<PolicyWorld, 'timing'>, text: string | undefined): Policy =>
   policyFrom(text, timing ? { leastLeaseMs: timing.leastLeaseTtl ?? Math.min(usualLeastLeaseMs, timing.leaseTtl) } : {});
 
-/** The file's text; undefined where the branch has none. @throws as loadPolicy, but for the file's own mistakes. */
+/** Returns undefined if the default branch has no policy file. */
 export async function policyText({ codeHost }: PolicyWorld, repository: Repository): Promise<string | undefined> {
   const tip = await codeHost.defaultTip(repository);
   if (tip === undefined) return undefined;

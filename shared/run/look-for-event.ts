@@ -29,7 +29,7 @@ export async function readOnlyCall(world: ControlWorld, run: Run, line: RunLine)
   return callFor(world, run, line, await resolveSet(world.secrets, run.environment, [], variables, world.redactor), readsOnly);
 }
 
-/** Asks the provider once for each awaited line. A provider that does not answer is asked again by the next poll. */
+/** Polls the provider once per awaited line. Provider errors are left to the next poll. */
 async function eventHappened(world: ControlWorld, run: Run): Promise<boolean> {
   const lines = await readLinesOfRound(world.table, run);
   const awaited = new Set(lines.flatMap(({ result }) => (result?.status === 'waiting' && result.waitingFor === 'deploy' ? (result.waitingOn ?? []) : [])));

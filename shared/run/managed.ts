@@ -3,7 +3,7 @@ import { ledgerPrefix, scopePartition } from '../table/keys.ts';
 import type { Run } from './items.ts';
 import { runScope } from './run-scope.ts';
 
-/** How many resources the run's scope manages now, whatever comes of the run. A line that cannot be read is one at least: it is not nothing. */
+/** An unreadable ledger line counts as one resource, so the scope never looks empty. */
 export async function managedNow({ table }: { readonly table: Table }, run: Run): Promise<number> {
   const items = await table.query(scopePartition(runScope(run)), ledgerPrefix);
   return items.reduce((count, { entries }) => count + (Array.isArray(entries) ? entries.length : 1), 0);

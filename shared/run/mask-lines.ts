@@ -4,12 +4,8 @@ import { saveLine } from './run-store.ts';
 import type { World } from './world.ts';
 
 /**
- * The lines of a round as they may be shown, and stored again where that differs: a line that ended before another one's provider marked a
- * value could not know it. Read its end with every sensitive output of the round registered (`openEverySecret`).
- *
- *     masked ──▶ crash here, or the answer lost ──▶ masked again: the same
- *
- * A line that has moved on meanwhile is left to whoever moved it.
+ * Masks stored line results again, since a line may have finished before another line revealed a secret. Call `registerRunSecrets` first.
+ * Idempotent; does not overwrite a line that changed meanwhile.
  */
 export async function maskLines(world: World, lines: readonly RunLine[]): Promise<RunLine[]> {
   const shown: RunLine[] = [];
@@ -27,7 +23,7 @@ async function maskLine(world: World, line: RunLine): Promise<RunLine> {
   return { ...line, ...change };
 }
 
-/** An output that carries a secret is stored as a sensitive one. */
+/** An output that contains a secret is stored as sensitive (null). */
 function masked(world: World, result: LineResult): LineResult {
   const shown = Object.entries(result.outputs).map(([name, value]) => [name, world.redactor.contains(String(value)) ? null : value]);
   return { ...maskedResult(world, result), outputs: Object.fromEntries(shown) };

@@ -4,8 +4,8 @@ import type { LineResult } from './items.ts';
 import type { World } from './world.ts';
 
 /**
- * A line's result as it may be shown, but for its outputs. Effects stay: they hold names and fingerprints alone, and are compared letter by letter; a
- * secret that happens to read `create` must not make what was approved look like something else. So do names of objects, and what opens them.
+ * Masks a result except for its outputs, effects and object keys. Effects hold only names and fingerprints and are compared exactly, so a
+ * secret that happens to be `create` must not alter them.
  */
 export function maskedResult(world: World, { outputs, problem, effects, seen, scanned, stack, ...rest }: LineResult): LineResult {
   const named = {

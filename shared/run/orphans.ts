@@ -10,14 +10,12 @@ export interface Orphans {
   readonly drift: readonly DriftItem[];
 }
 
-/** A line that was looked at, or, in a plan, says what it wants. */
+/** Statuses for which a line's result lists all its desired resources. */
 const observed: ReadonlySet<string> = new Set(['applied', 'unchanged', 'create', 'update', 'adopt']);
 
 /**
- * Entries that no line wants any more: their line is gone from the plan, or it ran and does not name them (R0.6, R1.61).
- * Ours become orphans and stay until an explicit removal, and so does what was adopted and written over; what was adopted alone is
- * forgotten. A line that did not run keeps its
- * entries as they are (R1.82). Pure.
+ * Finds ledger entries that the plan no longer declares. They become orphans and stay until explicitly removed. A line that did not run keeps
+ * its entries. Pure.
  */
 export function orphansOf(ledger: readonly LedgerLine[], lines: readonly RunLine[]): Orphans {
   const byId = new Map(lines.map((line) => [line.spec.id, line]));
@@ -38,21 +36,20 @@ function unwantedIn(line: LedgerLine, ran: RunLine | undefined): ReadonlySet<str
   const result = ran.applied ?? ran.result;
   if (!result || !observed.has(result.status)) return new Set();
   const account = result.account ?? ran.spec.account ?? {};
-  // What a stack changes are its resources: what the ledger holds of it is the stack.
+  // The ledger records a stack as one entry, not its individual resources.
   const keys = result.stack ? [result.stack.key] : result.changes.map(({ key }) => key);
   const wanted = new Set(keys.map((key) => identityHash({ adapter: ran.spec.adapter, account, key })));
   return new Set(line.entries.map(identityHash).filter((identity) => !wanted.has(identity)));
 }
 
 /**
- * What was adopted, and a deed that nothing takes back, leave nothing that anybody would have to remove. What was adopted and written
- * over does: its first value is kept until a person has it given back.
+ * Unmodified adopted resources and irreversible actions need no removal, so they are dropped. An overwritten adopted resource is kept so its
+ * original value can be restored.
  */
 const orphaned = (entry: Entry): Entry[] => ((entry.createdBy === 'adopted' && !entry.original) || isFinal(entry) ? [] : [{ ...entry, orphan: true }]);
 
 const isFinal = (entry: Entry): boolean => isDeed(entry) && entry.manual?.undo === undefined && entry.action?.undo === undefined;
 
-/** How a report names an orphan. */
 export function orphanDrift(line: Pick<LedgerLine, 'line'>, entry: Entry): DriftItem {
   const resource = { key: entry.key, label: entry.label, ...(entry.id === undefined ? {} : { id: entry.id }) };
   return {

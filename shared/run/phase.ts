@@ -7,14 +7,13 @@ import type { LinePhase, LineSpec, Run, RunLine } from './items.ts';
 import { freedStep, type RunChange, saveRun } from './run-store.ts';
 import type { JobWorld } from './world.ts';
 
-/** One line of a phase: its spec, with the lines it waits for and those that wait for it in this phase. */
 export interface PhaseLine {
   readonly spec: LineSpec;
   /** Lines of this phase that must be done first. */
   readonly after: readonly string[];
 }
 
-/** Swaps the phase, then queues what is ready. Undefined: somebody else swapped first, go on from what the item says. */
+/** Swaps the phase and queues the ready lines. Returns undefined if another step changed the run first. */
 export async function swapPhase(world: JobWorld, run: Run, phase: LinePhase, change: RunChange): Promise<Run | undefined> {
   const now = new Date(world.clock.now()).toISOString();
   const swapped = await saveRun(world, run, { ...change, phase, step: freedStep(run), since: now }, ['cursor']);
@@ -22,7 +21,7 @@ export async function swapPhase(world: JobWorld, run: Run, phase: LinePhase, cha
   return swapped;
 }
 
-/** An open-work item as it lies in the table. */
+/** An unfinished line and the lines it still waits for. */
 interface OpenWork {
   readonly line: string;
   readonly after: readonly string[];
@@ -61,9 +60,8 @@ export async function queueStep(world: Pick<JobWorld, 'queues'>, run: Pick<Run, 
 }
 
 /**
- * What every finished job does, and what a job that finds its line finished does again (P1.5): takes the line out of its
- * dependants' sets, queues each dependant whose set is empty now, deletes its own open-work item, and reports the phase
- * done when none is left. Ready is judged by what the set is, not by who emptied it.
+ * Unblocks and queues a finished line's dependants, deletes its open-work item, and wakes the controller if it was the last. Idempotent: a
+ * redelivered job repeats it (P1.5).
  */
 export async function tail(world: JobWorld, run: Run, line: RunLine): Promise<void> {
   const freed = await inBatches(line.spec.dependants, (dependant) => freeDependant(world, run, line.spec.id, dependant));
@@ -78,7 +76,7 @@ export async function tail(world: JobWorld, run: Run, line: RunLine): Promise<vo
   if (left.length === 0) await queueStep(world, run);
 }
 
-/** The dependant's id when nothing holds it any more. A removal never creates an item: absent means already finished. */
+/** Returns the dependant's id if it is now ready. A missing item means it has finished and must not be recreated. */
 async function freeDependant(world: JobWorld, run: Run, line: string, dependant: string): Promise<string | undefined> {
   const key = openKey(run.id, run.round, run.phase, dependant);
   // mutation-point: line.unblock-dependent

@@ -9,10 +9,7 @@ import type { World } from './world.ts';
 /** The inputs of each line of a plan, by line and dotted path. */
 export type Inputs = Readonly<Record<string, InputState>>;
 
-/**
- * Where each value of a plan's lines comes from, and what is known of it (R1.100). Worked out of the plan and of the outputs as they are
- * stored, of which sensitive ones are null: no secret can be in it that was not in the plan file, and those are masked.
- */
+/** Describes the source and state of each line input. Sensitive outputs are stored as null and plan values are masked, so the result contains no secret. */
 export function planInputs(world: World, lines: readonly RunLine[]): ReadonlyMap<string, Inputs> {
   const byId = new Map(lines.map((line) => [line.spec.id, line]));
   return new Map(lines.map(({ spec }) => [spec.id, world.redactor.maskJson(inputsOf(world, spec.params, byId))]));

@@ -3,7 +3,7 @@ import { Again } from './again.ts';
 import type { Run } from './items.ts';
 import type { ControlWorld } from './world.ts';
 
-/** Object that holds the ledger as it was read before a round's first inspection. Written once: a repeated step reads the first. */
+/** Key of the ledger snapshot taken before a round starts planning. Written once; a repeated step reuses it. */
 export const planStateKey = (run: Pick<Run, 'id' | 'round'>): string => `runs/${run.id}/state-${run.round}.json`;
 
 export async function readPlanState(world: ControlWorld, run: Run): Promise<LineState[]> {

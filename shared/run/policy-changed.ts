@@ -6,10 +6,7 @@ import { count } from '../surfaces/words.ts';
 import type { Planned } from './load-plan.ts';
 import type { ControlWorld } from './world.ts';
 
-/**
- * What is said of a pull request that changes the policy: it is judged by the one that stands, and what it would change holds from the
- * merge on. Whoever reviews it hears of it, and of the mistakes that would then stop every run.
- */
+/** Warns reviewers that a pull request changes the policy, and of any errors in it. The change takes effect only after the merge. */
 export async function policyChanged({ codeHost }: Pick<ControlWorld, 'codeHost'>, run: Planned): Promise<Problem[]> {
   const { repository, commit, pullRequest } = run;
   if (pullRequest === undefined) return [];
@@ -17,7 +14,7 @@ export async function policyChanged({ codeHost }: Pick<ControlWorld, 'codeHost'>
   if (tip === undefined) return [];
   const [proposed, standing] = await Promise.all([codeHost.file(repository, policyPath, commit), codeHost.file(repository, policyPath, tip)]);
   if (same(proposed, standing)) return [];
-  // Otherwise, too, where only the default branch has moved on.
+  // The files also differ if only the default branch changed the policy.
   const parted = await codeHost.mergeBase(repository, commit, tip);
   if (parted !== undefined && parted !== tip && same(proposed, await codeHost.file(repository, policyPath, parted))) return [];
   return [{ code: 'POLICY_CHANGED', message: `This pull request ${whatOf(proposed, standing)} ${policyPath}. ${mistakesIn(proposed)}`.trim() }];

@@ -7,21 +7,21 @@ import type { Run } from './items.ts';
 import { runLifetime } from './run-log.ts';
 import type { ControlWorld } from './world.ts';
 
-/** A message of a run's in the chat: the item `RUN#<id>` / `CHAT#<purpose>`. Without a `ts` nobody knows yet whether it was posted. */
+/** The item `RUN#<id>` / `CHAT#<purpose>`. Without `ts`, the outcome of the post is unknown. */
 export interface PostedMessage {
   readonly channel: string;
   readonly ts?: string;
-  /** When the last attempt at posting it was begun, epoch ms. */
+  /** Start of the last post attempt, epoch ms. */
   readonly at: number;
-  /** Of the card: hash of what it shows. */
+  /** Cards only: hash of the displayed content. */
   readonly shown?: string;
-  /** Of the card: how often an edit of it has failed since the last that did not. */
+  /** Cards only: consecutive failed edits. */
   readonly tries?: number;
-  /** Of the card: the run that shows its own question there now. */
+  /** Cards only: the run that took over the card. */
   readonly passedTo?: string;
 }
 
-/** What a message is found again by, in the chat: an id that one of its blocks carries. */
+/** The block id used to find a message after a lost response. */
 export const blockIdOf = (run: Pick<Run, 'id'>, purpose: string): string => `lockkeeper:${run.id}:${purpose}`;
 
 export async function readPosted(world: Pick<ControlWorld, 'table'>, run: Pick<Run, 'id'>, purpose: string): Promise<PostedMessage | undefined> {
@@ -30,35 +30,26 @@ export async function readPosted(world: Pick<ControlWorld, 'table'>, run: Pick<R
 
 const postedOf = (item: Item | undefined): PostedMessage | undefined => item as unknown as PostedMessage | undefined;
 
-/** The card of a run: one, whatever number of questions the run asks. */
+/** A run has one card for all its approval requests. */
 export const postedCard = 'card';
 
-/** A message that is about to be posted. */
 export const startPost = (world: Pick<ControlWorld, 'clock'>, run: Pick<Run, 'id'>, channel: string) => {
   const at = world.clock.now();
   return { format: 1, run: run.id, channel, at, ttl: Math.floor(at / 1000) + runLifetime };
 };
 
-/** How far Slack's clock and ours may be apart, ms. */
 const apart = 60_000;
 
-/** When a post that was begun then can have happened: no step lives longer than its function. However busy the channel is, no more is looked through. */
+/** The period in which a post attempt can have reached Slack. Limits the search in busy channels. */
 export const attemptOf = ({ timing }: Pick<ControlWorld, 'timing'>, { at }: Pick<PostedMessage, 'at'>): Within => ({
   since: at - apart,
   until: at + timing.functionTimeout + apart,
 });
 
 /**
- * Posts a message once, whatever is lost. Slack has no key by which it would know a request again, so what we are about to post is written
- * down first, and a post of which nobody knows the end is looked for by the id of its block before another one is made:
- *
- *     put { at }  ──▶ crash here: looked for, not found, begun anew
- *     post        ──▶ answer lost: looked for, found
- *     set { ts }  ──▶ crash here: looked for, found
- *     set { at }  ──▶ of another attempt: what is looked for from now on is that one
- *
- * A post that Slack performs only after the look cannot be caught: then there are two, of which one is never edited. Its buttons ask the
- * same question, and answer as the other ones do.
+ * Posts a message once. Slack has no idempotency key, so the attempt is recorded first, and after a crash or lost response the channel is
+ * searched by block id before posting again. A post that Slack processes after that search leaves a duplicate, which is never edited but whose
+ * buttons work.
  */
 export async function postOnce(
   world: ControlWorld,
@@ -79,7 +70,7 @@ export async function postOnce(
   await write(world, key, { set: { channel: place.channel, ts: place.ts } }, present);
   return place;
 
-  /** What another step has begun; undefined where this one is the first. */
+  /** Records the attempt. Returns the existing item if another step was first. */
   async function begin(): Promise<Item | undefined> {
     const first = await write(world, key, { put: startPost(world, run, channel) }, absent);
     return first.won ? undefined : first.found;

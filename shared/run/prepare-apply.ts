@@ -17,8 +17,8 @@ import type { ControlWorld } from './world.ts';
 import { judgeHead, judgeWorld } from './world-judgement.ts';
 
 /**
- * An ungated apply: lease, head, judgement, lines. The head is there before the host is asked: whoever closes the pull request
- * after our question finds it and makes a run that removes what this one makes.
+ * Prepares an apply that needs no approval. The head is created before GitHub is queried, so if the pull request closes afterwards, that event
+ * finds the scope and destroys it.
  */
 export async function prepareApply(world: ControlWorld, unkinded: Run, loaded: LoadedPlan): Promise<void> {
   const leased = withLeaseTtl(unkinded, loaded.policy);
@@ -41,7 +41,7 @@ export async function prepareApply(world: ControlWorld, unkinded: Run, loaded: L
   await prepareLines(world, run, loaded, { kind: 'apply', warnings: loaded.warnings, ...(leaseTtlMs !== undefined && { leaseTtlMs }) }, held.tenure);
 }
 
-/** The older waiting runs of the scope end here, the tombstone of a past destroy is lifted, and notes read now are used up. */
+/** Supersedes other open runs, consumes event notes and clears the tombstone. */
 async function lookAtHead(world: ControlWorld, run: Run, tenure: Tenure, head: Head): Promise<void> {
   const scope = runScope(run);
   await supersedeOpenRuns(world, run, head.openRuns);

@@ -20,7 +20,7 @@ import { stacksOfRemoval } from './with-stacks.ts';
 import type { ControlWorld } from './world.ts';
 import { judgeWorld } from './world-judgement.ts';
 
-/** A destroy works from the ledger alone and leaves a tombstone before its first delete (P5). What is protected is asked about first. */
+/** A destroy uses only the ledger and writes a tombstone before its first delete (P5). Protected resources require approval. */
 export async function prepareDestroy(world: ControlWorld, unkinded: Run): Promise<void> {
   const scope = runScope(unkinded);
   if (!(await readHead(world.table, scope))) return closeEarly(world, { ...unkinded, kind: 'destroy' }, 'complete', 'There is nothing to remove.');
@@ -33,7 +33,7 @@ export async function prepareDestroy(world: ControlWorld, unkinded: Run): Promis
   if (gate.is === 'asked') return askAboutRemoval(world, unkinded, 'destroy', ledger, gate);
   if (unkinded.intent !== 'follow' && (await stoppedByFreeze(world, { ...unkinded, kind: 'destroy' }))) return;
   const problem = gate.is === 'refused' ? gate.problem : undefined;
-  // Refused or not: a pull request that is closed has nothing more to ask about (P6). A person's command that is refused ends nobody's question.
+  // A closed pull request ends its open runs even if the destroy is refused (P6). A refused manual destroy does not.
   if (problem && unkinded.intent === 'follow') await supersedeOpenRuns(world, unkinded, ((await readHead(world.table, scope)) as Head).openRuns);
   if (problem) return closeEarly(world, { ...unkinded, kind: 'destroy' }, 'failed', problem.message, problem);
 
@@ -50,7 +50,7 @@ export async function prepareDestroy(world: ControlWorld, unkinded: Run): Promis
   if (entered) await logEvent(world, entered, entered.tookOver ? 'took over' : 'prepared', { detail: `${entries.length} resources` });
 }
 
-/** A pull request that was opened again meanwhile: the same run starts over as what it is now. */
+/** The pull request was reopened, so the run is prepared again as an apply. */
 async function backToStart(world: ControlWorld, run: Run): Promise<void> {
   await freeStep(world, run);
   await queueStep(world, run);

@@ -15,10 +15,8 @@ import { storeSeen } from './seen.ts';
 import type { ControlWorld } from './world.ts';
 
 /**
- * A gated apply is planned first, without a lease. The ledger is read before the first inspection: what moves in between shows
- * as a moved state (P7).
- *
- * @param ticked what a tick showed of each line, where one started the run: it takes over nothing beside.
+ * Plans an apply that requires approval, without a lease. The ledger is read before any inspection, so later changes make the plan stale (P7).
+ * @param requestedEffects the effects of a dashboard request, by line. Such a run skips ownership transfer.
  */
 export async function prepareGated(
   world: ControlWorld,
@@ -35,7 +33,7 @@ export async function prepareGated(
   await planGated(world, run, loaded, protects, ticked);
 }
 
-/** Every line of a gated run is planned, with what its question goes by. */
+/** Queues every line for planning and stores the approval settings. */
 export async function planGated(
   world: ControlWorld,
   run: Run,
@@ -53,10 +51,7 @@ export async function planGated(
   });
 }
 
-/**
- * How people are asked about what writes these environments. One question about several stays open as long as each of them lets it. At a
- * person's own machine their word is enough, so that nobody is promised a second one (ADR 0058).
- */
+/** Combines the approval settings of the protected environments; the shortest expiry wins. Local runs need only one approval. */
 export function askedAs(
   { stack }: Pick<ControlWorld, 'stack'>,
   policy: Policy,
@@ -67,7 +62,7 @@ export function askedAs(
   const approvers = approversOfAll(policy, protects);
   const channels = channelsOf(policy, protects);
   const slack = slackOf(policy, protects);
-  // Its lease stands as long as was said when it was first planned: a later round may be under it already.
+  // Keep the first round's lease duration, since the lease may already be held.
   const leaseTtlMs = run.leaseTtlMs ?? inEnvironment(policy, run.environment).leaseTtlMs;
   const told = { ...(approvers && { approvers }), ...(slack && { slack }), ...(leaseTtlMs !== undefined && { leaseTtlMs }) };
   return {

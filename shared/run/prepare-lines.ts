@@ -32,8 +32,8 @@ import { stackSecrets, storeSources, withStacks } from './with-stacks.ts';
 import type { ControlWorld } from './world.ts';
 
 /**
- * From the lines of a plan to the phase in which they are worked on: secrets, accounts, items, swap. `tenure` is absent for a plan.
- * False: the step's time is up and another one goes on, or a preflight has ended the run.
+ * Resolves secrets and accounts, builds the line specs, and enters `applying` (with `tenure`) or `planning` (without). Returns false if a
+ * preflight check ended the run, or if time ran out and another step continues.
  */
 export async function prepareLines(
   world: ControlWorld,
@@ -92,7 +92,7 @@ export async function prepareLines(
   return entered !== undefined;
 }
 
-/** Whether the run is told of on the dashboard: the default branch's, where there is one. Elsewhere nothing of it is written. */
+/** Only runs of the default branch appear on the dashboard. */
 const onBoard = ({ codeHost }: Pick<ControlWorld, 'codeHost'>, run: Run, policy: Policy): Pick<Run, 'board'> =>
   run.scope === mainScope && codeHost.issues !== undefined && hasDashboard(policy) ? { board: true } : {};
 
@@ -102,11 +102,11 @@ function secretsFor(world: ControlWorld, run: Run, lines: readonly ActiveLine[],
   return run.intent === 'drift' ? sealForScan(world, run, lines, policy, tools) : sealSecrets(world, run, lines, entries, tools);
 }
 
-/** A run of a scope that scans look at says at its end what it has seen of the lines itself, so that nobody has to read them again (R2.4). */
+/** Runs in a scanned scope update the scan results themselves, which saves a scan. */
 const watched = (run: Run, policy: Policy): Pick<Run, 'watched'> =>
   run.scope === mainScope && inEnvironment(policy, run.environment).drift.enabled ? { watched: true } : {};
 
-/** Lines that a plan of what a merge would do does not look at, with the reason. */
+/** The lines that a merge preview skips, with reasons. */
 function deferredLines(world: ControlWorld, run: Run, { policy, lines }: LoadedPlan): ReadonlyMap<string, string> {
   if (!run.options.afterMerge) return new Map();
   return new Map(
@@ -117,13 +117,12 @@ function deferredLines(world: ControlWorld, run: Run, { policy, lines }: LoadedP
   );
 }
 
-/** Values that cannot be masked, by name (R1.108). */
 const tooShort = (world: ControlWorld): Problem[] =>
   world.redactor.shortNames().map((name) => ({ code: 'SECRET_SHORT', message: `${name} is shorter than four characters: it cannot be masked.` }));
 
 /**
- * Every line has its ledger item under the lease before it starts, so that sealing reaches it (P4), with what it needs now. What a line
- * holds was made where it pointed then: pointed elsewhere, it still says so, or nobody would be asked before that is removed (I7).
+ * Creates or updates each line's ledger item before the line starts, so fencing covers it (P4). `wrote` keeps the environments that the line
+ * targeted earlier, so removing those resources still requires approval.
  */
 function ledgerLines(world: ControlWorld, run: Run, tenure: Tenure, ledger: readonly LedgerLine[], policy: Policy): (spec: LineSpec) => Promise<void> {
   const known = new Map(ledger.map((line) => [line.line, line]));

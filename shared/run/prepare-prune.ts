@@ -29,9 +29,8 @@ import { stacksOfRemoval } from './with-stacks.ts';
 import type { ControlWorld } from './world.ts';
 
 /**
- * A prune removes what no line wants any more, and nothing else: the entries that a settle marked as orphans. It goes the way of a destroy,
- * from the ledger alone, under the lease, and leaves neither tombstone nor commit: the scope lives on. An undo is one of what a run created. Until
- * it is told to, it only shows, and what is protected is asked about first.
+ * Removes orphans or, for an undo, the resources that one run created. Works like a destroy but records no tombstone or commit. Without
+ * confirmation it only lists the orphans. Protected resources require approval.
  */
 export async function preparePrune(world: ControlWorld, unkinded: Run): Promise<void> {
   const scope = runScope(unkinded);
@@ -43,7 +42,7 @@ export async function preparePrune(world: ControlWorld, unkinded: Run): Promise<
   const ledger = await readLedger(world.table, scope);
   const { only, undo, restore } = unkinded.options;
   const wanted = takenBy(unkinded, ledger);
-  // One that was asked about says in its stop what came of planning again, and needs its guard for that.
+  // A run that already requested approval must replan to complete its stale record.
   if (wanted.length === 0 && undo !== undefined && !restore && unkinded.protects === undefined)
     return closeEarly(world, unkinded, 'complete', 'Nothing of it is left.');
   const gate = await removalGate(world, unkinded, wanted);
@@ -62,7 +61,7 @@ export async function preparePrune(world: ControlWorld, unkinded: Run): Promise<
   if (entered) await logEvent(world, entered, entered.tookOver ? 'took over' : 'prepared', { detail: `${entries.length} resources` });
 }
 
-/** What there is to prune: told, and left. Nothing is written, so no lease is needed. */
+/** Read-only, so no lease is needed. */
 async function showOrphans(world: ControlWorld, run: Run): Promise<void> {
   const ledger = await readLedger(world.table, runScope(run));
   const drift = ledger.flatMap((line) => line.entries.filter(isOrphan).map((entry) => orphanDrift(line, entry)));
@@ -79,7 +78,7 @@ function noOrphans(line: string, ledger: readonly LedgerLine[]): Problem {
   const message = `Line ${quoted(line)} holds nothing that no line wants. ${where}`;
   if (!ledger.some((one) => one.line === line && one.entries.length > 0))
     return { code: 'USAGE', message, hint: 'Type `lockkeeper prune` to see what there is.' };
-  // Whoever has just taken it out of the plan file: it is wanted until that is applied.
+  // A line removed from the plan file is orphaned only once that plan is applied.
   const hint = `What it holds the plan wants that was applied last. Apply one without it; then \`lockkeeper prune ${typedWord(line)}\` removes it.`;
   return { code: 'USAGE', message, hint };
 }

@@ -20,7 +20,7 @@ import { prunes } from './undo.ts';
 import { stacksOfRemoval } from './with-stacks.ts';
 import type { ControlWorld } from './world.ts';
 
-/** What a removal takes of a ledger: a destroy all of it, a prune the orphans, of one line or of each, or what the run that it undoes created and, with `--restore`, updated. */
+/** The ledger entries to remove: all for a destroy, orphans for a prune, and for an undo those the run created (or updated, with `--restore`). */
 export function takenBy(
   { kind, intent, options }: Pick<Run, 'intent' | 'options'> & { readonly kind?: Run['kind'] },
   ledger: readonly LedgerLine[],
@@ -33,11 +33,7 @@ export function takenBy(
     .filter(({ entries }) => entries.length > 0);
 }
 
-/**
- * A removal of what is protected is planned first, and people are asked about it as about an apply (P7): what would go, each resource read
- * now. It was judged under the lease, which is given back: it is not held while people think. The ledger is the one that was judged,
- * read before the first inspection: what moves in between shows as a moved state.
- */
+/** Plans a removal that requires approval (P7). Snapshots the ledger that was read under the lease, then releases the lease while approvers decide. */
 export async function askAboutRemoval(
   world: ControlWorld,
   unkinded: Run,
@@ -51,7 +47,7 @@ export async function askAboutRemoval(
   await planRemoval(world, run, ledger, gate);
 }
 
-/** Every line of a removal is planned, with what its question goes by. Nothing of it is written, so no line waits for another. */
+/** Queues every line for planning. Planning writes nothing, so the lines need no order. */
 export async function planRemoval(
   world: ControlWorld,
   run: Run,
@@ -69,15 +65,15 @@ export async function planRemoval(
   if (entered) await logEvent(world, entered, 'prepared', { detail: `${entries.length} resources, to be asked about` });
 }
 
-/** A commit that the host has no more has no authors to keep: its removal is asked about all the same, and nobody can decide it while the host is silent. */
+/** If GitHub no longer has the commit, approval is still requested but break-glass is unavailable. */
 function withoutGlass(error: unknown): Record<string, never> {
   if (!['CODE_HOST', 'PROVIDER_NOT_FOUND'].includes(problemOf(error).code)) throw error;
   return {};
 }
 
 /**
- * What was approved goes to its lines, dependents first, under the lease. A line that nobody was asked about has nothing approved, and deletes
- * nothing. False: the step's time is up, and another one goes on.
+ * Queues the approved removals, dependants first. A line without approved effects deletes nothing. Returns false if time ran out and another
+ * step continues.
  */
 export async function removeApproved(
   world: ControlWorld,

@@ -22,10 +22,7 @@ import { runScope } from './run-scope.ts';
 import type { ControlWorld } from './world.ts';
 import { judgeAge, judgeHead, judgeWorld } from './world-judgement.ts';
 
-/**
- * The first control step of a round. Whatever was judged before the lease is judged again under it, and nothing is read
- * from the ledger before the lease is sealed (P3).
- */
+/** The first control step of a round. Checks made before taking the lease are repeated under it (P3). */
 export async function prepare(world: ControlWorld, run: Run): Promise<void> {
   if (run.intent === 'recover') return recover(world, run);
   if (run.intent === 'drift') return prepareScan(world, run);
@@ -40,15 +37,15 @@ export async function prepare(world: ControlWorld, run: Run): Promise<void> {
   if (run.options.ticked) return prepareTicked(world, run);
   const loaded = await loadForRun(world, run);
   if (!loaded) return;
-  // Whoever was asked once is asked again, although policy protects less by now.
+  // A run that once required approval still does, even if policy has been relaxed.
   const protects = [...new Set([...(run.protects ?? []), ...protectedBy(world, run, loaded)])].sort();
   if (protects.length === 0) return prepareApply(world, run, loaded);
-  // Nobody is asked about what the guard could only refuse, and no other run's place is taken for it.
+  // Do not request approval, or supersede other runs, for a commit that the approval check would refuse.
   const past = await judgeHead(world, run, await readHead(world.table, runScope(run)));
   await (past ? closeEarly(world, run, past.is, past.why) : prepareGated(world, run, loaded, protects));
 }
 
-/** The plan, of a run whose options make sense for it; undefined: the run has ended. */
+/** Loads the plan and validates the run's options. Returns undefined if that ended the run. */
 async function loadForRun(world: ControlWorld, run: Run): Promise<LoadedPlan | undefined> {
   const loaded = await loadOrEnd(world, run);
   if (!loaded) return undefined;
@@ -58,7 +55,7 @@ async function loadForRun(world: ControlWorld, run: Run): Promise<LoadedPlan | u
   return problem ? undefined : loaded;
 }
 
-/** A plan takes no lease; an older commit is planned all the same, and told so. */
+/** A plan takes no lease. An outdated commit is planned with a warning. */
 async function preparePlan(world: ControlWorld, run: Run): Promise<void> {
   const loaded = await loadForRun(world, run);
   if (!loaded) return;
@@ -66,7 +63,7 @@ async function preparePlan(world: ControlWorld, run: Run): Promise<void> {
   const age = head ? await judgeAge(world, run, head) : undefined;
   const stale: Problem[] = age?.is === 'stale' ? [{ code: 'STALE', message: age.why }] : [];
   const predecessor = await predecessorOf(world, run);
-  // What people would be asked about an apply would ask about, so that the plan says the same.
+  // Show the approvals that an apply would require.
   const protects = protectedBy(world, run, loaded);
   const freeze = await frozen(world, { ...run, protects });
   const before = predecessor ? { predecessor: scopeKey(predecessor) } : {};

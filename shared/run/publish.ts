@@ -16,8 +16,8 @@ import { tellMerged } from './tell-merged.ts';
 import type { ControlWorld } from './world.ts';
 
 /**
- * Shows where a run stands, or how its round ended: a check on its commit, and one comment per plan and environment on its pull
- * request. A host that cannot be reached costs the surface, never the run.
+ * Publishes a report as a commit check, a pull request comment (one per plan and environment) and a Slack card update. Publishing errors never
+ * fail the run.
  */
 export async function publish(world: ControlWorld, run: Run, report: RunReport): Promise<void> {
   if (run.options.afterMerge) return showAfterMerge(world, run, report);
@@ -32,27 +32,21 @@ export async function publish(world: ControlWorld, run: Run, report: RunReport):
   await showCheck(world, run, report, known);
 }
 
-/** A plan or a recovery that a person asked for, and a plan file that lies in no commit, are shown to that person alone. */
+/** Plans, recoveries, scans and runs of uncommitted plan files are not published to GitHub. */
 const isShown = (world: ControlWorld, run: Run): boolean =>
   world.codeHost.surfaces !== undefined && run.intent !== 'plan' && run.intent !== 'recover' && run.intent !== 'drift' && run.plan.object === undefined;
 
-/** Runs that changed nothing and found nothing wrong: no comment, and a check only where one was begun. */
+/** Such runs post no comment and only complete a check they already started. */
 const saysNothing = (report: RunReport): boolean =>
   report.status === 'superseded' || report.status === 'stale' || (report.status === 'complete' && report.kind === 'destroy' && report.lines.length === 0);
 
-/**
- * Whether a check of this run is open, or somebody asked for it again and looks for its end. One that another run of the same commit
- * has taken over is that run's.
- */
+/** Whether this run, or the run it retries, started the check and no other run has taken it over. */
 function hasBegun(run: Run, { check }: Shown): boolean {
   if (check?.commit === run.commit) return check.run === undefined || check.run === run.id || check.run === run.retryOf;
   return run.kind === 'apply' || run.retryOf !== undefined;
 }
 
-/**
- * A prune answers on the pull request it was asked for on. It says nothing of the commit: comment and check of the scope stay as they are.
- * One that people are asked about has a check of its own, where they answer.
- */
+/** A prune posts its own comment, and its own check if it requires approval. The scope's comment and check are unchanged. */
 async function showPruned(world: ControlWorld, run: Run, report: RunReport): Promise<void> {
   const { pullRequest } = run;
   if (run.gated)
@@ -67,10 +61,7 @@ async function showPruned(world: ControlWorld, run: Run, report: RunReport): Pro
   });
 }
 
-/**
- * What a tick started is shown on the dashboard. One that people are asked about has a check of its own beside that, where they answer; what
- * the commit's own check says of its release stays.
- */
+/** Dashboard requests report on the dashboard. Those that require approval also get their own check. */
 async function showTicked(world: ControlWorld, run: Run, report: RunReport): Promise<void> {
   const { ticked } = run.options;
   if (!ticked || run.question === undefined || run.protects?.length === 0) return;
@@ -80,10 +71,7 @@ async function showTicked(world: ControlWorld, run: Run, report: RunReport): Pro
   });
 }
 
-/**
- * What merging would do, on the commit that would be merged: a check of its own. The scope's record of what it shows is about what stands
- * there, and knows nothing of it.
- */
+/** A merge preview has its own check, which is not recorded on the scope. */
 async function showAfterMerge(world: ControlWorld, run: Run, report: RunReport): Promise<void> {
   await attempt(world, run, async () => {
     const check = { ...renderAfterMerge(shownBy(world, report)), commit: run.commit, externalId: run.id, status: 'completed' as const };
@@ -124,7 +112,7 @@ export async function publishSuperseded(world: ControlWorld, run: Run, report: R
   if (hasBegun(run, known)) await endCheck(world, run, report, known);
 }
 
-/** Shows at the start that a run is at work on this commit. */
+/** Marks the commit's check as in progress. */
 export async function publishStart(world: ControlWorld, run: Run): Promise<void> {
   if (!isShown(world, run) || hasOwnCheck(run)) return;
   const known = await readShown(world, run);
@@ -147,10 +135,7 @@ export async function publishLockWaits(world: ControlWorld, run: Run, lines: rea
   await attempt(world, run, () => upsertCheck(world, run, { ...shown, status: 'in_progress' }, known));
 }
 
-/**
- * Says something on one check of a run beside how the run stands: the answer to a button that was pressed there. The next change of the run
- * writes the check anew.
- */
+/** Adds a note to a check in response to a button click. The run's next update replaces it. */
 export async function publishNote(world: ControlWorld, run: Run, note: string, check: number): Promise<void> {
   if (!isShown(world, run)) return;
   const rests = run.phase === 'awaiting' || run.phase === 'waiting' || run.phase === 'done';
@@ -181,17 +166,14 @@ async function upsertCheck(world: ControlWorld, run: Run, shown: ShownCheck, { c
   if (id !== undefined && (id !== ofCommit?.id || ofCommit.run !== run.id)) await saveShown(world, run, { check: { commit: run.commit, id, run: run.id } });
 }
 
-/**
- * Ends the check that a run began before it lost its lease: it would be in progress for ever. Comment and the scope's record of
- * what is shown are the new holder's, and so is the check where that run is at work on the same commit.
- */
+/** Completes the check of a run that lost its lease, unless the new holder runs the same commit and so owns the check. */
 export async function publishFencedOut(world: ControlWorld, run: Run, report: RunReport, holder: string): Promise<void> {
   if (!isShown(world, run) || (run.kind !== 'apply' && !run.gated)) return;
   if ((await readRun(world.table, holder))?.commit === run.commit) return;
   await endCheck(world, run, report, {});
 }
 
-/** Ends the check of a run that another one has overtaken: what the scope shows by now is that one's, and so is the record of it. */
+/** Completes an overtaken run's check without changing the scope's stored ids, which now belong to the newer run. */
 async function endCheck(world: ControlWorld, run: Run, report: RunReport, { check: known }: Shown): Promise<void> {
   const check = { ...checkOfReport(world, run, report), commit: run.commit, externalId: run.id };
   const id = known?.commit === run.commit ? known.id : undefined;

@@ -20,10 +20,8 @@ import type { ControlWorld } from './world.ts';
 import { judgeAskedWorld, type Past } from './world-judgement.ts';
 
 /**
- * The question, after its digest stands in the run (P2). What goes with it comes first, so that a question that is there says that all
- * of it has happened: the run is the newest that is open in its scope, it was shown, and older questions of the scope end. False: nobody
- * is asked, because the world or a newer run has gone past what this one planned, and the run has ended; or the host is silent, and the run
- * comes back to ask (P2: nobody is asked about what may be past).
+ * Publishes the plan, supersedes older runs and stores the approval request. The request is written last, so its existence proves the other
+ * steps are done (P2). Returns false if the run was outdated and has ended, or if GitHub is unavailable and the step will be retried.
  */
 export async function putQuestion(world: ControlWorld, run: Run): Promise<boolean> {
   const { q, digest, expiresAt } = questionOf(run);
@@ -45,14 +43,14 @@ export async function putQuestion(world: ControlWorld, run: Run): Promise<boolea
   return stillAsks(world, run);
 }
 
-/** A guard that died closed it, and the one after it sent the run back here: nobody could answer what is not open. */
+/** Reopens a request that the approval check closed before parking the run again. */
 export async function askAgain(world: ControlWorld, run: Run): Promise<boolean> {
   const { q, digest } = questionOf(run);
   await reopenQuestion(world, { q, digest, run: run.id }, runAddress(run));
   return stillAsks(world, run);
 }
 
-/** Whoever ended the run, or let it go on, before its question was there found none to close: nobody must be shown it. */
+/** If the run ended or proceeded while the request was being written, closes the request. Returns whether it is still open. */
 async function stillAsks(world: ControlWorld, run: Run): Promise<boolean> {
   const { q, digest } = questionOf(run);
   const now = await readRun(world.table, run.id);
@@ -61,7 +59,7 @@ async function stillAsks(world: ControlWorld, run: Run): Promise<boolean> {
   return false;
 }
 
-/** A host that is away ends nothing: what is to be asked stands in the run, and the next look asks it. At a person's machine the failure is theirs to see. */
+/** A GitHub outage only delays the request. Local git errors are thrown. */
 async function pastOrAway(world: ControlWorld, run: Run): Promise<Past | 'away' | undefined> {
   const watched = watchedHost(world);
   try {
@@ -80,7 +78,7 @@ async function comeBack(world: ControlWorld, run: Run): Promise<false> {
   return false;
 }
 
-/** Planning takes time, and events come in any order: nobody should be asked about what cannot be applied any more. */
+/** The commit may have been superseded during planning, and events can arrive out of order. */
 async function whatIsPast(world: ControlWorld, run: Run): Promise<Past | undefined> {
   const past = await judgeAskedWorld(world, run, await readHead(world.table, runScope(run)));
   if (past) return past;
@@ -88,9 +86,9 @@ async function whatIsPast(world: ControlWorld, run: Run): Promise<Past | undefin
   return newer && { is: 'superseded', why: tookItsPlace(newer).message };
 }
 
-/** The machine waits for the answer: told that a plan made anew is to be asked, or started. Repeating it starts nothing twice. */
+/** Moves the state machine to RequestApproval, starting an execution if needed. Idempotent. */
 export async function driveQuestion(world: ControlWorld, run: Run): Promise<void> {
-  // A recheck that found another plan asks from the Guard state, one that was planned again from Replan.
+  // The execution waits in Guard after a failed recheck, and in Replan after a replan.
   for (const waiting of [run.replan, run.guard]) {
     if (waiting !== undefined && (await world.machine.succeed(waiting.token, toQuestion(world, run))) === 'done') return;
   }

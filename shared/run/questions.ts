@@ -7,7 +7,7 @@ import { readRun } from './run-store.ts';
 import { becameInRun, whatBecame } from './what-became.ts';
 import type { JobWorld } from './world.ts';
 
-/** A plan that waits for somebody's answer, with the run that goes on when it comes. */
+/** An open approval request and its run. */
 export interface OpenQuestion {
   readonly digest: string;
   readonly q: number;
@@ -18,17 +18,15 @@ export interface OpenQuestion {
 
 type Reads = Pick<JobWorld, 'table'>;
 
-/** The shortest beginning of a digest that names a question. */
 const shortest = 12;
 
-/** The questions of a repository that wait for an answer. */
 export async function openQuestions(store: Reads, repository: string): Promise<OpenQuestion[]> {
   return (await answerable(store, repository)).filter(({ run }) => run.phase === 'awaiting');
 }
 
 /**
- * The questions that take an answer, by what their digest begins with: read item by item, since the list may be behind. One whose run is on its way
- * through the guard does, until that lets it go: the answers are judged there, under the lease, and a rejection is heard (P7).
+ * Lists open requests by digest prefix, re-reading each because the index may lag. A request stays open during the approval check, so a late
+ * rejection still counts (P7).
  */
 async function answerable({ table }: Reads, repository: string, prefix = ''): Promise<OpenQuestion[]> {
   const listed = await questionsWith(table, repository, prefix);
@@ -42,7 +40,6 @@ async function answerable({ table }: Reads, repository: string, prefix = ''): Pr
   return found.filter((one) => one !== undefined);
 }
 
-/** The question that a run asks now, while it takes answers. */
 export async function openOf({ table }: Reads, { id, phase, question: asked }: Run): Promise<Pick<OpenQuestion, 'digest' | 'q' | 'expiresAt'> | undefined> {
   if (!asked || phase === 'done') return undefined;
   const { digest, q } = asked;
@@ -50,7 +47,7 @@ export async function openOf({ table }: Reads, { id, phase, question: asked }: R
   return question?.state === 'open' ? { digest, q, expiresAt: question.expiresAt } : undefined;
 }
 
-/** The beginning of a digest as it is typed, in lower case. @throws LockkeeperError USAGE for what is none. */
+/** Validates and lowercases a digest prefix. @throws LockkeeperError USAGE. */
 export function digestPrefix(wanted: string): string {
   const prefix = wanted.toLowerCase();
   if (/^[0-9a-f]{1,64}$/.test(prefix) && prefix.length >= shortest) return prefix;
@@ -58,12 +55,7 @@ export function digestPrefix(wanted: string): string {
   throw new LockkeeperError({ code: 'USAGE', message, hint: 'List open questions with `lockkeeper runs`.' });
 }
 
-/**
- * The one question whose digest begins so and that takes an answer.
- *
- * @throws LockkeeperError USAGE for what is no beginning of a digest, and when several begin so; QUESTION_UNKNOWN with what became of
- * it, or with what is open.
- */
+/** Finds the open approval request with this digest prefix. @throws LockkeeperError USAGE for an invalid or ambiguous prefix; QUESTION_UNKNOWN. */
 export async function findQuestion(store: Reads, repository: string, wanted: string): Promise<OpenQuestion> {
   const prefix = digestPrefix(wanted);
   const found = await answerable(store, repository, prefix);
@@ -75,11 +67,7 @@ export async function findQuestion(store: Reads, repository: string, wanted: str
   throw new LockkeeperError({ code: 'USAGE', message, hint: 'Give more of the digest.' });
 }
 
-/**
- * The question whose digest begins so, open or closed by a guard that has not let its run go: for whoever takes an answer back.
- *
- * @throws LockkeeperError USAGE, QUESTION_UNKNOWN with what became of it.
- */
+/** Like {@link findPendingApproval}, but also finds the closed request of an unfinished run. */
 export async function findAsked(store: Reads, repository: string, wanted: string): Promise<Pick<OpenQuestion, 'digest' | 'q' | 'run'>> {
   try {
     return await findQuestion(store, repository, wanted);
@@ -92,7 +80,7 @@ export async function findAsked(store: Reads, repository: string, wanted: string
   }
 }
 
-/** The answer of a person to a question that is closed since: asked for again after a crash, it tells what came of it. */
+/** A user's decision on a closed request. Lets a repeated command report the outcome. */
 export interface Answered {
   readonly digest: string;
   readonly q: number;
@@ -100,10 +88,7 @@ export interface Answered {
   readonly decision: Decision;
 }
 
-/**
- * What this person answered the last time that a plan was put to people: the same plan may be asked about by one run after another, and what
- * became of an older one says nothing about the newer. Among the latest runs of a repository; undefined where the person has not answered it.
- */
+/** Finds the user's decision on the latest request for this plan. Older runs with the same digest are ignored. */
 export async function answeredBefore(
   { table }: Reads,
   repository: string,

@@ -6,10 +6,7 @@ import { runScope } from './run-scope.ts';
 import { readRun } from './run-store.ts';
 import type { JobWorld } from './world.ts';
 
-/**
- * Gives the lease back and wakes the newest of the runs that waited for it. The others have a delayed message each, and
- * find then that the newest one took their place (P3). The scope is the run's own, unless it works in another beside it.
- */
+/** Releases the lease and wakes the newest waiting run. The others wake through their own delayed messages (P3). */
 export async function releaseAndWake(world: JobWorld, run: Run, scope: string = runScope(run)): Promise<void> {
   const waiters = await waitersOf(world, run, scope);
   const runs = await Promise.all(waiters.map((id) => readRun(world.table, id)));
@@ -18,7 +15,7 @@ export async function releaseAndWake(world: JobWorld, run: Run, scope: string = 
   if (newest) await queueStep(world, newest);
 }
 
-/** A lease that is damaged cannot be given back; it is in the way of every later run, which says so. */
+/** A damaged lease cannot be released. Later runs report the damage. */
 async function waitersOf(world: JobWorld, run: Run, scope: string): Promise<readonly string[]> {
   try {
     return await releaseLease(world, scope, run.id);

@@ -8,12 +8,12 @@ import { policyOfText, policyText } from './load-policy.ts';
 import { environmentsOf } from './run-scope.ts';
 import type { ControlWorld } from './world.ts';
 
-/** Whether people are asked before ledger lines are emptied: about which environments, or why nobody can be. */
+/** Whether a removal may proceed (`free`), requires approval (`asked`) or is refused. */
 export type RemovalGate = { readonly is: 'free' } | AskedRemoval | Refused;
 export interface AskedRemoval {
   readonly is: 'asked';
   readonly policy: Policy;
-  /** Its file's text, absent where the default branch has none. */
+  /** The policy file's text, if the file exists. */
   readonly text?: string;
   readonly protects: readonly string[];
 }
@@ -23,14 +23,10 @@ interface Refused {
 }
 
 /**
- * What protects these lines: judged from the entries that would go, whatever a plan says by now (I7). With one protected line the whole
- * removal is asked about. A run that was asked once is asked again, although policy protects less by now.
- *
- * A policy with a mistake in it says nothing: then a line is protected if it was so when it was last prepared, and nobody can be asked. To
- * remove all the same what was protected would lose what nobody can bring back; to remove nothing would let a mistake in one commit keep
- * every preview of the repository alive (ADR 0033).
- *
- * @throws what the host throws: a policy that could not be asked for is no mistake, and the step comes again.
+ * Decides from the ledger entries, not the current plan, whether a removal requires approval. One protected line is enough, and a run that
+ * once required approval still does.
+ * If the policy is invalid, lines recorded as protected are refused and others may be removed, so one bad commit cannot keep every preview
+ * alive. Code host errors are thrown and retried.
  */
 export async function removalGate(world: ControlWorld, run: Run, ledger: readonly LedgerLine[]): Promise<RemovalGate> {
   const held = ledger.filter((line) => line.entries.length > 0);

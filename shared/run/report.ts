@@ -6,19 +6,15 @@ import type { Freeze } from '../freeze/freeze.ts';
 import type { ApprovalChannel } from '../policy/types.ts';
 import type { Ticked } from '../ticks/ticked.ts';
 
-/** What a run is for. */
 export type RunKind = 'plan' | 'apply' | 'destroy' | 'prune' | 'recover' | 'drift';
 
-/** Whether a run of that kind takes away what the ledger holds, and makes nothing. */
 export const isRemoval = (kind: RunKind | undefined): boolean => kind === 'destroy' || kind === 'prune';
 
-/** How a run ended, from a closed list. `partial` is final for its round: an event starts the next. */
+/** The outcome of a round. After `partial`, an external event starts the next round. */
 export type RunStatus = 'complete' | 'partial' | 'awaiting' | 'failed' | 'rejected' | 'expired' | 'cancelled' | 'superseded' | 'stale' | 'fenced-out';
 
-/** What a plan says of a line. */
 export type PlannedStatus = 'create' | 'update' | 'delete' | 'adopt' | 'unchanged' | 'pending' | 'todo' | 'run' | 'blocked' | 'error';
 
-/** What became of a line in an apply or destroy. */
 export type AppliedStatus =
   | 'applied'
   | 'unchanged'
@@ -33,7 +29,7 @@ export type AppliedStatus =
 
 export type LineStatus = PlannedStatus | AppliedStatus;
 
-/** How a resource differs from what the ledger remembers; apart from the diff (rule R0.1). */
+/** How a live resource differs from the ledger. */
 export type DriftKind = 'unmanaged' | 'changed' | 'missing' | 'orphan';
 
 export interface DriftItem {
@@ -42,28 +38,28 @@ export interface DriftItem {
   readonly op: string;
   readonly line?: string;
   readonly resource: { readonly key: string; readonly id?: string; readonly label?: string };
-  /** The provider's id is another one: deleted and made again outside. */
+  /** The resource was recreated outside Lockkeeper and has a new provider id. */
   readonly replaced?: true;
-  /** A person has it left as it is until then. */
+  /** A user accepted this drift until the given time. */
   readonly accepted?: { readonly until: string; readonly by: string; readonly reason: string };
   readonly message: string;
 }
 
-/** What a person has to do before a line goes on, in the words of the plan file. Masked. */
+/** A manual step from the plan file, masked. */
 export interface ManualTodo {
   readonly title: string;
   readonly action: 'do' | 'undo';
   /** Markdown. */
   readonly instructions: string;
-  /** Whether Lockkeeper sees by itself when it is done. */
+  /** Whether Lockkeeper can detect that the step is done. */
   readonly observable: boolean;
-  /** What to type when it is done. */
+  /** The command that confirms the step. */
   readonly confirm?: string;
 }
 
 /**
- * Where one value of a planned line comes from (R1.100). `ref` is the output, the text with outputs in it, or the secret's address; `dependsOn`
- * the lines that give it. A value is shown where it is not sensitive. `kept` with a `ref`: it was given once, and is not known any more.
+ * The source of a planned input value. `ref` is an output, a template or a secret address; `dependsOn` lists the lines that provide it.
+ * Sensitive values are null. `kept` with a `ref` is a one-time output that is no longer available.
  */
 export type InputState =
   | { readonly state: 'literal'; readonly value: string | number | boolean }
@@ -84,67 +80,66 @@ export interface LineReport {
   readonly adapter: string;
   readonly op: string;
   readonly status: LineStatus;
-  /** Of a plan alone: where each value comes from, by dotted path. */
+  /** Plans only: the source of each value, by dotted path. */
   readonly inputs?: Readonly<Record<string, InputState>>;
   readonly changes: readonly ShownChange[];
   /** Public outputs; a sensitive one is null. */
   readonly outputs: Readonly<Record<string, string | number | boolean | null>>;
   readonly problem?: Problem;
-  /** The outside event the line waits for. */
+  /** The external event that the line waits for. */
   readonly waitingFor?: string;
-  /** The line it waits for. */
+  /** The line that this line waits for. */
   readonly waitingOn?: string;
-  /** What a person has to do, where the line waits for one (R1.38). */
   readonly manual?: ManualTodo;
   readonly notes?: Readonly<Record<string, string>>;
-  /** Labels of what an earlier round of this run wrote of it, where this round had nothing left to do. */
+  /** Labels of resources written in an earlier round, if the line is unchanged in this round. */
   readonly earlier?: readonly string[];
 }
 
-/** `unverified, self`: the person at the terminal of an embedded stack, who may approve their own run. */
+/** `unverified, self` marks a local user, who may approve their own run. */
 export interface ReportedDecision {
   readonly verdict: 'approve' | 'reject';
   readonly person: string;
   readonly standing: 'verified' | 'unverified, self';
-  /** The surface it came through. Receipts of earlier versions do not tell. */
+  /** The approval channel: `machine` is a local run, `tick` the dashboard. Absent in older receipts. */
   readonly through?: 'machine' | 'aws' | 'github' | 'slack' | 'tick';
   readonly at: string;
 }
 
-/** The record of a stop: what was approved no longer holds. Written once a round, before anything else happens (P7). */
+/** Records that an approved plan became out of date. Written at most once per round (P7). */
 export interface PlanStale {
   readonly round: number;
-  /** `guard`, or the line that found its effects moved. */
+  /** `guard` (the approval check), or the id of the line that detected the change. */
   readonly step: string;
   readonly cause: 'state' | 'drift';
   /** The stop was expected: the line is a stack that could not be planned before its dependencies were applied. */
   readonly waited?: true;
   readonly approved: string;
-  /** Digest of the plan made anew; null until that has succeeded, and never left out: null and not knowing the field are two things (R4.21). */
+  /** Digest of the new plan. Null, never absent, until replanning succeeds. */
   readonly replanned: string | null;
-  /** Whether its change set is another one, by address and actions alone; null as long. It is asked about again in any case. */
+  /** Whether the new plan differs by address or action; null until replanned. A new approval is required either way. */
   readonly differs: boolean | null;
-  /** In which resources; the first twenty. */
+  /** The first 20 resources that differ. */
   readonly different?: readonly PlanDifference[];
-  /** What it would do alike with other values, by name and attribute, never the values; the first twenty. */
+  /** The first 20 resources with the same action but different values. Lists attribute names, never values. */
   readonly moved?: readonly MovedValues[];
 }
 
-/** What a recovery found, and did or would do. */
+/** The result or preview of `lockkeeper recover`. */
 export interface Recovery {
-  /** It shows first; nothing was written. */
+  /** Preview only; nothing was written. */
   readonly dry: boolean;
-  /** The newest receipt that can be read, and where its fence goes on. */
+  /** The newest readable receipt and its fence. */
   readonly from: { readonly run: string; readonly round: number; readonly at: string; readonly fence: number };
-  /** Newer versions of it that are damaged, newest first. */
+  /** Newer receipt versions that are damaged, newest first. */
   readonly skipped: readonly { readonly version: string; readonly at: string; readonly why: string }[];
-  /** `restore`: gone or damaged, made anew. `keep`: there, and left as it is. `lost`: damaged, and in no receipt. */
+  /** `restore`: missing or damaged, rebuilt from the receipt. `keep`: intact. `lost`: damaged and not in any receipt. */
   readonly lines: readonly {
     readonly line: string;
     readonly does: 'restore' | 'keep' | 'lost';
-    /** Labels of what is brought back, or is there. */
+    /** Labels of the restored or kept resources. */
     readonly resources: readonly string[];
-    /** What is somebody else's by now, and is not taken. */
+    /** Resources that now have another owner and are not restored. */
     readonly foreign: readonly { readonly label: string; readonly owner: string }[];
   }[];
   readonly head: 'restore' | 'keep';
@@ -152,35 +147,33 @@ export interface Recovery {
 
 export interface ReportedQuestion {
   readonly digest: string;
-  /** Which of its run's questions it is. Absent in what earlier versions asked. */
+  /** Sequence number within the run. Absent in older reports. */
   readonly q?: number;
   readonly expiresAt: string;
   /** Logins, and teams as `team acme/releases`. */
   readonly approvers?: readonly string[];
-  /** How many people must approve; one where absent. */
+  /** Number of approvals required. Defaults to one. */
   readonly required?: number;
-  /** Whoever wrote the commit or started the run may approve it, too. */
+  /** The commit's author and the user who started the run may also approve. */
   readonly allowSelf?: true;
   /** The channels that policy allowed when the plan was made, for display only. Absent: all. */
   readonly channels?: readonly ApprovalChannel[];
-  /** Who has approved so far, where that is not enough. */
+  /** Approvers so far, while the run is still waiting. */
   readonly approvedBy?: readonly string[];
-  /** The question before this one, of which people may still think, and the values in clear that are others now; the first twenty. */
+  /** The previous request's digest and the first 20 plain-text values that changed since. */
   readonly earlier?: { readonly digest: string; readonly literals: readonly MovedLiteral[] };
 }
 
-/** One attribute that two plans in a row would write, and not alike. At least one side is what the plan file says in clear. */
+/** An attribute whose value differs between two consecutive plans. At least one side is plain text. */
 export interface MovedLiteral {
   readonly line: string;
-  /** Of the resource. */
   readonly label: string;
   readonly path: string;
-  /** What the earlier plan would have made of it, and what this one would. */
   readonly before: Side;
   readonly after: Side;
 }
 
-/** What one run did, or would do: the body of its receipt, and all that comment, check run and terminal show. */
+/** What a run did or would do. Used as the receipt body and rendered in comments, checks and the terminal. */
 export interface RunReport {
   readonly format: 1;
   readonly run: string;
@@ -195,36 +188,36 @@ export interface RunReport {
   readonly pullRequest?: number;
   readonly startedAt: string;
   readonly finishedAt: string;
-  /** Why the run as a whole ended as it did, when a line does not say it. */
+  /** The run-level error, if any. */
   readonly problem?: Problem;
   readonly lines: readonly LineReport[];
   readonly drift: readonly DriftItem[];
   readonly warnings: readonly Problem[];
-  /** Updates of a failed run that were not undone, named one by one (invariant I2). */
+  /** Updates that a failed run did not roll back. */
   readonly notUndone: readonly string[];
-  /** What a run that ended before its end has created or changed, and what therefore is as it made it. Absent where there is nothing. */
+  /** Resources that a stopped run created or changed and left in place. */
   readonly stays?: readonly string[];
-  /** After a destroy or a rollback: what was let go of and left where it is, each with the reason. */
+  /** Resources that a destroy or rollback stopped managing but did not delete, with reasons. */
   readonly kept: readonly string[];
-  /** The plan that was put to people: its digest, until when it can be answered, and who may where policy names them. */
+  /** The approval request. */
   readonly question?: ReportedQuestion;
-  /** What keeps a plan that waits from being applied, whoever approves it. */
+  /** The freeze that blocks the plan, even if approved. */
   readonly frozen?: Freeze;
   readonly decisions?: readonly ReportedDecision[];
-  /** How often the world moved under an approved plan, oldest first. */
+  /** One record for each time an approved plan became stale, oldest first. */
   readonly stops?: readonly PlanStale[];
-  /** Of a run that asks again: what it has applied under an earlier approval, and does not ask about any more. */
+  /** Changes already applied under an earlier approval in this run. */
   readonly done?: readonly string[];
-  /** The guard let it go on while the host did not answer, by what was stored when people were asked. */
+  /** The run proceeded on a break-glass approval during a GitHub outage. */
   readonly head?: 'unverified';
-  /** The run whose lease this one took over after it ran out. */
+  /** The run whose expired lease this run took over. */
   readonly tookOver?: string;
-  /** Of a prune: the run whose creations it removes, in the place of orphans. */
+  /** Undo only: the run being undone. */
   readonly undoes?: string;
   /** The undo also restores that run's updates; `notUndone` names those it could not. */
   readonly restores?: true;
   readonly recovery?: Recovery;
-  /** Of a run that a tick of the dashboard started: which box, the digest that was ticked, and whose tick was the first. */
+  /** The dashboard request that started the run: checkbox, digest and first requester. */
   readonly ticked?: Pick<Ticked, 'box' | 'digest' | 'by' | 'at'>;
   /** How many resources the scope manages after the run. */
   readonly managed: number;

@@ -4,10 +4,9 @@ import { saveOrAgain } from './run-store.ts';
 import type { JobWorld } from './world.ts';
 
 /**
- * Writes down what a run turned out to be, before any item of it is put. A run that was something else a step ago (its pull
- * request closed, or was opened again) gets a round of its own: items of both kinds in one round would wait for each other.
- *
- * @throws Again when the run moved on meanwhile.
+ * Saves the run's kind before its line items are written. If the kind changed (the pull request was closed or reopened), starts a new round,
+ * because items of both kinds would block each other.
+ * @throws RetryLater if the run changed meanwhile.
  */
 export async function becomes(world: JobWorld, run: Run, kind: RunKind, tookOver: string | undefined): Promise<Run> {
   const taken = tookOver === undefined ? {} : { tookOver };

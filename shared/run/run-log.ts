@@ -7,7 +7,7 @@ import type { JobWorld } from './world.ts';
 /** How long run items are kept, seconds: 90 days. */
 export const runLifetime = 90 * 24 * 3600;
 
-/** One entry of a run's log. `event` is from a closed list; text was masked before it got here. */
+/** An entry in a run's log. Event names are stored and must not change. Callers mask the text. */
 export interface RunEvent {
   readonly at: string;
   readonly event:
@@ -38,7 +38,7 @@ export interface RunEvent {
   readonly detail?: string;
 }
 
-/** Appends to the run's log in the table. The log is for people: a lost append stops nothing. */
+/** Appends to the run's log, which is informational only. */
 export async function logEvent(
   world: Writer & Pick<JobWorld, 'clock'>,
   run: { id: string; round: number },

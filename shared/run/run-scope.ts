@@ -9,9 +9,8 @@ export const runAddress = (run: Pick<Run, 'repository' | 'plan' | 'environment' 
   scope: run.scope,
 });
 
-/** The scope a run works in, as one string. */
 // mutation-point: run.scope
 export const runScope = (run: Pick<Run, 'repository' | 'plan' | 'environment' | 'scope'>): string => scopeKey(runAddress(run));
 
-/** The environments that a line of a run writes: the run's own, the one its op says, and those it said while the line came to hold what it holds. */
+/** The run's environment, plus every environment that the line writes to or wrote to earlier. */
 export const environmentsOf = (run: Pick<Run, 'environment'>, line: Pick<LedgerLine, 'writes' | 'wrote'>): string[] => [run.environment, ...everWritten(line)];

@@ -17,24 +17,20 @@ export async function readRunLine(table: Table, run: string, line: string): Prom
   return item && runLineOf(item);
 }
 
-/** Every line of a run, by id. */
 export async function readRunLines(table: Table, run: string): Promise<RunLine[]> {
   return (await table.query(runPartition(run), linePrefix)).map(runLineOf);
 }
 
-/** The lines of a run's present round, in the order of the plan. */
+/** The lines of the current round, in plan order. */
 export async function readLinesOfRound(table: Table, run: Run): Promise<RunLine[]> {
   const lines = await readRunLines(table, run.id);
   return lines.filter((line) => line.round === run.round).sort((a, b) => a.spec.order - b.spec.order);
 }
 
-/** Beside the run's own fields: `status` and `since`, by which the sweep finds it. */
+/** `status` and `since` are the keys of the sweep's index. */
 export type RunChange = Partial<Omit<Run, 'id' | 'version'>> & { readonly status?: string; readonly since?: string };
 
-/**
- * Advances a run by compare-and-swap. Another writer got there first: undefined, and the caller reads the item and goes
- * on from what it says (P2).
- */
+/** Updates a run by compare-and-swap. Returns undefined if another writer changed it first (P2). */
 export async function saveRun(writer: Writer, run: Run, change: RunChange, remove: readonly (keyof Run | 'since')[] = []): Promise<Run | undefined> {
   const result = await write(
     writer,
@@ -48,26 +44,20 @@ export async function saveRun(writer: Writer, run: Run, change: RunChange, remov
   return { ...(kept as unknown as Run), ...own, version: result.writeId };
 }
 
-/**
- * The same for whoever cannot go on without it.
- *
- * @throws Again when another writer got there first: the message comes back and the step does what the item says then.
- */
+/** Like {@link saveRun}, but throws RetryLater on conflict. */
 export async function saveOrAgain(writer: Writer, run: Run, change: RunChange, remove: readonly (keyof Run | 'since')[] = []): Promise<Run> {
   const saved = await saveRun(writer, run, change, remove);
   if (!saved) throw new Again(`run ${run.id} moved on meanwhile`, 0);
   return saved;
 }
 
-/** The claim of a run's step, given back: its attempts are still counted. */
+/** A released step claim, keeping the attempt count. */
 export const freedStep = (run: Run): NonNullable<Run['step']> => ({ attempt: run.step?.attempt ?? 0, until: 0 });
 
 /**
- * Claims the control step that is due (P1.1): nobody else works on this run's steps until the claim's end. The claim is a
- * compare-and-swap, so a step that read an older state does not get it.
- *
- * @param remove what the run need not remember any longer.
- * @throws Again while somebody else's claim is live.
+ * Claims the run's next control step by compare-and-swap (P1.1).
+ * @param remove fields to delete in the same write.
+ * @throws RetryLater while another claim is live.
  */
 export async function claimStep(world: JobWorld, run: Run, remove: readonly (keyof Run)[] = []): Promise<Run> {
   const now = world.clock.now();
@@ -81,16 +71,13 @@ export async function claimStep(world: JobWorld, run: Run, remove: readonly (key
 /** How long a claim outlives the function that made it, ms (P1.1). */
 export const claimMargin = 5_000;
 
-/** Frees the step claim without changing anything else. Losing the race means that the run has moved on: nothing to free. */
+/** Releases the step claim. Does nothing if the run has changed since. */
 // mutation-point: step.release
 export async function freeStep(writer: Writer, run: Run): Promise<void> {
   await saveRun(writer, run, { step: freedStep(run) });
 }
 
-/**
- * Claims a line's job for this round and phase. `live`: somebody's claim holds until then; `moved`: the line is final, or of
- * another round or phase.
- */
+/** Claims a line job. Returns `live` with the expiry of another worker's claim, or `moved` if the line is finished or in another round or phase. */
 export async function claimLine(world: JobWorld, line: RunLine): Promise<{ claimed: RunLine } | { live: number } | 'moved'> {
   const now = world.clock.now();
   const attempt = line.attempt + 1;
@@ -105,7 +92,7 @@ export async function claimLine(world: JobWorld, line: RunLine): Promise<{ claim
   return { live: found.until + 2 * world.timing.skew };
 }
 
-/** Writes a job's result on condition of its attempt (P1.4). False: a later attempt has the line. */
+/** Updates a claimed line (P1.4). Returns false if a later attempt has claimed it. */
 export async function saveLine(
   writer: Writer,
   line: RunLine,
@@ -116,7 +103,7 @@ export async function saveLine(
   return (await write(writer, lineKey(line.run, line.spec.id), { set: change as Record<string, unknown> }, mine)).won;
 }
 
-/** The first result of a planned line wins: planning writes nothing outside and needs no claim (P1, last rule). */
+/** Planning makes no external writes and needs no claim, so the first result wins (P1). */
 export async function savePlannedLine(
   writer: Writer,
   line: RunLine,

@@ -3,8 +3,8 @@ import type { Problem } from '../errors/error.ts';
 import type { NamedResource, RunLine } from './items.ts';
 
 /**
- * The lines of a plan as they can be applied together: of two that name one resource, of which one would write it, the later is blocked
- * as an apply would refuse it, and so is whatever needs it (R1.36, R1.86). Where the later has it in its ledger already, the earlier is.
+ * If two lines declare the same resource and one would write it, blocks the later line and its dependants, as an apply would. If the later
+ * line already owns the resource, blocks the earlier one.
  */
 export function withoutSharedNames(lines: readonly RunLine[]): readonly RunLine[] {
   const refused = new Map<string, Problem>();
@@ -19,7 +19,6 @@ export function withoutSharedNames(lines: readonly RunLine[]): readonly RunLine[
   return lines.map((line) => blocked(line, refused.get(line.spec.id)));
 }
 
-/** The first resource that two lines cannot both have, and which of them goes without. */
 function sharedBy(earlier: RunLine, later: RunLine): { label: string; loser: RunLine } | undefined {
   const known = new Map((earlier.result?.names ?? []).map((name) => [name.identity, name]));
   for (const name of later.result?.names ?? []) {
@@ -29,12 +28,12 @@ function sharedBy(earlier: RunLine, later: RunLine): { label: string; loser: Run
   return undefined;
 }
 
-/** Two lines may both find a thing as they want it; one that keeps whatever is there minds no owner. */
+/** There is no conflict if neither line writes, or if one uses `keep`. */
 const clash = (one: NamedResource, other: NamedResource): boolean => (one.writes || other.writes) === true && !one.keeps && !other.keeps;
 
 const problemOf = (label: string, earlier: RunLine, later: RunLine): Problem => sharedName(later.spec.adapter, label, [earlier.spec.id, later.spec.id]);
 
-/** Whatever needs a refused line is refused with it. `lines` in any order. */
+/** Blocks dependants transitively. `lines` may be in any order. */
 function blockDependants(lines: readonly RunLine[], refused: Map<string, Problem>): void {
   for (let before = -1; before !== refused.size; ) {
     before = refused.size;

@@ -18,10 +18,8 @@ import { readRun } from './run-store.ts';
 import type { ControlWorld } from './world.ts';
 
 /**
- * Resolves every secret and credential the run can need, once, and seals the set beside the run (design "Values"): those of
- * the active lines, and the credentials of whatever the ledger holds.
- *
- * @param tools addresses of what policy gives the tools of stacks.
+ * Resolves the secrets of the active lines and the credentials for them and the ledger entries, and stores them encrypted with the run.
+ * @param tools addresses of the secrets that policy gives to stack tools.
  */
 export async function sealSecrets(
   world: ControlWorld,
@@ -35,8 +33,8 @@ export async function sealSecrets(
 }
 
 /**
- * The same where no plan says anything: what the entries were last written with, only so that a provider's echo of it is masked (R1.72). A
- * reference without a value stops nothing, and neither does a policy that cannot be had: it is then taken to say nothing.
+ * For a removal, resolves the secrets that entries were last written with, only to mask them in provider responses. Missing values are
+ * ignored, and an unreadable policy falls back to the defaults.
  */
 export async function sealForRemoval(
   world: ControlWorld,
@@ -52,10 +50,7 @@ export async function sealForRemoval(
   return sealReferences(world, run, [...allowed, ...tools], entries);
 }
 
-/**
- * For a plan of what a merge would do: no secret at all, and in the place of each credential the one that policy names as able to read
- * alone. Lines that need another are not looked at.
- */
+/** For a merge preview: no secrets, and only the read-only credentials that policy names. */
 export async function sealReadCredentials(world: ControlWorld, run: Run, lines: readonly ActiveLine[], policy: Policy): Promise<SecretSet> {
   const { readCredentials } = inEnvironment(policy, run.environment);
   const used = variablesOf(world, lines).flatMap((variable) => {
@@ -70,10 +65,7 @@ export async function sealReadCredentials(world: ControlWorld, run: Run, lines: 
   return set;
 }
 
-/**
- * For a scan: the secrets of its lines, as a plan of that environment has them, since what is live is compared with what they come to; and in
- * the place of each credential for which policy names one that can only read, that one.
- */
+/** For a scan: the lines' secrets, needed to compare live values, and read-only credentials where policy names them. */
 export async function sealForScan(
   world: ControlWorld,
   run: Run,
@@ -95,7 +87,6 @@ export async function sealForScan(
   return sealed;
 }
 
-/** The variables of the credentials that these take. */
 export const variablesOf = (world: ControlWorld, users: readonly Pick<ActiveLine | Entry, 'adapter' | 'op' | 'provider'>[]): string[] =>
   users.flatMap((at) => credentialsOf(opOf(world, at), at.provider as ProviderBlock).map(({ variable }) => variable));
 
@@ -111,11 +102,9 @@ async function sealReferences(
 }
 
 /**
- * Puts the set beside the run, with the salt of the key its lines' outputs are sealed under: the one that lies there already, if any, since
- * lines of an earlier round may hold what is given once. Only over what was read: a step that comes late must not take the salt away from
- * lines that are at work by now.
- *
- * @throws Again when another step stored one meanwhile.
+ * Stores the encrypted set. Keeps an existing salt, since earlier rounds may have encrypted one-time outputs with it. The write is
+ * conditional, so a slow step cannot replace a salt in use.
+ * @throws RetryLater if another step stored a set meanwhile.
  */
 async function store(world: ControlWorld, run: Run, set: SecretSet): Promise<void> {
   const key = sealedKey(run.id);
@@ -128,15 +117,10 @@ async function store(world: ControlWorld, run: Run, set: SecretSet): Promise<voi
   if (world.clock.now() > (run.step?.until ?? 0)) await takeBack(world, run);
 }
 
-/** Where a run rests that has no use for its secrets, and what of them it has forgotten there. */
+/** The `deleteRunSecrets` mode for each phase that needs no secrets. */
 const rests = { awaiting: 'plan', waiting: 'wait', done: 'end' } as const;
 
-/**
- * Within its claim a step is alone (P1). One that stood still past it may have sealed for a run that has come to rest meanwhile, and forgotten what it
- * had: nobody would take that away again.
- *
- * @throws Again where it is so.
- */
+/** A step that outlived its claim may have stored secrets after the run paused or ended. Deletes them and throws RetryLater in that case. */
 async function takeBack(world: ControlWorld, { id }: Run): Promise<void> {
   const now = await readRun(world.table, id);
   const after = now && rests[now.phase as keyof typeof rests];

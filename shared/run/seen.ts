@@ -7,20 +7,20 @@ import { isRemoval } from './report.ts';
 import { saveRun } from './run-store.ts';
 import type { ControlWorld } from './world.ts';
 
-/** What the host said of a run when it was planned, with the policy as it was read last. */
+/** GitHub data saved at planning time, with the most recently read policy. */
 const seen = z.strictObject({
   format: z.literal(1),
-  /** The text of the plan file, which a removal has none of, and of `lockkeeper.yaml` where there is one. */
+  /** The text of the plan file (absent for a removal) and of `lockkeeper.yaml`. */
   plan: z.string().optional(),
   policy: z.string().optional(),
-  /** Logins of whoever wrote and committed the commit. */
+  /** Logins of the commit's author and committer. */
   authors: z.array(z.string()),
 });
 type Seen = z.infer<typeof seen>;
 
 /**
- * Keeps what the host says now, for a guard that cannot ask it then. Only a deployed stack does: at a person's machine git is the host, and
- * never away. Neither file holds a secret, since no plan that names one by its value gets here.
+ * Saves what a break-glass approval check needs from GitHub. Local runs need no snapshot. Neither file holds secrets, since plans with literal
+ * secrets are rejected earlier.
  */
 export async function storeSeen(world: ControlWorld, run: Run, source: Pick<Seen, 'plan' | 'policy'>): Promise<Pick<Run, 'seen'>> {
   if (world.stack === 'embedded' || run.plan.object !== undefined) return {};
@@ -32,12 +32,7 @@ export async function storeSeen(world: ControlWorld, run: Run, source: Pick<Seen
   return { seen: { object, hash: hashOf(stored?.body ?? body), policy: policyHash(source.policy) } };
 }
 
-/**
- * Keeps the policy that a later look has read in the place of the older one: whoever was taken out of it before the host fell silent must not decide
- * by what it once said.
- *
- * @returns the run as it is then. One that somebody else has moved meanwhile is read anew by whoever goes on with it.
- */
+/** Updates the snapshot's policy, so an approver who was removed before an outage cannot use break-glass. Returns the updated run. */
 export async function keepPolicy(world: ControlWorld, run: Run, read: { readonly text?: string } | undefined): Promise<Run> {
   if (!run.seen || !read || run.seen.policy === policyHash(read.text)) return run;
   const before = await storedSeen(world, run);
@@ -62,11 +57,8 @@ const policyHash = (text: string | undefined): string => (text === undefined ? '
 const hashOf = (body: string): string => createHash('sha256').update(body).digest('hex');
 
 /**
- * The host as it was when a run was planned: its branch or pull request where it was, its authors, and the policy as it was read last. It knows nobody's account,
- * role or team, so that whoever is not listed by name and mapped to an AWS principal decides nothing; and whatever else is asked of it fails
- * as the host does. Undefined: nothing was kept, or it is not what was kept.
- *
- * @param away what the host's silence is told as.
+ * A code host that responds from the snapshot. It knows no roles or teams, so only approvers listed by name and mapped to an AWS principal
+ * count. Other calls throw `outageError`. Returns undefined if the snapshot is missing or altered.
  */
 export async function hostAsSeen(world: ControlWorld, run: Run, away: unknown): Promise<CodeHost | undefined> {
   const stored = await storedSeen(world, run);
@@ -75,7 +67,7 @@ export async function hostAsSeen(world: ControlWorld, run: Run, away: unknown): 
   const fails = async (): Promise<never> => {
     throw away;
   };
-  // What is to go was left when it was asked about: its pull request was closed, or its branch gone.
+  // For a removal, the pull request was closed or the branch deleted when approval was requested.
   const removes = isRemoval(run.kind);
   const files = new Map([
     ...(plan === undefined ? [] : [[`${run.plan.path}@${run.commit}`, plan] as const]),
@@ -94,7 +86,7 @@ export async function hostAsSeen(world: ControlWorld, run: Run, away: unknown): 
     pullRequestsAt: fails,
     openPullRequests: fails,
     mergedPullRequest: fails,
-    // What a pull request changes of the policy nobody can tell now: it is said when the host is asked again.
+    // The snapshot cannot show policy changes in the pull request, so that warning is suppressed.
     mergeBase: async () => 'as-parted',
     comment: fails,
     branchTip: async (_repository, branch) => (branch !== run.branch ? fails() : removes ? undefined : run.commit),
@@ -107,5 +99,5 @@ export async function hostAsSeen(world: ControlWorld, run: Run, away: unknown): 
   };
 }
 
-/** Where the stored policy lies: no commit has that name. */
+/** A placeholder commit for the stored policy. */
 const tip = 'as-seen';

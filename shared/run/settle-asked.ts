@@ -8,15 +8,15 @@ import { saveOrAgain } from './run-store.ts';
 import { settle } from './settle.ts';
 import type { ControlWorld } from './world.ts';
 
-/** Whether an earlier round of the run has applied anything: its own word, where another run has written over it since, or the ledger's. */
+/** Whether an earlier round applied anything. `appliedUnder` covers writes that another run has since overwritten. */
 export async function hasApplied(world: Pick<ControlWorld, 'table'>, run: Run): Promise<boolean> {
   if (run.appliedUnder !== undefined) return true;
   const ledger = await readLedger(world.table, runScope(run));
-  // A removal writes a line only to take something out of it, and empties most.
+  // A removal usually leaves the lines it wrote empty.
   return ledger.some((line) => line.lastRun === run.id && (line.entries.length > 0 || isRemoval(run.kind)));
 }
 
-/** Settles a run that ends otherwise than its lines say: at its question, or before its next one. */
+/** Finalizes a run with a status that does not come from its lines, such as rejected or expired. */
 export async function settleAs(
   world: ControlWorld,
   run: Run,

@@ -16,7 +16,6 @@ import type { DriftItem, RunReport } from './report.ts';
 import { runScope } from './run-scope.ts';
 import type { ControlWorld } from './world.ts';
 
-/** Codes that mean "ask again", not "it cannot be found out". */
 const againCodes: ReadonlySet<string> = new Set(['STORE_UNREACHABLE', 'PROVIDER_AGAIN']);
 
 /** Each wait of a control step uses up a receive of its message. After a minute the intent is left to the next run, so that the receipt is written. */
@@ -26,7 +25,7 @@ async function busyTooLong({ clock, table }: ControlWorld, run: Run, { details }
   return typeof since !== 'string' || clock.now() - Date.parse(since) > 60_000;
 }
 
-/** Resolves every intent left in the scope, also of lines the plan no longer has (P4). What cannot be asked stays, and fails the run. */
+/** Resolves every intent in the scope, including those of lines no longer in the plan (P4). An unresolvable intent is kept and fails the run. */
 export async function settleIntents(
   world: ControlWorld,
   run: Run,
@@ -53,7 +52,7 @@ export async function settleIntents(
   return unresolved ? { ledger: resolved, unresolved } : { ledger: resolved };
 }
 
-/** Marks what no line wants any more, and forgets what was only adopted (R1.61). */
+/** Marks undeclared entries as orphans and drops those that need no removal. */
 export async function settleOrphans(
   world: ControlWorld,
   run: Run,
@@ -83,9 +82,8 @@ async function settleLine(world: ControlWorld, run: Run, tenure: Tenure, line: L
 }
 
 /**
- * Takes the items of lines that hold nothing out of the table, once the run is final: until then its guard compares them with what it
- * planned over, and one that the run emptied itself must not look as if somebody had taken it away (P7). A line of the plan keeps its
- * own: the next run writes into it without an insert.
+ * Deletes empty ledger lines once the run is final; any earlier, its own approval check would see a state change (P7). Lines still in the plan
+ * are kept for the next run.
  */
 export async function clearEmptyLines(world: ControlWorld, run: Run, tenure: Tenure, ledger: readonly LedgerLine[], report: RunReport): Promise<void> {
   if (report.status === 'partial') return;

@@ -34,7 +34,7 @@ import { withoutSharedNames } from './same-name.ts';
 import { clearEmptyLines, settleIntents, settleOrphans } from './settle-ledger.ts';
 import type { ControlWorld } from './world.ts';
 
-/** Ends a plan: its report, no lease, no chain, no ledger. */
+/** Stores and publishes a plan's report. Takes no lease and writes no receipt. */
 export async function settlePlan(world: ControlWorld, run: Run): Promise<void> {
   const { lines: planned } = await openRun(world, run);
   const lines = withoutSharedNames(planned);
@@ -48,14 +48,14 @@ export async function settlePlan(world: ControlWorld, run: Run): Promise<void> {
 }
 
 /**
- * Ends the round of an apply or destroy under its lease: intents, orphans, receipt, head, surfaces, and the lease last
- * (P4, P5). Every part may run twice.
+ * Finalizes a round of an apply or removal under its lease: resolves intents, marks orphans, writes the receipt and head, publishes, and
+ * releases the lease (P4, P5). Idempotent.
  */
 export async function settle(world: ControlWorld, run: Run): Promise<void> {
   const scope = runScope(run);
   const entry = await enterLease(world, scope, run.id);
   if (!entry.ours && run.ending === undefined) return fencedOut(world, run, entry.lease?.holder ?? 'another run');
-  // A run that ends on the way to its lines gave its lease back when it parked: whoever had it since fenced nothing of it out.
+  // A run that ended while parked released its lease on purpose, so it waits for the lease rather than ending as fenced out.
   const tenure = entry.ours ? entry.tenure : (await awaitLease(world, run))?.tenure;
   if (!tenure) return;
   const head = run.ending === undefined ? await readHead(world.table, scope) : await ensureHead(world, runAddress(run), tenure);
@@ -67,7 +67,7 @@ export async function settle(world: ControlWorld, run: Run): Promise<void> {
     await endRecorded(world, scope, tenure.fence, atWork);
     return settle(world, run);
   }
-  // A plan that nobody let go on, or not to its end, wants nothing and unwants nothing; nor does a part of one.
+  // Only an apply of the whole plan that was not stopped can orphan resources.
   const asIs = isRemoval(run.kind) || run.ending !== undefined || isCancelled(run) || run.options.ticked !== undefined;
   // Restored values may point at what the failed plan no longer names, so nothing becomes an orphan.
   const restored = run.rollback === 'restore' && lines.some(({ phase }) => phase === 'rolling-back');
@@ -85,13 +85,12 @@ export async function settle(world: ControlWorld, run: Run): Promise<void> {
   );
 }
 
-/** Lines whose tool is at work still, and whose own job died: when a run has settled, nothing of it writes any more (P9). */
+/** Ledger lines with an unfinished tool job of this run. These must stop before the run is finalized (P9). */
 export const ownJobs = (run: Run, ledger: readonly LedgerLine[]): LedgerLine[] => ledger.filter(({ external }) => isOpen(external) && external.run === run.id);
 
 /**
- * The run's secrets and the lines of its round as they may be shown: the redactor must know every value before anything is stored. A run can
- * always record its end: a set that cannot be opened counts as none. Its lines were masked when they were stored, and without a credential no
- * provider is asked.
+ * Registers the run's secrets with the redactor and returns the round's masked lines. If decryption fails, continues without secrets so the
+ * run can still end; results were already masked when stored.
  */
 export async function openRun(world: ControlWorld, run: Run): Promise<{ secrets: SecretSet; lines: readonly RunLine[] }> {
   const lines = await readLinesOfRound(world.table, run);
@@ -106,7 +105,7 @@ export async function openRun(world: ControlWorld, run: Run): Promise<{ secrets:
   }
 }
 
-/** What a gated run was let go on, or ended by: the digest it was about, and whose answers. Nothing where nobody had to decide. */
+/** The approval request and the decisions that started or ended the run, if any. */
 function approvalOf({ honoured, answers, question }: Run): Pick<RunReport, 'question' | 'decisions'> {
   const [asked, decisions] = answers ? [question, answers] : [honoured, honoured?.decisions ?? []];
   if (!asked || decisions.length === 0) return {};
@@ -133,7 +132,7 @@ function settledReport(
   return reportOf(run, { status, lines, managed, finishedAt: iso(world), drift, ...left, ...gate, ...problem });
 }
 
-/** What a run that a person stopped, or did not let go on, had written by then: it was approved, or wanted, and stays (P7). */
+/** Resources that an apply wrote before it was cancelled, rejected or otherwise stopped (P7). */
 function stays(run: Run, ledger: readonly LedgerLine[]): string[] {
   if (run.kind !== 'apply' || (run.ending === undefined && !isCancelled(run))) return [];
   const entries = ledger.flatMap((line) => line.entries);
@@ -141,7 +140,7 @@ function stays(run: Run, ledger: readonly LedgerLine[]): string[] {
   return written.map(({ label }) => label);
 }
 
-/** What a run wrote over and a rollback does not bring back, named one by one (I2). */
+/** Updates and one-time actions that were not rolled back. */
 function notUndone(run: Run, ledger: readonly LedgerLine[]): string[] {
   const entries = ledger.flatMap((line) => line.entries);
   const id = (run.options.restore && run.options.undo) ?? run.id;
@@ -187,12 +186,12 @@ async function record(
   await close(world, run, report, key, lines);
 }
 
-/** Whether another run has settled since this one wrote anything: what was applied last is that run's commit. */
+/** Whether another run has finalized since this run last wrote, making that run's commit the latest applied. */
 function isOvertaken({ id, ending, honoured, appliedUnder }: Run, { settled }: Head): boolean {
   return ending !== undefined && settled !== undefined && settled.run !== id && settled.fence > Math.max(honoured?.fence ?? 0, appliedUnder ?? 0);
 }
 
-/** Another run holds the lease: nothing more is written in the scope; intents and entries stay for it (P3). */
+/** Ends a run that lost its lease. Its intents and entries are left for the new holder (P3). */
 async function fencedOut(world: ControlWorld, run: Run, holder: string): Promise<void> {
   const { lines } = await openRun(world, run);
   const problem: Problem = { code: 'LOCK_LOST', message: `The lease ran out and went to ${holder}.` };

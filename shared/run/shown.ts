@@ -8,14 +8,14 @@ import { logEvent } from './run-log.ts';
 import { runScope } from './run-scope.ts';
 import type { ControlWorld } from './world.ts';
 
-/** Ids of what a scope has shown at its host, so that it is updated in place: the item `SURFACE`. */
+/** The `SURFACE` item: ids of a scope's comment, check and card, so they can be updated in place. */
 export interface Shown {
   readonly comment?: number;
-  /** The run it was last shown for. */
+  /** `run` last updated the check. */
   readonly check?: { readonly commit: string; readonly id: number; readonly run?: string };
-  /** The run whose card in the chat is the scope's newest. */
+  /** The run that owns the scope's latest Slack card. */
   readonly card?: { readonly run: string };
-  /** The comment on the pull request that brought a pushed commit, and the run whose question it tells. */
+  /** The approval comment on the merged pull request, and the run it reports. */
   readonly told?: { readonly pullRequest: number; readonly comment: number; readonly run: string };
 }
 
@@ -27,7 +27,7 @@ export async function saveShown(world: ControlWorld, run: Run, shown: Shown): Pr
   await write(world, surfaceKey(runScope(run)), { set: { ...shown } }, always);
 }
 
-/** A surface that cannot be written costs a line in the logs, never the run. */
+/** Logs publishing errors instead of failing the run. */
 export async function attempt(world: ControlWorld, run: Run, show: () => Promise<void>): Promise<void> {
   try {
     await show();

@@ -4,11 +4,11 @@ import { write } from '../table/write.ts';
 import type { LineResult, Run } from './items.ts';
 import type { JobWorld } from './world.ts';
 
-/** A failure or refusal stops an apply: no new line starts, running ones finish, then what the run created is undone (R1.50). */
+/** A failed or blocked line stops an apply: running lines finish, then the run rolls back. */
 const stopsTheRun = (run: Run, result: LineResult): boolean =>
   run.phase === 'applying' && run.kind === 'apply' && (result.status === 'failed' || result.status === 'blocked');
 
-/** Stops the run when a line's result says so. Repeated by whoever finds the line finished: a death may have cut it off. */
+/** Idempotent, and repeated on redelivery in case a crash interrupted it. */
 export async function stopIfFailed(world: JobWorld, run: Run, line: string, result: LineResult): Promise<void> {
   if (run.stopping || !stopsTheRun(run, result)) return;
   const stopping = { cause: 'failed', round: run.round, ...(result.problem ? { problem: result.problem } : {}) };

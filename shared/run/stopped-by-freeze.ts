@@ -3,10 +3,7 @@ import { closeEarly } from './close-early.ts';
 import type { Run } from './items.ts';
 import type { ControlWorld } from './world.ts';
 
-/**
- * Ends a run that nobody is asked about where its environment is frozen. One that has begun goes on, whatever is said meanwhile: half a
- * release is worse than a whole one. What removes a closed pull request's preview applies nothing, and is not stopped.
- */
+/** Fails a run that needs no approval if its environment is frozen. Later rounds continue, so a release is not left half applied. */
 export async function stoppedByFreeze(world: ControlWorld, run: Run): Promise<boolean> {
   if (run.round > 1) return false;
   const freeze = await frozen(world, run);

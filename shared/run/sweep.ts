@@ -1,23 +1,22 @@
 import { sweepDashboards } from '../dashboard/sweep-dashboards.ts';
 import type { World } from './world.ts';
 
-/** How many things the sweep woke. */
+/** Numbers of items woken. `still` counts stalled events and runs. */
 export interface Swept {
   readonly still: number;
   readonly due: number;
-  /** Runs at a question, whose step looks whether it has been answered, or has run out. */
+  /** Runs waiting for approval. */
   readonly parked: number;
-  /** Dashboards that show less than is known, and ticks that nobody has answered, where there are any. */
+  /** Outdated dashboards and unprocessed dashboard requests. */
   readonly dashboards?: number;
 }
 
-/** How long a thing may stand still before the sweep touches it, ms. A false alarm is harmless: every step may run twice. */
+/** Waking too early is harmless, because every step is idempotent. */
 const patience = 60_000;
 
 /**
- * Wakes whatever stands still: intakes that were recorded and never queued, runs whose step or lines lost their message,
- * runs whose time to go on has come or whose end could not be shown, and whatever is parked at a question (P2). The lists come from the sparse index, the truth is read by whoever is woken; the
- * sweep itself writes nothing.
+ * Queues a control step for stalled events and runs, runs whose timer is due, and runs waiting for approval (P2). Reads only the eventually
+ * consistent index and writes no item; each step re-reads the real state.
  */
 export async function sweep(world: Pick<World, 'table' | 'queues' | 'clock'>): Promise<Swept> {
   const now = world.clock.now();
@@ -29,7 +28,7 @@ export async function sweep(world: Pick<World, 'table' | 'queues' | 'clock'>): P
   // mutation-point: sweep.stalled
   const still = (await wake('recorded', now - patience)) + (await wake('open', now - patience));
   const due = (await wake('waiting', now)) + (await wake('failed', now)) + (await wake('untold', now)) + (await wake('deploying', now));
-  // Each one: its answers, its stop, its machine or its expiry may have been told to nobody, and only its own step can see that.
+  // Wake all of them: only a run's own step can detect a missed decision, stop or expiry.
   // mutation-point: sweep.awaiting
   const parked = await wake('awaiting');
   return { still, due, parked, ...(await sweepDashboards(world, now - patience)) };

@@ -8,7 +8,7 @@ import type { Run } from './items.ts';
 import { runScope } from './run-scope.ts';
 import type { ControlWorld } from './world.ts';
 
-/** A run's lease, or undefined when the step ends here: it is busy, and the run waits for it or ends. */
+/** Acquires the lease. If it is held, the run waits or fails according to its `busy` option, and the result is undefined. */
 export async function takeLease(world: ControlWorld, run: Run): Promise<Held | undefined> {
   if (run.options.busy === 'wait') return awaitLease(world, run);
   const grant = await grantLease(world, runScope(run), run.id, { ttl: run.leaseTtlMs });
@@ -17,7 +17,7 @@ export async function takeLease(world: ControlWorld, run: Run): Promise<Held | u
   return undefined;
 }
 
-/** The run, under a lease that stands as long as policy wants it to in its environment. */
+/** Applies the lease duration from policy. */
 export function withLeaseTtl(run: Run, policy: Policy): Run {
   const { leaseTtlMs } = inEnvironment(policy, run.environment);
   return leaseTtlMs === undefined ? run : { ...run, leaseTtlMs };

@@ -5,7 +5,7 @@ import { readAsked } from './read-asked.ts';
 import { saveRun } from './run-store.ts';
 import type { ControlWorld } from './world.ts';
 
-/** Shows how a run has ended that ended while its host was silent; as long as it is, the sweep brings the run here again. */
+/** Publishes the result of a run that ended during a GitHub outage. The sweep retries until GitHub responds. */
 export async function tellAtLast(world: ControlWorld, run: Run): Promise<void> {
   if (!run.untold) return;
   const watched = watchedHost(world);

@@ -2,25 +2,22 @@ import { readQuestion } from '../approvals/question.ts';
 import { isRechecking, type Run } from './items.ts';
 import type { ControlWorld } from './world.ts';
 
-/** A task token that a run keeps until it knows what to answer. */
+/** A Step Functions task token that the run has yet to complete. */
 export interface Waiting {
   readonly token: string;
-  /** When the state of the token was entered. */
+  /** When its state was entered. */
   readonly entered: string;
 }
 
 type MachineWorld = Pick<ControlWorld, 'machine' | 'clock' | 'table'>;
 
-/** The answer that lets the machine go to its question, for as long as that is open; a minute at least. */
+/** The task output that sends the execution to RequestApproval until the request expires, for at least a minute. */
 export function toQuestion(world: Pick<ControlWorld, 'clock'>, run: Run): { readonly next: 'ask'; readonly expiresSeconds: number } {
   const left = (run.question?.expiresAt ?? 0) - world.clock.now();
   return { next: 'ask', expiresSeconds: Math.max(60, Math.ceil(left / 1000)) };
 }
 
-/**
- * Answers the states that wait for something the run has left behind: whoever should have told them died in between. Asked before each
- * step; "gone" means that somebody told them. Returns the tokens that are done with.
- */
+/** Completes the tasks of phases that the run has already left, which a crash may have skipped. Returns the token fields that can be removed. */
 export async function tellMachine(world: MachineWorld, run: Run): Promise<readonly ('guard' | 'replan')[]> {
   const told: ('guard' | 'replan')[] = [];
   const tell = async (name: 'guard' | 'replan', answer: object | undefined): Promise<void> => {
@@ -45,7 +42,7 @@ function answerOfReplan(world: Pick<ControlWorld, 'clock'>, run: Run): object | 
   return run.phase === 'awaiting' ? toQuestion(world, run) : { next: 'done' };
 }
 
-/** Lets every state go that waits for a run which has ended, its question included. */
+/** Also completes the RequestApproval task. */
 export async function dismissMachine(world: MachineWorld, run: Run): Promise<void> {
   await tellMachine(world, run);
   if (!run.question) return;

@@ -6,9 +6,8 @@ import { shownBy } from './shown-by.ts';
 import type { ControlWorld } from './world.ts';
 
 /**
- * The question of a pushed commit, and what became of it, on the pull request that was merged: there approvers hear of it. Which one
- * that is the host is asked each time; the run never learns it, since judging the world by a closed pull request would make a destroy
- * of it.
+ * Posts a pushed commit's approval request and result on the pull request that merged it. The number is looked up each time and never stored
+ * on the run, because a run of a closed pull request becomes a destroy.
  */
 export async function tellMerged(world: ControlWorld, run: Run, report: RunReport): Promise<void> {
   const host = world.codeHost.surfaces;
@@ -18,7 +17,7 @@ export async function tellMerged(world: ControlWorld, run: Run, report: RunRepor
     const pullRequest = await world.codeHost.mergedPullRequest(run.repository, run.commit);
     if (pullRequest === undefined) return;
     const known = told?.pullRequest === pullRequest ? told : undefined;
-    // Asked again for the same commit: the comment is the newer question's.
+    // A newer run of the same commit owns the comment.
     if (known && known.run !== run.id && report.status === 'superseded') return;
     const { marker, body } = renderComment(shownBy(world, report), {
       marker: mergedMarkerOf(report.plan.name, report.environment),
@@ -28,5 +27,5 @@ export async function tellMerged(world: ControlWorld, run: Run, report: RunRepor
   });
 }
 
-/** Whether people were ever asked: a first plan with nothing to write is honoured without a question. */
+/** A first plan with no changes sets `question` without requesting approval. */
 const hasAsked = ({ question, honoured }: Run): boolean => question !== undefined && (question.q > 1 || honoured?.decisions.length !== 0);

@@ -26,11 +26,9 @@ import type { ControlWorld } from './world.ts';
 import { judgeAskedWorld } from './world-judgement.ts';
 
 /**
- * A step of a run that is parked at a question: the token it brings is stored first, then decisions and expiry are looked at.
- * Whoever finds enough completes the token. Nobody may be waiting with it any more: its execution has ended, or goes to the guard just
- * now. The guard then begins without it; a state of the machine that comes later is told what has become of the run (P7).
- *
- * A host that does not answer ends no question: it stays until it has run out, and the sweep looks again.
+ * The control step of a run waiting for approval. Stores the task token first, then evaluates decisions and expiry. With enough approvals it
+ * completes the token, or starts the approval check itself if no task is waiting (P7). GitHub errors leave the request open for the sweep to
+ * retry.
  */
 export async function tendQuestion(world: ControlWorld, asked: Run, arrival?: { token: string; entered: string }): Promise<void> {
   const { q, digest, expiresAt } = questionOf(asked);
@@ -39,7 +37,7 @@ export async function tendQuestion(world: ControlWorld, asked: Run, arrival?: { 
   const question = arrival && found ? await storeToken(world, found, arrival.token, arrival.entered) : found;
   // mutation-point: request.stop-check
   if (asked.stopping) return endAsked(world, asked, isCancelled(asked) ? 'cancelled' : asked.stopping.cause === 'died' ? 'failed' : 'superseded');
-  // A death between the swap and the question must not leave a run that nobody can answer.
+  // Create the request if a crash after the phase swap prevented it.
   if (!question) return (await putQuestion(world, asked)) ? tendQuestion(world, asked, arrival) : undefined;
   if (asked.options.ticked) await decideAsTicked(world, asked, { q, digest });
   const newer = await newerOpenRun(world, asked);
@@ -50,21 +48,21 @@ export async function tendQuestion(world: ControlWorld, asked: Run, arrival?: { 
   // mutation-point: request.rejected
   if (verdict === 'reject') return endAsked(world, run, 'rejected', { answers: await sureOf(world, run, counted) });
   const freeze = await frozen(world, run);
-  // What is approved and frozen stays at its question: the sweep looks again, and nobody is asked twice.
+  // An approved plan waits out a freeze without needing a new approval.
   const waits = verdict === undefined || freeze !== undefined;
   // mutation-point: request.expiry
   if (waits && expiresAt <= world.clock.now()) {
     const kept = verdict === undefined ? {} : { problem: ranOut(run, freeze) };
     return endAsked(world, run, 'expired', { answers: await sureOf(world, run, counted), ...kept });
   }
-  // Whoever has approved leaves it to the guard, and whoever has just asked has looked.
+  // Skip this for approved plans (the approval check does it) and new requests (just done).
   const past = waits && !arrival ? await whileHostAnswers(world, run, () => pastOf(watched.world, run)) : undefined;
   if (watched.hasAnswered()) await endSilence(world, run);
-  // Of a newer commit the plan may be on its way, or never come: its own question is what takes this one's place (P7).
+  // A newer commit supersedes this run only once it requests approval, which may never happen (P7).
   if (past && !past.newer) return endAsked(world, run, past.is, { problem: { code: past.is === 'stale' ? 'STALE' : 'SUPERSEDED', message: past.why } });
   // mutation-point: request.continue-without-token
   if (!waits && !(await tellGuard(world, run, question))) return guardUntold(world, run);
-  // An embedded stack that was ended forgot its executions; a running one says that it exists.
+  // A restarted local emulator has lost its executions. Starting an existing one does nothing.
   if (waits && !arrival) await startExecution(world, run);
   if (!waits) return freeStep(world, run);
   if (question.state === 'closed' && !(await askAgain(world, run))) return freeStep(world, run);
@@ -76,10 +74,7 @@ export async function tendQuestion(world: ControlWorld, asked: Run, arrival?: { 
   return freeStep(world, told);
 }
 
-/**
- * What the answers come to. While the host is silent nobody can say, and the run looks again each minute, until that has been long: then the answers of
- * mapped AWS principals are judged by what was stored. If that is not enough, whoever wakes the run next begins anew. The guard does the same.
- */
+/** Evaluates the decisions. During a GitHub outage, polls every minute until break-glass is allowed, then evaluates AWS principals against the snapshot. */
 async function judgedOrAway(
   world: ControlWorld,
   asked: Run,
@@ -105,7 +100,7 @@ async function judgedOrAway(
   return { run: noted, counted, ...(verdict === undefined ? {} : { verdict }) };
 }
 
-/** Shows who has approved, while that is not enough, and what keeps an approved plan waiting; once for each change of it. A death in between shows it again. */
+/** Publishes partial approvals and any blocking freeze when they change. */
 async function tellStanding(world: ControlWorld, run: Run, approvals: Approvals | undefined, freeze: Freeze | undefined): Promise<Run> {
   const { q } = questionOf(run);
   const told = run.approvals?.q === q ? run.approvals.by : [];
@@ -119,7 +114,7 @@ async function tellStanding(world: ControlWorld, run: Run, approvals: Approvals 
 
 const pastOf = async (world: ControlWorld, run: Run) => judgeAskedWorld(world, run, await readHead(world.table, runScope(run)));
 
-/** What comes of asking the host; undefined, too, while it does not answer. */
+/** Returns undefined on a code host error. */
 async function whileHostAnswers<T>(world: ControlWorld, run: Run, ask: () => Promise<T>): Promise<T | undefined> {
   try {
     return await ask();
@@ -131,7 +126,7 @@ async function whileHostAnswers<T>(world: ControlWorld, run: Run, ask: () => Pro
   }
 }
 
-/** Tells the machine that there is something to guard. False: no state of it waits to hear that. */
+/** Sends the execution to the Guard state. Returns false if no task is waiting. */
 async function tellGuard(world: ControlWorld, run: Run, { token }: Question): Promise<boolean> {
   if (token === undefined) return (await startExecution(world, run)) === 'started';
   return (await world.machine.succeed(token, { next: 'guard' })) === 'done';

@@ -11,10 +11,9 @@ interface UndoOptions {
 }
 
 /**
- * The run that removes what another one created, and nothing else: from the ledger alone, under the lease, without a tombstone. What that one
- * adopted stays, what it changed stays changed unless `restore` is set, what a person did and what was sent stand. In a protected environment people are asked first.
- *
- * @throws LockkeeperError RUN_NOT_OVER while that run is not over; USAGE for one that creates nothing.
+ * Builds a prune that removes only what `run` created. Adopted resources, manual steps and one-time actions are kept, and so are updates
+ * unless `restore` is set. Protected environments require approval.
+ * @throws LockkeeperError RUN_NOT_OVER; USAGE if `run` is not an apply.
  */
 export function runThatUndoes(run: Run, { busy = 'wait', restore }: UndoOptions = {}): NewRun {
   const short = run.id.slice(0, 12);
@@ -33,12 +32,7 @@ export function runThatUndoes(run: Run, { busy = 'wait', restore }: UndoOptions 
   return { intent: 'prune', ...where, options };
 }
 
-/**
- * Makes that run, and queues it.
- *
- * @param start what asked for it: a command's or an intake's id, so that the same word starts one run. @param triggeredBy GitHub login of whoever asks.
- * @returns its id. @throws LockkeeperError RUN_NOT_OVER, USAGE.
- */
+/** Creates and queues an undo run and returns its id. `start` is the command or event id, used to deduplicate. @throws LockkeeperError RUN_NOT_OVER, USAGE. */
 export async function undoRun(
   world: Pick<JobWorld, 'table' | 'ids' | 'queues' | 'clock'>,
   run: Run,
@@ -47,10 +41,7 @@ export async function undoRun(
   return createRun(world, start, { ...runThatUndoes(run, options), ...(triggeredBy === undefined ? {} : { triggeredBy }) });
 }
 
-/**
- * Which entries a prune takes: orphans, or what the run that it undoes created. What stands in the place of something that that run deleted
- * because a person said so is no creation of its own: taking it away would leave less than there was before.
- */
+/** Selects orphans or, for an undo, the entries that the run created. Replacements from `--recreate` are kept, since the resource existed before that run. */
 export function prunes({ options: { undo } }: Pick<Run, 'options'>): (entry: Entry) => boolean {
   if (undo === undefined) return isOrphan;
   return (entry) => entry.run === undo && entry.createdBy !== 'adopted' && entry.replaces?.run !== undo && !isDeed(entry);

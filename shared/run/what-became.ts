@@ -7,7 +7,7 @@ type Reads = Pick<JobWorld, 'table'>;
 
 const short = (id: string): string => id.slice(0, 12);
 
-/** A question that was there and is not open any more: what became of it, and the way on; undefined for one that none of the latest runs has asked. */
+/** Explains why a recent approval request is closed and what to do next. Returns undefined if no recent run made it. */
 export async function whatBecame(store: Reads, repository: string, prefix: string): Promise<{ message: string; hint?: string } | undefined> {
   for (const run of await latestRuns(store, repository)) {
     const message = await becameInRun(store, run, prefix);
@@ -18,7 +18,6 @@ export async function whatBecame(store: Reads, repository: string, prefix: strin
   return undefined;
 }
 
-/** The same of one run, in a sentence. */
 export async function becameInRun(store: Reads, run: Run, prefix: string): Promise<string | undefined> {
   if (run.question?.digest.startsWith(prefix)) {
     const name = short(run.question.digest);
@@ -34,13 +33,11 @@ export async function becameInRun(store: Reads, run: Run, prefix: string): Promi
 
 const isAtRest = ({ phase }: Pick<Run, 'phase'>): boolean => phase === 'done' || phase === 'waiting';
 
-/** Which run it gave way to: what it would have done is to be looked for there. */
 function tookPlace({ outcome, problem, stopping }: Run): string {
   const why = problem ?? stopping?.problem;
   return outcome === 'superseded' && why ? ` ${why.message}` : '';
 }
 
-/** What to type after a run that asked; undefined where nothing is to be typed about it. */
 export function wayOnFrom(run: Pick<Run, 'id' | 'phase' | 'outcome' | 'options'>): string | undefined {
   const id = short(run.id);
   if (run.phase === 'awaiting') return undefined;

@@ -12,14 +12,14 @@ import type { PhaseLine } from './phase.ts';
 import { readRunLines } from './run-store.ts';
 import type { ControlWorld } from './world.ts';
 
-/** What policy gives the tools of an environment's stacks. Without a word about stacks it gives nothing: what was made under an earlier word is taken down so. */
+/** The environment's tool settings from policy. Empty if policy has no `stacks` section, so older stacks can still be destroyed. */
 export function stackSpec(policy: Policy, run: Pick<Run, 'environment' | 'options'>): StackSpec {
   const { stacks, drift } = inEnvironment(policy, run.environment);
   const { env = {}, secrets = {}, planRole, applyRole, timeLimitMs = usualTimeLimitMs } = stacks ?? {};
   return {
     env,
     ...policyBackends(policy),
-    // What nobody has merged is planned without any secret.
+    // Unmerged code is planned without secrets.
     secrets: run.options.afterMerge ? {} : secrets,
     ...(planRole === undefined ? {} : { planRole }),
     ...(applyRole === undefined ? {} : { applyRole }),
@@ -38,14 +38,11 @@ const usualTimeLimitMs = 3_600_000;
 /** Addresses of the secrets that an environment's tools are given. */
 export const stackSecrets = (policy: Policy, run: Pick<Run, 'environment' | 'options'>): readonly string[] => Object.values(stackSpec(policy, run).secrets);
 
-/** Whether a ledger line holds a stack. */
 export const holdsStack = ({ entries }: Pick<LedgerLine, 'entries'>): boolean => entries.some(({ stack }) => stack !== undefined);
 
 /**
- * Lines of a phase with what the tools of their stacks are given, and with the saved plan that was approved. It was kept by the job that made it:
- * each phase takes it along from the one before, so that it outlives a recheck, whose own plan is run only where it is asked about.
- *
- * @param isStackLine by the plan, or by what the ledger holds.
+ * Adds tool settings and the approved saved plan to stack lines. Each phase carries the saved plan over from the previous one, so a recheck's
+ * plan replaces it only if that plan is approved.
  */
 export async function withStacks(
   world: ControlWorld,
@@ -66,10 +63,8 @@ export async function withStacks(
 }
 
 /**
- * Keeps the files of commits, encrypted, for the jobs of this round: no job is ever given a right to the repository. A commit that the host has no
- * more, or too large a one, is a matter of the lines that need it.
- *
- * @throws what the host throws when it cannot be asked.
+ * Stores encrypted source archives, so tool jobs need no repository access. A missing or oversized commit fails only the lines that need it;
+ * other code host errors are thrown.
  */
 export async function storeSources(world: ControlWorld, run: Run, commits: readonly string[]): Promise<Pick<Run, 'sources'>> {
   const wanted = [...new Set(commits)];
@@ -91,7 +86,7 @@ async function storeSource(world: ControlWorld, run: Run, commit: string): Promi
   }
 }
 
-/** Lines of a removal: those that hold stacks are given what policy gives their tools, whatever the plan says by now. */
+/** Collects the sources, secret addresses and tool settings for the stacks of a removal, from the ledger and policy. */
 export async function stacksOfRemoval(
   world: ControlWorld,
   run: Run,
@@ -100,7 +95,7 @@ export async function stacksOfRemoval(
 ): Promise<{ readonly sources: Pick<Run, 'sources'>; readonly tools: readonly string[]; give(lines: readonly PhaseLine[]): Promise<PhaseLine[]> }> {
   const holding = new Set(taken.filter(holdsStack).map(({ line }) => line));
   if (holding.size === 0) return { sources: {}, tools: [], give: async (lines) => [...lines] };
-  // A mistake in the policy keeps no preview alive: then the tool is given nothing.
+  // An invalid policy must not keep previews alive, so fall back to the defaults.
   const known = policy ?? (await loadPolicy(world, run.repository).catch(() => policyOf()));
   const entries = taken.flatMap((line) => line.entries).filter(({ createdBy }) => createdBy !== 'adopted');
   return {

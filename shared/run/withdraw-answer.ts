@@ -5,14 +5,13 @@ import { queueStep } from './phase.ts';
 import { findAsked, type OpenQuestion } from './questions.ts';
 import type { JobWorld } from './world.ts';
 
-/** A second, in which GitHub tells times. */
+/** The resolution of GitHub timestamps. */
 const second = 1000;
 
 /**
- * The answers that a comment can have meant which the host may tell of late: those given before it was written. Its clock and ours may differ, and it
- * tells whole seconds. In doubt what was approved is taken back, and what was rejected stays: either way nothing is applied that nobody wants.
- *
- * @param written epoch ms.
+ * A withdraw comment may be delivered late and applies only to earlier decisions. Within clock skew, approvals are withdrawn and rejections
+ * kept, so nothing unwanted is applied.
+ * @param written the comment's time, epoch ms.
  */
 export const givenBefore = (written: number, { skew }: { readonly skew: number }): GivenBefore => ({
   approve: new Date(written + second + skew).toISOString(),
@@ -20,11 +19,10 @@ export const givenBefore = (written: number, { skew }: { readonly skew: number }
 });
 
 /**
- * One person takes their own answer back: the question stays open, for them too, until the guard has honoured what was answered (P7). The run
- * is woken: it may be on its way to the guard, which then finds nobody's word and goes back.
- *
- * @param wanted the beginning of the plan's digest. @param given which answers are meant; absent: the one that stands.
- * @returns the run that asks. @throws LockkeeperError USAGE, QUESTION_UNKNOWN; NOT_FOUND where they have not answered; TOO_LATE.
+ * Withdraws a user's decision unless it has been consumed (P7), and wakes the run. The user may decide again.
+ * @param wanted a digest prefix.
+ * @param given only withdraw decisions made before these times.
+ * @throws LockkeeperError USAGE, QUESTION_UNKNOWN, TOO_LATE; NOT_FOUND if the user has made no decision.
  */
 export async function withdrawAnswer(
   world: Pick<JobWorld, 'table' | 'queues' | 'ids' | 'clock'>,
@@ -35,7 +33,7 @@ export async function withdrawAnswer(
 ): Promise<Run> {
   const asked = await findAsked(world, repository, wanted);
   const now = new Date(world.clock.now()).toISOString();
-  // What is told later still, and was given after this, is another answer.
+  // Use the comment's time, so a decision made after it still counts if delivered late.
   const at = given && given.approve < now ? given.approve : now;
   return withdrawFrom(world, asked, by, at, given);
 }

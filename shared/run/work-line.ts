@@ -31,15 +31,13 @@ import { stopIfFailed } from './stop.ts';
 import { overdueLine } from './wait-limits.ts';
 import type { World } from './world.ts';
 
-/** How many seconds a job may be put off while its run holds a lease: a third of the TTL, and what SQS delays at most. */
+/** The longest requeue delay in seconds: a third of the lease duration, capped at the SQS maximum. */
 const longestDelay = ({ timing }: World, { leaseTtlMs = timing.leaseTtl }: Run): number => Math.min(900, Math.floor(leaseTtlMs / 3000));
 
 /**
- * One line of one run: the five steps of every job (P1). A message of another round or phase is dropped; a line that is
- * final repeats its tail; a live claim of somebody else hands the message back. The run is read after the claim: `stopping`
- * written before then is seen.
- *
- * @throws Again when the message must come back.
+ * Runs one line job (P1). Drops messages of another round or phase, and only repeats the completion step for a finished line. Reads the run
+ * after claiming the line, so an earlier stop is always seen.
+ * @throws RetryLater if the message must be redelivered.
  */
 export async function workLine(base: World, message: LineMessage): Promise<void> {
   const world = { ...base, seen: new Map<string, Scalar>() };
@@ -59,7 +57,7 @@ export async function workLine(base: World, message: LineMessage): Promise<void>
 // mutation-point: line.same-phase
 const isSameWork = (at: { round: number; phase: string }, message: LineMessage): boolean => at.round === message.round && at.phase === message.phase;
 
-/** The line as claimed; as it is when it became final meanwhile; undefined when it belongs to other work by now. */
+/** Returns the claimed or already finished line, or undefined if it is now in another round or phase. */
 async function claim(world: World, line: RunLine): Promise<RunLine | undefined> {
   const answer = await claimLine(world, line);
   if (answer === 'moved') {
@@ -76,7 +74,7 @@ async function repeatTail(world: World, run: Run, line: RunLine, result: LineRes
   await tail(world, run, line);
 }
 
-/** A job that has to come back gives its claim back at once: the next delivery need not wait for the claim's end. */
+/** Releases the claim before a retry, so the next delivery need not wait for it to expire. */
 async function workOrFree(world: World, run: Run, line: RunLine): Promise<SealedAnswer> {
   try {
     return await work(world, run, line);
@@ -86,7 +84,7 @@ async function workOrFree(world: World, run: Run, line: RunLine): Promise<Sealed
   }
 }
 
-/** A job's answer as it may be stored: what is sensitive in it is sealed. */
+/** A job outcome with its sensitive outputs encrypted. */
 type SealedAnswer = Exclude<JobAnswer, { result: LineResult }> | { readonly result: LineResult; readonly sealed?: string };
 
 async function work(world: World, run: Run, line: RunLine): Promise<SealedAnswer> {
@@ -103,7 +101,7 @@ async function work(world: World, run: Run, line: RunLine): Promise<SealedAnswer
 
 function jobOf(base: World, run: Run, line: RunLine): (world: World, run: Run, line: RunLine, secrets: RunSecrets) => Promise<JobAnswer> {
   if (run.phase === 'planning') return isRemoval(run.kind) ? planRemovalLine : run.kind === 'drift' ? scanPhaseLine : planPhaseLine;
-  // A removal that a person stops takes nothing more away; what a failed run created is undone in any case (P1).
+  // Cancelling stops a removal but never a rollback (P1).
   if (run.phase === 'applying' && isRemoval(run.kind) && isCancelled(run)) return stopRemoval;
   if (line.spec.redeploy?.afterRestore) return redeployRestored;
   if (run.phase === 'rolling-back' || isRemoval(run.kind)) return undoPhaseLine;
@@ -111,17 +109,13 @@ function jobOf(base: World, run: Run, line: RunLine): (world: World, run: Run, l
   return isStack(base, line.spec) ? applyStackLine : applyPhaseLine;
 }
 
-/** Nothing more goes. A tool that is at work is ended, and says how far it came. */
+/** Skips the line, unless it has a tool job that must be stopped and recorded. */
 async function stopRemoval(world: World, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobAnswer> {
   if (line.spec.stack && (await hasBegunTool(world, run, line))) return undoPhaseLine(world, run, line, secrets);
   return { result: { ...nothing, status: 'skipped' } };
 }
 
-/**
- * What a job's error makes of its line.
- *
- * @throws Again when the job must come back.
- */
+/** Converts an error to a failed result or a requeue. @throws RetryLater for conflicts and store errors. */
 function failed(world: World, run: Run, line: RunLine, error: unknown): JobAnswer {
   if (error instanceof Again) throw error;
   if (error instanceof ParentBusy) return parentBusy(world, run, line, error);
@@ -138,11 +132,11 @@ function failed(world: World, run: Run, line: RunLine, error: unknown): JobAnswe
 const failedResult = (run: Run, { spec }: RunLine, problem: Problem): LineResult =>
   spec.redeploy ? redeployFailed(spec, problem.message) : { ...nothing, status: failedStatus(run), problem };
 
-/** Seconds between two looks at a lock, and how long a line waits for one, ms: far longer than any attempt holds it. */
+/** Polling of a parent lock. The limit (ms) is far longer than one attempt holds the lock. */
 const betweenLooks = 2;
 const longestWaitForParent = 10 * 60_000;
 
-/** Another line writes the same object: the job comes back, which is no failure, unless that has no end (R1.94). */
+/** Requeues the line while another line holds its parent lock, up to the limit. */
 function parentBusy(world: World, run: Run, line: RunLine, { holder }: ParentBusy): JobAnswer {
   const since = line.pollingSince ?? world.clock.now();
   if (world.clock.now() - since <= longestWaitForParent) return { later: betweenLooks, pollingSince: since };
@@ -150,7 +144,7 @@ function parentBusy(world: World, run: Run, line: RunLine, { holder }: ParentBus
   return { result: { ...nothing, status: failedStatus(run), problem: { code: 'LOCK_HELD', message } } };
 }
 
-/** How long a provider wants to be left alone, seconds. */
+/** The provider's requested retry delay. */
 function secondsUntil(world: World, problem: Problem): number {
   const at = problem.details?.['at'];
   return typeof at === 'number' ? Math.ceil((at - world.clock.now()) / 1000) : 5;
@@ -165,8 +159,8 @@ function failedStatus(run: Run): LineStatus {
 }
 
 /**
- * The job comes back as a delayed message; its claim ends now. A pause longer than a third of the TTL ends an apply's round (P3).
- * A plan, a rollback and a removal have no later round: they wait it out over several messages if it ends before the deadline.
+ * Requeues the job with a delay and releases its claim. A pause longer than a third of the lease ends an apply's round (P3). Plans, rollbacks
+ * and removals cannot resume, so they wait across several messages, up to their deadline.
  */
 async function putOff(world: World, run: Run, line: RunLine, answer: Requeue): Promise<void> {
   const now = world.clock.now();
@@ -198,14 +192,14 @@ async function putOff(world: World, run: Run, line: RunLine, answer: Requeue): P
 
 const isResumable = (run: Run): boolean => run.phase === 'applying' && run.kind === 'apply';
 
-/** An apply waits for the provider and is resumed. What is undone has no later round of its own: it says what it left. */
+/** An apply pauses and resumes later. Other work fails. */
 function notNow(world: World, run: Run, seconds: number): LineResult {
   if (isResumable(run)) return { ...nothing, status: 'waiting', waitingFor: 'provider', resumeAt: world.clock.now() + seconds * 1000 };
   const message = `The provider asks for a pause of ${seconds} s, which ends after the line's deadline.`;
   return { ...nothing, status: failedStatus(run), problem: { code: 'PROVIDER_AGAIN', message, hint: 'Run `lockkeeper retry` after the pause.' } };
 }
 
-/** Result, then stop, then tail. A death in between is made good by the next delivery: the end of the phase is judged by the lines. */
+/** Saves the result, stops the run on failure, then completes the line. After a crash, redelivery repeats the last two steps. */
 async function finish(world: World, run: Run, line: RunLine, answer: { result: LineResult; sealed?: string }): Promise<void> {
   const result = masked(world, limitDeployWait(run, answer.result, world.clock.now()));
   const change = { ...answer, result };
@@ -215,8 +209,8 @@ async function finish(world: World, run: Run, line: RunLine, answer: { result: L
 }
 
 /**
- * Sensitive outputs that the job saw go with the result, also of one that failed: no other job knows what it must mask. With them what
- * lies there already: an output that was given once is given by nobody again.
+ * Encrypts every sensitive output the job saw, even on failure, so other jobs can mask them. Keeps earlier outputs, since one-time outputs
+ * cannot be read again.
  */
 function sealedOf(world: World, secrets: RunSecrets, line: RunLine, needed: Extract<JobAnswer, { result: LineResult }>['secret']): { sealed?: string } {
   const seen = Object.fromEntries(world.seen ?? []);
@@ -224,10 +218,7 @@ function sealedOf(world: World, secrets: RunSecrets, line: RunLine, needed: Extr
   return { sealed: sealOutputs(secrets.ofOutputs, line.run, line.spec.id, needed ?? { ...openSealed(world, secrets, line), ...seen }) };
 }
 
-/**
- * A result as it may be stored. Outputs stay: those that carry a secret have been taken out, and other lines need the rest as it is. An effect whose
- * very name carries one is left out.
- */
+/** Masks a result for storage and drops effects whose names contain a secret. Sensitive outputs were already removed. */
 function masked(world: World, result: LineResult): LineResult {
   const { effects, seen } = result;
   const named = {

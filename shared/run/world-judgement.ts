@@ -3,21 +3,18 @@ import type { Run } from './items.ts';
 import { isRemoval } from './report.ts';
 import type { ControlWorld } from './world.ts';
 
-/** What the host's present state makes of a run (P6). */
+/** What a run should do, given the current state of its branch or pull request (P6). */
 export type Judgement = { readonly is: 'apply' | 'destroy' } | Past;
 
-/** Why a run cannot be applied any more. */
+/** Why a run can no longer be applied. */
 export interface Past {
   readonly is: 'superseded' | 'stale';
   readonly why: string;
-  /** For a newer commit that is there, whose own run may not have been planned yet. */
+  /** A newer commit exists, though its run may not have been planned yet. */
   readonly newer?: true;
 }
 
-/**
- * Judges the world, not the event: events come late, twice and out of order. Under the lease the answer holds; before it,
- * it only saves work.
- */
+/** Decides from the current branch or pull request, because events arrive late, twice and out of order. The verdict is authoritative only under the lease. */
 export async function judgeWorld(world: ControlWorld, run: Run): Promise<Judgement> {
   if (run.intent === 'destroy') return { is: 'destroy' };
   if (run.intent !== 'follow') return { is: 'apply' };
@@ -26,17 +23,14 @@ export async function judgeWorld(world: ControlWorld, run: Run): Promise<Judgeme
   // mutation-point: pull-request.read-live-state
   const pullRequest = await world.codeHost.pullRequest(run.repository, run.pullRequest);
   if (!pullRequest?.open) return { is: 'destroy' };
-  // A webhook says so too, and whoever has its secret can make it say otherwise.
+  // Check again here, because anyone with the webhook secret can forge the payload.
   if (pullRequest.head.fork) return { is: 'superseded', why: `Pull request #${run.pullRequest} comes from a fork: it gets no secret and no apply.` };
   // mutation-point: pull-request.check-head
   if (pullRequest.head.sha === run.commit) return { is: 'apply' };
   return { is: 'superseded', newer: true, why: `Commit ${pullRequest.head.sha.slice(0, 7)} is the head of pull request #${run.pullRequest} now.` };
 }
 
-/**
- * What nobody asked to have removed goes only where the host says in so many words that it was left: a pull request that is closed, a branch
- * that is gone. One it does not know, one that came back, and the default branch keep what they have.
- */
+/** The clean-up destroys only if the code host confirms that the pull request is closed or the branch deleted. */
 async function judgeLeft(world: ControlWorld, run: Run): Promise<Judgement> {
   const { repository, pullRequest, branch } = run;
   if (pullRequest === undefined) {
@@ -48,7 +42,7 @@ async function judgeLeft(world: ControlWorld, run: Run): Promise<Judgement> {
   return { is: 'superseded', why: pull ? `Pull request #${pullRequest} is open.` : `The host has no pull request #${pullRequest}.` };
 }
 
-/** A push whose commit is not the branch's tip has been overtaken; a branch that is gone has no tip. */
+/** A push is applied only while its commit is the branch tip. */
 async function judgeTip(world: ControlWorld, run: Run): Promise<Judgement> {
   const tip = await world.codeHost.branchTip(run.repository, run.branch);
   if (tip === run.commit) return { is: 'apply' };
@@ -56,17 +50,17 @@ async function judgeTip(world: ControlWorld, run: Run): Promise<Judgement> {
   return { is: 'superseded', newer: true, why: `Commit ${tip.slice(0, 7)} is the tip of ${run.branch} now.` };
 }
 
-/** Whether the world has gone past a run that is asked about, or is to be: where it would be a destroy by now, it is another run's. */
+/** Returns why a run that requires approval is outdated, if it is. Such a run never changes kind; another run takes over. */
 export async function judgeAskedWorld(world: ControlWorld, run: Run, head: Head | undefined): Promise<Past | undefined> {
   const judged = await judgeWorld(world, run);
   if (judged.is === 'superseded' || judged.is === 'stale') return judged;
-  // What is to be removed is there, whatever was applied since: a state that moved is the guard's to see.
+  // Commit age does not matter for a removal. The approval check detects ledger changes.
   if (isRemoval(run.kind)) return judged.is === 'apply' && run.intent === 'follow' ? { is: 'superseded', why: 'Its pull request is open again.' } : undefined;
   if (judged.is === 'destroy') return { is: 'superseded', why: 'Its pull request is closed.' };
   return judgeHead(world, run, head);
 }
 
-/** What was applied or removed in the scope since. Without a head nothing was. Under the lease the answer holds, as above. */
+/** Checks the commit against what was applied or destroyed in the scope. Authoritative only under the lease. */
 export async function judgeHead(world: ControlWorld, run: Run, head: Head | undefined): Promise<Past | undefined> {
   if (!head) return undefined;
   for (const judge of [judgeAge, judgeTombstone]) {
@@ -76,10 +70,7 @@ export async function judgeHead(world: ControlWorld, run: Run, head: Head | unde
   return undefined;
 }
 
-/**
- * A run of an arbitrary commit changes nothing when the commit lies behind the last one applied here (R1.45). The head of an
- * open pull request is never stale: what it was reset to is what its author wants.
- */
+/** A manual run is stale if its commit is older than the last applied one. Event-driven runs never are, since resetting a branch is deliberate. */
 export async function judgeAge(world: ControlWorld, run: Run, head: Head): Promise<Judgement> {
   if (run.intent === 'follow') return { is: 'apply' };
   const last = head.history.at(-1)?.sha;
@@ -89,10 +80,7 @@ export async function judgeAge(world: ControlWorld, run: Run, head: Head): Promi
   return (await world.codeHost.ancestry(run.repository, run.commit, last)) === 'behind' ? { is: 'stale', why } : { is: 'apply' };
 }
 
-/**
- * A destroyed scope stays so for everything but what is present: the head of an open pull request, or the tip of a branch
- * (P5). A branch that the host does not know tells nothing.
- */
+/** Only a pull request's head or a branch tip may recreate a destroyed scope (P5). A branch unknown to the code host is allowed. */
 export async function judgeTombstone(world: ControlWorld, run: Run, head: Head): Promise<Judgement> {
   if (!head.tombstone || run.intent === 'follow') return { is: 'apply' };
   const tip = await world.codeHost.branchTip(run.repository, run.branch);

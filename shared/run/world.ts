@@ -17,11 +17,11 @@ import type { Redactor } from '../redact/redactor.ts';
 import type { FingerprintKey, SealingKey } from '../secrets/keys.ts';
 import type { SecretSource } from '../secrets/source.ts';
 
-/** The template's times, in milliseconds. */
+/** Timeouts from the CloudFormation template, in milliseconds. */
 export interface Timing {
   /** How long a lease lives without renewal. */
   readonly leaseTtl: number;
-  /** The shortest that policy may set it to; absent: five minutes, or `leaseTtl` where that is shorter. */
+  /** The shortest lease that policy may set. Defaults to the lesser of five minutes and `leaseTtl`. */
   readonly leastLeaseTtl?: number;
   /** How far a worker's clock may be off. */
   readonly skew: number;
@@ -33,7 +33,7 @@ export interface Timing {
   readonly httpTimeout: number;
 }
 
-/** What every job stands on: items, messages, time. */
+/** The ports that every job has. */
 export interface JobWorld {
   readonly table: Table;
   readonly queues: Queues;
@@ -43,38 +43,38 @@ export interface JobWorld {
   readonly timing: Timing;
 }
 
-/** What a line's job may touch beyond that: providers through ops, values through keys. */
+/** The ports of a line job, which also calls providers and handles secrets. */
 export interface World extends JobWorld {
   readonly redactor: Redactor;
   readonly registry: OpRegistry;
   readonly bindOp: BindOp;
   readonly keys: { readonly fingerprint: FingerprintKey; readonly sealing: SealingKey };
-  /** Where infrastructure tools run, and the bucket through which their jobs are spoken to (P9). */
+  /** Runs Terraform, OpenTofu and Pulumi jobs (P9). */
   readonly tools?: ToolRunner;
-  /** Providers and secrets are made up, and what a tool works on would not be: none is run. */
+  /** Providers and secrets are simulated. Tools are not run, since they would change real infrastructure. */
   readonly simulated?: true;
   readonly objects?: Objects;
-  /** AWS roles that policy names for stacks. Absent: none can be had. */
+  /** Assumes the AWS roles that policy names for stacks. */
   readonly roles?: Roles;
-  /** Sensitive outputs that this line's job has seen, whatever comes of it: sealed beside its result, for the redactors of other jobs. */
+  /** Sensitive outputs that this job has seen. Stored encrypted with its result so other jobs can mask them. */
   readonly seen?: Map<string, Scalar>;
 }
 
-/** What a control step may touch beyond that: the bucket, the repository's host, the secret sources. */
+/** The ports of a control step. */
 export interface ControlWorld extends World {
   readonly objects: Objects;
   readonly codeHost: CodeHost;
   readonly secrets: SecretSource;
   readonly bus: Bus;
   readonly machine: StateMachine;
-  /** Absent: no question of this stack is put in a chat. */
+  /** Absent if Slack is not available. */
   readonly chat?: Chat;
-  /** A person's own machine, or an AWS account: told by the stack's configuration. It says whose word counts as a decision. */
+  /** The local emulator or an AWS installation. Determines whose decisions count. */
   readonly stack: 'embedded' | 'deployed';
-  /** What a deployed stack is called: by that name commands are typed for it. */
+  /** The installation's name, shown in suggested commands. */
   readonly stackName?: string;
-  /** Whether a repository may start anything here: the allow-list that the webhook keeps to. */
+  /** Whether a repository is on the installation's allow-list. */
   readonly serves: (repository: Repository) => boolean;
-  /** The value of a variable beside Lockkeeper, for provider blocks that may name one; absent: none is set. */
+  /** Reads an environment variable that a provider block refers to. */
   readonly variable?: (name: string) => string | undefined;
 }

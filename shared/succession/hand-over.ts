@@ -9,13 +9,12 @@ import { Again } from '../run/again.ts';
 import type { Deadline } from '../run/deadline.ts';
 import type { ControlWorld } from '../run/world.ts';
 
-/** One of the two scopes, under the run's lease on it. */
 export interface Side {
   readonly scope: string;
   readonly tenure: Tenure;
 }
 
-/** A hand-over between two scopes that one run holds both leases of. Its deadline is the earlier of the two. */
+/** An ownership transfer under both scopes' leases. `guard` enforces the earlier deadline. */
 export interface HandOver {
   readonly world: ControlWorld;
   readonly run: string;
@@ -24,23 +23,18 @@ export interface HandOver {
   readonly guard: Deadline;
 }
 
-/** An entry that may go, with the claim that says so; a deed has none, and goes with its line. */
+/** One-time actions have no claim and move with their line. */
 interface Going {
   readonly entry: Entry;
   readonly claim?: Claim;
 }
 
 /**
- * Hands a ledger line's entries over to the line of the same name in the other scope (P4):
- *
- *     what people said of the line ─▶ copies into the new line ─▶ each claim ─▶ originals out of the old line ─▶ nothing said of it any more
- *
- * The owner of a resource is the line its claim names, and at every instant that line holds its entry: before a claim moved it is the old
- * one, afterwards the new one; the other entry is a copy, which is neither written nor destroyed. What the old line holds without its claim
- * is a copy itself and stays. What people ruled about the line goes with it: the new scope has it before it owns anything, and a newer word there
- * stands. Repeated after a death, it does what is left. Returns how many entries went.
- *
- * @throws Again when too little time is left for a step; LedgerMoved when somebody else wrote meanwhile.
+ * Moves a ledger line's entries to the same line of another scope (P4): copies overrides, copies entries, moves claims, then deletes the
+ * originals. In this order, the line that a claim names always holds the entry; the other entry is a copy that is never written or destroyed.
+ * Safe to repeat after a crash.
+ * @returns the number of entries moved.
+ * @throws RetryLater near the deadline, or a conflict error after a concurrent write.
  */
 export async function handOverLine(job: HandOver, old: LedgerLine): Promise<number> {
   const going = await goingFrom(job, old);
@@ -56,7 +50,7 @@ export async function handOverLine(job: HandOver, old: LedgerLine): Promise<numb
   return going.length;
 }
 
-/** Those whose claim names the old line, and those whose claim an attempt that died has moved already. */
+/** Includes entries whose claim an interrupted attempt has already moved. */
 async function goingFrom({ world, from, to }: HandOver, { line, entries }: LedgerLine): Promise<Going[]> {
   const deeds = entries.filter(isDeed).map((entry) => ({ entry }));
   const resources = entries.filter((entry) => !isDeed(entry));
@@ -65,7 +59,7 @@ async function goingFrom({ world, from, to }: HandOver, { line, entries }: Ledge
   return [...going, ...deeds];
 }
 
-/** False: they do not fit into one item beside what is there; the line stays where it is. A copy whose claim has moved is newer than its original. */
+/** Returns false if the entries do not fit in the target item. A copy whose claim has already moved is newer than its original and is kept. */
 async function copyInto(job: HandOver, old: LedgerLine, going: readonly Going[]): Promise<boolean> {
   const { world, to, run, guard } = job;
   const line = await lineIn(job, old);
@@ -83,7 +77,7 @@ async function copyInto(job: HandOver, old: LedgerLine, going: readonly Going[])
   return true;
 }
 
-/** What is read may have taken long: time is looked at right before each write, since no fence refuses the insert of what is not there (P4). */
+/** Checks the deadline just before the insert, because fencing cannot reject the creation of an item (P4). */
 async function lineIn({ world, to, run, guard }: HandOver, old: LedgerLine): Promise<LedgerLine> {
   const found = await readLedgerLine(world.table, to.scope, old.line);
   if (found) return found;
@@ -91,7 +85,7 @@ async function lineIn({ world, to, run, guard }: HandOver, old: LedgerLine): Pro
   const { entries: _entries, version: _version, fence: _fence, lastRun: _lastRun, ...facts } = old;
   await createLedgerLine(world, to.scope, to.tenure, run, facts);
   const made = await readLedgerLine(world.table, to.scope, old.line);
-  // Whoever took the scope meanwhile has taken it down.
+  // Another run took the lease and destroyed the scope.
   if (!made) throw new Again(`line ${old.line} is gone again`, 0);
   return made;
 }

@@ -5,14 +5,12 @@ import { runAddress } from '../run/run-scope.ts';
 import type { ControlWorld } from '../run/world.ts';
 import { type ScopeAddress, scopeKey } from '../table/keys.ts';
 
-/** Branches that stand for more than one pull request, wherever nobody can say which is the default one. */
+/** Treated as default branches, in case the real default is unknown. */
 const longLived: ReadonlySet<string> = new Set(['main', 'master']);
 
 /**
- * The scope that a pull request's head branch had before it was a pull request, in the same plan and environment. None where the head is
- * the default branch or comes from a fork: what those branches manage is not this pull request's to end (R1.30). The host is asked, since
- * whoever has the webhook's secret could name any branch; git on a person's machine knows of no pull request, and that person's own scopes
- * are all there is.
+ * The scope that a pull request's branch used before the pull request was opened. Never the default branch's, and none for a fork. The branch
+ * is verified with GitHub because a webhook payload can be forged; local runs skip that check.
  */
 export async function predecessorOf(world: ControlWorld, run: Run): Promise<ScopeAddress | undefined> {
   const { pullRequest, branch, repository } = run;

@@ -9,9 +9,8 @@ import { predecessorOf } from './predecessor.ts';
 import { takeOver } from './take-over.ts';
 
 /**
- * The same for a run that asks before it writes, before the ledger is read that its plan stands on: people are asked about what is left to do
- * with everything the pull request manages in its own scope, and nothing moves under their decision. The lease is given back at once; one
- * that is held leaves the hand-over to the next run.
+ * Transfers ownership before a run plans for approval, so the transfer cannot make the plan stale. Holds the lease only briefly. If the lease
+ * is busy, the next run transfers instead.
  */
 export async function takeOverFirst(world: ControlWorld, run: Run): Promise<void> {
   if (!(await predecessorOf(world, run))) return;

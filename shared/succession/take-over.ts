@@ -17,13 +17,8 @@ import { handOverLine, type Side } from './hand-over.ts';
 import { predecessorOf } from './predecessor.ts';
 
 /**
- * A pull request takes over what the scope of its head branch manages, before its lines are worked on: entry by entry, under both leases,
- * the own one first (P4, R1.30, R1.97). A predecessor that is busy is left: what it holds is somebody else's for this run, relied on or
- * refused, and the next run of the pull request asks again.
- *
- *     head: superseded ─▶ each line handed over ─▶ its waiting runs end ─▶ receipt linked in the old chain ─▶ head: told ─▶ lease back
- *
- * Every part may run twice.
+ * Moves the resources of a pull request's branch scope into its own scope, under both leases, its own first (P4). Then ends the old scope's
+ * paused runs and writes a receipt there. If the old scope is busy, the next run tries again. Idempotent.
  */
 export async function takeOver(world: ControlWorld, run: Run, tenure: Tenure): Promise<void> {
   const from = await predecessorOf(world, run);
@@ -39,8 +34,8 @@ export async function takeOver(world: ControlWorld, run: Run, tenure: Tenure): P
 }
 
 /**
- * Whether the scope holds anything, or its chain of receipts has not been told that it is superseded. A round takes over once, since its
- * receipt there is written once; one that died after the last of it gives the lease back.
+ * Whether the old scope has entries or still lacks its transfer receipt. A round transfers only once, since its receipt is create-only; a
+ * repeat just releases the lease.
  */
 async function isDue(world: ControlWorld, run: Run, from: ScopeAddress): Promise<boolean> {
   const scope = scopeKey(from);
@@ -64,7 +59,7 @@ async function handOverAll(world: ControlWorld, run: Run, to: Side, from: Side):
   return moved;
 }
 
-/** The old scope's receipt says what it still manages and who has the rest; then its head does. Its emptied lines go last, as after any run. */
+/** Writes the old scope's receipt, updates its head and deletes its empty lines. */
 async function tell(world: ControlWorld, run: Run, from: ScopeAddress, tenure: Tenure): Promise<void> {
   const [scope, path] = [scopeKey(from), scopePath(from)];
   const ledger = await readLedger(world.table, scope);
