@@ -35,11 +35,11 @@ export async function cleanUp(world: ControlWorld, { after }: Pick<CleanUpMessag
       last = { repository: repository.id, order };
     }
   }
-  world.log.info('cleaned up', counts);
+  world.log.info('clean-up finished', counts);
 }
 
 async function goOn(world: ControlWorld, counts: Counts, after: Place): Promise<void> {
-  world.log.info('cleaned up, and goes on', counts);
+  world.log.info('clean-up batch finished', counts);
   await world.queues.control({ format: 4, look: 'left', after, group: 'schedule' });
 }
 
@@ -61,7 +61,7 @@ async function askedOf(world: ControlWorld, known: Repository): Promise<Paramete
   return attempted(world, { repository: known.id }, async () => {
     const repository = await repositoryNow(world, known);
     if (repository) return { repository, policy: await loadPolicy(world, repository) };
-    world.log.warn('a repository is not there any more, or not for this App', { repository: known.id });
+    world.log.warn('repository was deleted or the GitHub App has no access to it', { repository: known.id });
     return undefined;
   });
 }
@@ -84,7 +84,7 @@ async function attempted<T>(world: ControlWorld, about: Record<string, string>, 
     return await ask();
   } catch (error) {
     const code: Code = problemOf(error).code;
-    world.log.warn('the clean-up could not look at it', { ...about, code });
+    world.log.warn('clean-up check failed', { ...about, code });
     return undefined;
   }
 }

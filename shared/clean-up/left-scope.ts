@@ -38,7 +38,7 @@ export async function removeIfLeft(world: ControlWorld, { repository, policy }: 
   if (await isTriedAgain(world, head)) return 'tended';
   const left = await placeLeft(world, repository, address, head);
   if (left === 'kept' || left === 'refused') return left;
-  if (isGuarded(policy, address, ledger)) return refused(world, address, 'it is protected, or writes where people are asked first');
+  if (isGuarded(policy, address, ledger)) return refused(world, address, 'the scope has resources in a protected environment');
   const { plan, environment } = address;
   const path = (policy.plans.find(({ name }) => name === plan) ?? policyOf().plans[0])?.path as string;
   const run: NewRun = {
@@ -51,7 +51,7 @@ export async function removeIfLeft(world: ControlWorld, { repository, policy }: 
     options: { busy: 'wait', cleanUp: true },
   };
   const id = await createRun(world, `clean-up#${scope}#${new Date(world.clock.now()).toISOString().slice(0, 10)}`, run);
-  world.log.info('a scope was left: it is removed', { ...address, run: id });
+  world.log.info('destroying abandoned scope', { ...address, run: id });
   return 'removing';
 }
 
@@ -70,14 +70,14 @@ async function placeLeft(
 ): Promise<Pick<NewRun, 'commit' | 'branch' | 'pullRequest'> | 'kept' | 'refused'> {
   const owner = scopeOwner(address.scope);
   if (owner === 'default branch') return 'refused'; // Not logged: every repository has this scope.
-  if (owner === undefined) return refused(world, address, 'its name tells neither a pull request nor a branch');
+  if (owner === undefined) return refused(world, address, 'the scope name identifies neither a pull request nor a branch');
   if ('pullRequest' in owner) {
     const pull = await world.codeHost.pullRequest(repository, owner.pullRequest);
     if (!pull || pull.open) return 'kept';
     return { pullRequest: owner.pullRequest, branch: pull.head.branch, commit: pull.head.sha };
   }
   const { branch } = owner;
-  if (branch === repository.defaultBranch) return refused(world, address, 'it is the default branch’s');
+  if (branch === repository.defaultBranch) return refused(world, address, 'the scope belongs to the default branch');
   if ((await world.codeHost.branchTip(repository, branch)) !== undefined) return 'kept';
   return { branch, commit: history.at(-1)?.sha ?? '0'.repeat(40) };
 }
@@ -86,6 +86,6 @@ const isGuarded = (policy: Policy, address: ScopeAddress, ledger: readonly Ledge
   isProtected(policy, address.environment) || ledger.some((line) => environmentsOf(address, line).some((environment) => isProtected(policy, environment)));
 
 function refused(world: ControlWorld, address: ScopeAddress, why: string): 'refused' {
-  world.log.warn('the clean-up leaves a scope', { ...address, why });
+  world.log.warn('clean-up skipped a scope', { ...address, why });
   return 'refused';
 }

@@ -63,7 +63,7 @@ async function removing(world: ControlWorld, run: Run): Promise<Going | undefine
   const gate = await removalGate(world, run, takenBy(run, ledger));
   if (gate.is !== 'asked') {
     // Approvals cannot be validated without the policy, and a run that requested approval may not continue without one.
-    await closeEarly(world, run, 'failed', 'Its policy cannot be read.', gate.is === 'refused' ? gate.problem : undefined);
+    await closeEarly(world, run, 'failed', 'The policy file cannot be read.', gate.is === 'refused' ? gate.problem : undefined);
     return undefined;
   }
   return {

@@ -25,7 +25,7 @@ import { isStale, recordStale } from './stale.ts';
  * state. A stale plan is planned again and needs a new approval.
  */
 export async function guard(world: ControlWorld, run: Run): Promise<void> {
-  if (run.stopping?.cause === 'superseded') return closeEarly(world, run, 'superseded', 'Another run took its place.', run.stopping.problem);
+  if (run.stopping?.cause === 'superseded') return closeEarly(world, run, 'superseded', 'A newer run superseded this run.', run.stopping.problem);
   const held = await takeLease(world, run);
   if (!held) return;
   // mutation-point: approval.stale-check

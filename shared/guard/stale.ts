@@ -78,7 +78,7 @@ export async function announceStops(world: ControlWorld, run: Run): Promise<void
     try {
       await world.bus.announce('plan.stale', { id: `${run.id}/${round}`, ...about, step, cause, approved, replanned, differs });
     } catch (error) {
-      world.log.warn('a stop was not announced', { run: run.id, code: problemOf(error).code });
+      world.log.warn('could not publish the plan.stale event', { run: run.id, code: problemOf(error).code });
       continue;
     }
     await write(world, staleKey(run.id, round), { set: { announced: true } }, all(present, lacks('announced')));

@@ -49,7 +49,7 @@ export async function takeParentLock(world: LockWorld, hash: string, holder: str
   const free = found ? all(equal('fence', found['fence'] as number), any(has('released'), atMost('expiresAt', now), equal('holder', holder))) : absent;
   const result = await write(world, parentLockKey(hash), found ? { set: next, remove: ['released'] } : { put: next }, free);
   if (result.won) return { holder, fence };
-  throw new ParentBusy(String(result.found?.['holder'] ?? 'somebody'));
+  throw new ParentBusy(String(result.found?.['holder'] ?? 'another line'));
 }
 
 /** If the release fails, the lock expires on its own. */

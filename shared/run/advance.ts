@@ -104,14 +104,14 @@ function settleAsKind(world: ControlWorld, run: Run): Promise<void> {
   return run.kind === 'plan' ? settlePlan(world, run) : settle(world, run);
 }
 
-const endCancelled = (world: ControlWorld, run: Run): Promise<void> => closeEarly(world, run, 'cancelled', 'It was cancelled.', run.stopping?.problem);
+const endCancelled = (world: ControlWorld, run: Run): Promise<void> => closeEarly(world, run, 'cancelled', 'The run was cancelled.', run.stopping?.problem);
 
 const hasDied = (run: Run): boolean => run.stopping?.cause === 'died';
 
 /** Rolls back earlier rounds, or ends the run if they created nothing (P1). Approved changes from earlier rounds are kept, as after any failed replan. */
 async function endDeadPrepare(world: ControlWorld, run: Run): Promise<void> {
   if (run.kind === 'apply' && !run.gated && (await rollBack(world, run))) return;
-  await closeEarly(world, run, 'failed', 'The run died while it was prepared.', run.problem);
+  await closeEarly(world, run, 'failed', 'The run crashed while preparing.', run.problem);
 }
 
 /** Chooses the next phase once every line has a result, so no job can still be running (P1.4). */

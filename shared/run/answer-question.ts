@@ -34,7 +34,7 @@ export const saidVerdict: Readonly<Record<Decision['verdict'], string>> = { appr
 export function alreadyDecided({ verdict, at }: Decision, { id }: Run): LockkeeperError {
   return new LockkeeperError({
     code: 'ALREADY_DECIDED',
-    message: `You ${saidVerdict[verdict]} this plan of run ${id.slice(0, 12)} at ${utc(at)}, and that stands.`,
+    message: `You already ${saidVerdict[verdict]} the plan of run ${id.slice(0, 12)} at ${utc(at)}.`,
   });
 }
 
@@ -42,7 +42,7 @@ export function alreadyDecided({ verdict, at }: Decision, { id }: Run): Lockkeep
 export function takenBack({ verdict, withdrawn = '' }: Decision): LockkeeperError {
   return new LockkeeperError({
     code: 'ALREADY_DECIDED',
-    message: `That you ${saidVerdict[verdict]} this plan you took back at ${utc(withdrawn)}.`,
-    hint: 'The question is open for you: answer once more.',
+    message: `You ${saidVerdict[verdict]} this plan, but withdrew that decision at ${utc(withdrawn)}.`,
+    hint: 'Approve or reject the plan again.',
   });
 }

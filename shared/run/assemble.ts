@@ -54,7 +54,7 @@ const isOver = (status: RunStatus): boolean => status !== 'partial' && status !=
 function withoutConfirm({ manual, problem, ...line }: LineReport): LineReport {
   if (!manual) return { ...line, ...(problem ? { problem } : {}) };
   const { confirm: _none, ...todo } = manual;
-  const hint = 'This run has ended, so nobody confirms it now: see to what failed first. The next run shows the step again, and takes the word for it.';
+  const hint = 'This run has ended, so the step cannot be confirmed. Fix the failure, then confirm the step in the next run.';
   return { ...line, manual: todo, ...(problem?.code === 'MANUAL_STEP_PENDING' ? { problem: { ...problem, hint } } : problem ? { problem } : {}) };
 }
 
@@ -111,7 +111,9 @@ export interface Closing {
 }
 
 const besideStack = ({ options: { beside } }: Run): Problem[] =>
-  beside === undefined ? [] : [{ code: 'STACK_BYPASSED', message: `It was run with --local, beside the stack ${beside}, whose ledger knows nothing of it.` }];
+  beside === undefined
+    ? []
+    : [{ code: 'STACK_BYPASSED', message: `This run used --local, so its changes are missing from the ledger of installation ${beside}.` }];
 
 const unverifiedHead = ({ honoured, commit }: Run): Problem[] =>
   honoured?.head === undefined
@@ -119,7 +121,7 @@ const unverifiedHead = ({ honoured, commit }: Run): Problem[] =>
     : [
         {
           code: 'HEAD_UNVERIFIED',
-          message: `GitHub did not answer when the guard let it go on, so nobody could see whether ${commit.slice(0, 7)} was still to be released.`,
+          message: `GitHub was unavailable during the approval check, so Lockkeeper could not verify that ${commit.slice(0, 7)} was still the latest commit.`,
         },
       ];
 
@@ -130,7 +132,7 @@ function deletedThough(lines: readonly RunLine[]): Problem[] {
   });
   return notes.map(({ line, changed }) => ({
     code: 'CHANGED_OUTSIDE',
-    message: `Line ${line}: ${changed} was deleted although it was edited outside since Lockkeeper wrote it.`,
+    message: `Line ${line}: ${changed} was deleted although it had been changed outside Lockkeeper.`,
   }));
 }
 
@@ -141,7 +143,7 @@ const didOtherwise = (lines: readonly RunLine[]): Problem[] =>
     return [
       {
         code: 'TOOL_DIFFERED',
-        message: `Line ${line.spec.id}: its tool reports other work than was approved: ${differs}.`,
+        message: `Line ${line.spec.id}: the tool reported changes that differ from the approved plan: ${differs}.`,
         hint: toolOutputAdvice(line.run, line.spec.id),
       },
     ];

@@ -19,7 +19,7 @@ const stoppable: readonly Phase[] = ['preparing', 'planning', 'awaiting', 'guard
  * @throws LockkeeperError RUN_OVER if it has ended.
  */
 export async function cancelRun(world: JobWorld, run: Pick<Run, 'id' | 'repository' | 'round'>, by: Pick<Person, 'name'>): Promise<'stopped' | 'ending'> {
-  const stopping: Stopping = { cause: 'cancelled', round: run.round, problem: { code: 'CANCELLED', message: `${by.name} cancelled it.` } };
+  const stopping: Stopping = { cause: 'cancelled', round: run.round, problem: { code: 'CANCELLED', message: `${by.name} cancelled the run.` } };
   const inTime = all(present, lacks('stopping'), any(...stoppable.map((phase) => equal('phase', phase))));
   // The new version makes a concurrent step's save fail. `since` makes a waiting run visible to the sweep.
   const since = new Date(world.clock.now()).toISOString();
@@ -39,6 +39,6 @@ export const environmentsAsked = ({ environment, protects = [] }: Pick<Run, 'env
 ];
 
 function runOver({ id, outcome }: Run): LockkeeperError {
-  const message = `Run ${id.slice(0, 12)} is over (${outcome ?? 'done'}): there is nothing left to stop.`;
-  return new LockkeeperError({ code: 'RUN_OVER', message, hint: `\`lockkeeper undo ${id.slice(0, 12)}\` removes what it created.` });
+  const message = `Run ${id.slice(0, 12)} has already ended (${outcome ?? 'done'}) and cannot be cancelled.`;
+  return new LockkeeperError({ code: 'RUN_OVER', message, hint: `Run \`lockkeeper undo ${id.slice(0, 12)}\` to remove what it created.` });
 }

@@ -7,9 +7,8 @@ const touched: ReadonlySet<LineStatus> = new Set(['applied', 'failed', 'rolled_b
 /** Describes what a cancelled run left behind and which command to run next. @param stays changes applied in earlier rounds. */
 export function cancelledHint({ id, kind }: Pick<Run, 'id' | 'kind'>, results: readonly Pick<LineResult, 'status'>[], stays: readonly string[] = []): string {
   const run = id.slice(0, 12);
-  if (stays.length === 0 && !results.some(({ status }) => touched.has(status)))
-    return `Nothing had been written by then; \`lockkeeper retry ${run}\` runs it again.`;
+  if (stays.length === 0 && !results.some(({ status }) => touched.has(status))) return `No changes were made. Run \`lockkeeper retry ${run}\` to start again.`;
   return isRemoval(kind)
-    ? `What it had removed is gone; \`lockkeeper retry ${run}\` removes the rest.`
-    : `What it had applied stays; \`lockkeeper undo ${run}\` removes what it created.`;
+    ? `Deleted resources were not restored. Run \`lockkeeper retry ${run}\` to delete the rest.`
+    : `Applied changes were kept. Run \`lockkeeper undo ${run}\` to remove what the run created.`;
 }

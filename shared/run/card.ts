@@ -171,7 +171,7 @@ async function tried(world: ControlWorld, run: Run, show: () => Promise<void>): 
       await show();
     } catch (error) {
       if (problemOf(error).code !== 'SECRET_UNRESOLVED') throw error;
-      world.log.info('Slack is not set up here', { run: run.id, why: problemOf(error).message });
+      world.log.info('Slack is not configured for this installation', { run: run.id, why: problemOf(error).message });
     }
   });
 }

@@ -32,7 +32,7 @@ export async function controlStep(world: ControlWorld, message: ControlMessage):
     if (isClickId(message.run)) return await clickStep(world, message.run);
     // mutation-point: step.run-item
     const item = await world.table.get(runKey(message.run));
-    if (!item) return world.log.warn('a message names nothing that is recorded', { run: message.run });
+    if (!item) return world.log.warn('control message refers to an unknown run', { run: message.run });
     if (item['kind'] === 'intake') return await intakeStep(world, item);
     // mutation-point: step.advance
     return await advance(world, message.run, arrivalOf(message));
@@ -48,7 +48,7 @@ export async function controlStep(world: ControlWorld, message: ControlMessage):
     }
     const at = problem.details?.['at'];
     if (problem.code !== 'PROVIDER_AGAIN' || typeof at !== 'number') throw error;
-    world.log.warn('a control step is asked to come back', {
+    world.log.warn('control step was rate limited and will be retried', {
       ...('run' in message ? { run: message.run } : { look: message.look, repository: message.group }),
       code: problem.code,
       why: world.redactor.mask(problem.message),

@@ -18,7 +18,7 @@ import { stopIfFailed } from './stop.ts';
 import { longestCrashLoop } from './wait-limits.ts';
 import type { JobWorld } from './world.ts';
 
-const died = (what: string): Problem => ({ code: 'INTERRUPTED', message: `${what} died more often than the queue allows.` });
+const died = (what: string): Problem => ({ code: 'INTERRUPTED', message: `${what} crashed repeatedly and reached the retry limit.` });
 
 /** Claims a dead-lettered line job and marks it failed (P1). Retries later if another worker holds the claim. */
 export async function deadLine(world: JobWorld, message: LineMessage, problem: Problem = died(`The job of line ${message.line}`)): Promise<void> {
@@ -29,11 +29,11 @@ export async function deadLine(world: JobWorld, message: LineMessage, problem: P
   if (line.result) return tail(world, run, line);
   const answer = await claimLine(world, line);
   if (answer === 'moved') return;
-  if ('live' in answer) throw new Again(`line ${line.spec.id} is being worked on`, (answer.live - world.clock.now()) / 1000 + 1);
+  if ('live' in answer) throw new Again(`line ${line.spec.id} is claimed by another worker`, (answer.live - world.clock.now()) / 1000 + 1);
   const status = run.phase === 'rolling-back' ? 'rollback_failed' : run.phase === 'planning' ? 'error' : isRemoval(run.kind) ? 'destroy_failed' : 'failed';
   // A crashed redeploy, like a failed one, triggers no rollback (P8).
   const result: LineResult = line.spec.redeploy ? redeployFailed(line.spec, problem.message) : { status, changes: [], outputs: {}, problem };
-  world.log.error('a line died', { run: run.id, line: line.spec.id, phase: run.phase, code: problem.code });
+  world.log.error('line job was dead-lettered', { run: run.id, line: line.spec.id, phase: run.phase, code: problem.code });
   if (!(await saveLine(world, answer.claimed, { result }))) return;
   await stopIfFailed(world, run, line.spec.id, result);
   await tail(world, run, answer.claimed);
@@ -46,14 +46,14 @@ export async function deadLine(world: JobWorld, message: LineMessage, problem: P
  */
 export async function deadStep(world: JobWorld, message: ControlMessage): Promise<void> {
   // The schedule sends these messages again.
-  if (message.format === 4) return world.log.error('a clean-up died');
-  if (message.format === 3) return world.log.error('a look for lost events died');
+  if (message.format === 4) return world.log.error('clean-up was dead-lettered');
+  if (message.format === 3) return world.log.error('search for lost events was dead-lettered');
   // The pending work is still marked in the table, so the sweep retries it.
-  if (message.format === 5) return world.log.error('a step of the dashboard died', { repository: message.group });
+  if (message.format === 5) return world.log.error('dashboard step was dead-lettered', { repository: message.group });
   // The scan schedule has not advanced, so the same scans are requested again.
   if (message.format === 6) return world.log.error('scans could not be started', { repository: message.group, environment: message.environment });
   // The line also polls its tool job.
-  if (message.format === 7) return world.log.error('the end of a tool job was not told to its line');
+  if (message.format === 7) return world.log.error('tool job completion was dead-lettered');
   if (isCommandId(message.run)) return answerCommand(world, message.run, 'died', { problem: died('The command') });
   if (isClickId(message.run)) return deadClick(world, message.run);
   const item = await world.table.get(runKey(message.run));
@@ -67,7 +67,7 @@ export async function deadStep(world: JobWorld, message: ControlMessage): Promis
 /** Stops a run whose control step cannot succeed, as {@link handleDeadStep} describes. */
 export async function stopRun(world: JobWorld, run: Run, problem: Problem): Promise<void> {
   const claimed = await claimStep(world, run);
-  world.log.error('a control step died', { run: run.id, phase: run.phase, code: problem.code });
+  world.log.error('control step was dead-lettered', { run: run.id, phase: run.phase, code: problem.code });
   await logEvent(world, run, 'died', { problem });
   const next = await afterDeath(world, run);
   const attempt = claimed.step?.attempt ?? 0;
@@ -104,13 +104,13 @@ async function afterDeath(world: JobWorld, run: Run): Promise<Phase> {
 }
 
 async function deadIntake(world: JobWorld, id: string): Promise<void> {
-  world.log.error('an intake died', { intake: id });
+  world.log.error('inbound event was dead-lettered', { intake: id });
   // Keep the event for GitHub's redelivery, but hide it from the sweep, which would only repeat the crash.
   await write(world, runKey(id), { set: { status: 'died' }, remove: ['since'] }, equal('status', 'recorded'));
 }
 
 /** The user is not notified. The approval request stays open, so they can click again. */
 async function deadClick(world: JobWorld, id: string): Promise<void> {
-  world.log.error('a click in Slack died', { delivery: id });
+  world.log.error('Slack click was dead-lettered', { delivery: id });
   await closeClick(world, id, 'died');
 }

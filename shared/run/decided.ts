@@ -40,7 +40,7 @@ export async function judgeAsked(world: ControlWorld, run: Run, policy?: Policy)
   for (const { decision, code, why } of world.codeHost.unverified ? [] : judged.ignored) {
     const masked = world.redactor.mask(why);
     if (!(await noteIgnored(world, question, decision, masked))) continue;
-    world.log.warn('a decision does not count', { run: run.id, person: world.redactor.mask(decision.person.name), code, why: masked });
+    world.log.warn('decision ignored', { run: run.id, person: world.redactor.mask(decision.person.name), code, why: masked });
     await logEvent(world, run, 'decision ignored', { detail: `${world.redactor.mask(decision.person.name)}: ${masked}` });
   }
   return judged;
@@ -55,9 +55,9 @@ function withoutHost(answers: readonly Decision[]): Decision[] {
 /** Explains to a user why their decision does not count, or returns undefined if it does. Stores nothing. */
 export async function whyIgnored(world: ControlWorld, run: Run, decision: Decision): Promise<Problem | undefined> {
   const policy = await policyNow(world, run);
-  if (!policy) return { code: 'POLICY_INVALID', message: 'The answer is recorded. While the policy has a mistake in it nobody can decide.' };
+  if (!policy) return { code: 'POLICY_INVALID', message: 'Your decision was recorded, but no decision counts until the policy file is fixed.' };
   const first = await ignoredBy(world, policy, run, decision);
-  return first && { code: first.code, message: `The answer is recorded and does not count. ${first.why}` };
+  return first && { code: first.code, message: `Your decision was recorded but does not count. ${first.why}` };
 }
 
 async function ignoredBy(world: ControlWorld, policy: Policy, run: Run, decision: Decision): Promise<Judged['ignored'][number] | undefined> {
@@ -79,7 +79,7 @@ async function policyNow(world: ControlWorld, run: Run): Promise<Policy | undefi
   } catch (error) {
     const problem: Problem = problemOf(error);
     if (problem.code !== 'POLICY_INVALID') throw error;
-    world.log.warn('nobody can decide while the policy is wrong', { run: run.id, code: problem.code });
+    world.log.warn('decisions cannot be evaluated because the policy is invalid', { run: run.id, code: problem.code });
     return undefined;
   }
 }
@@ -90,5 +90,5 @@ async function policyNow(world: ControlWorld, run: Run): Promise<Policy | undefi
  */
 export async function sureOf(world: ControlWorld, run: Run, counted: readonly Decision[]): Promise<readonly Decision[]> {
   if (await makeSureOf(world, { ...questionOf(run), run: run.id }, counted, run.step?.attempt ?? 0)) return counted;
-  throw new Again(`an answer to run ${run.id} was taken back meanwhile`, 0);
+  throw new Again(`a decision on run ${run.id} was withdrawn during the approval check`, 0);
 }

@@ -38,8 +38,8 @@ export const ranOut = (run: Run, freeze?: Freeze): Problem =>
     ? frozenProblem(freeze, run.options.ticked ? undefined : run)
     : {
         code: 'EXPIRED',
-        message: `Plan ${questionOf(run).digest.slice(0, 12)} was approved, and its time ran out before all of it was applied.`,
-        ...(run.options.ticked ? { hint: 'Tick the box of the dashboard as it is now.' } : {}),
+        message: `The approval of plan ${questionOf(run).digest.slice(0, 12)} expired before all changes were applied.`,
+        ...(run.options.ticked ? { hint: 'Select the checkbox on the dashboard again.' } : {}),
       };
 
 async function endWithoutTrace(world: ControlWorld, run: Run, status: RunStatus, counted: readonly Decision[]): Promise<void> {

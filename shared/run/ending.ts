@@ -94,7 +94,7 @@ async function announce(world: ControlWorld, { run, kind, status, repository, en
   try {
     await world.bus.announce('run.settled', { run, kind, status, repository, environment, scope, commit });
   } catch (error) {
-    world.log.warn('the end of a run was not announced', { run, code: problemOf(error).code });
+    world.log.warn('could not publish the run.settled event', { run, code: problemOf(error).code });
   }
 }
 

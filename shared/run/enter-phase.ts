@@ -42,7 +42,7 @@ export async function enterPhase(world: JobWorld, run: Run, entering: Entering):
   // mutation-point: phase.swap
   const swapped = await swapPhase(world, run, phase, change);
   // mutation-point: phase.swap-lost
-  if (!swapped) throw new Again('the run moved on meanwhile', 0);
+  if (!swapped) throw new Again('the run was changed by another step', 0);
   // mutation-point: phase.wake-if-empty
   if (entering.lines.length === 0) await queueStep(world, swapped);
   return swapped;
@@ -70,7 +70,7 @@ async function putItems(world: JobWorld, run: Run, { phase, lines, alsoPut }: En
 
 /** Stops a slow step from overwriting the items of a later phase (P1.2). @throws RetryLater if its claim could expire during the write. */
 function refuseLate({ clock, timing }: JobWorld, { id, step }: Run): void {
-  if (step && clock.now() + timing.storeTimeout > step.until) throw new Again(`a step of run ${id} is late`, 0);
+  if (step && clock.now() + timing.storeTimeout > step.until) throw new Again(`the step claim of run ${id} is about to expire`, 0);
 }
 
 function dependantsOf(lines: readonly PhaseLine[]): ReadonlyMap<string, readonly string[]> {

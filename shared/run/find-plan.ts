@@ -30,7 +30,7 @@ export async function findPlan(reads: Reads, repository: string, wanted: string)
   if (another !== undefined) {
     const all = [digest, another, ...more];
     const message = `${all.length} plans begin with ${prefix}: ${all.map((one) => one.slice(0, prefix.length + 4)).join(', ')}.`;
-    throw new LockkeeperError({ code: 'USAGE', message, hint: 'Give more of the digest.' });
+    throw new LockkeeperError({ code: 'USAGE', message, hint: 'Use a longer digest prefix.' });
   }
   const found = await findPlanDocument(reads.objects, digest);
   const questions = await questionsAbout(reads.table, digest);
@@ -43,8 +43,8 @@ export async function findPlan(reads: Reads, repository: string, wanted: string)
 const notFound = (prefix: string): LockkeeperError =>
   new LockkeeperError({
     code: 'NOT_FOUND',
-    message: `No plan of this repository that was asked about has a digest that begins with ${prefix}.`,
-    hint: 'Each run in `lockkeeper runs` stands with the plan that it asked about last; `lockkeeper log <run>` names all of them.',
+    message: `No plan with a digest starting with ${prefix} was found in this repository.`,
+    hint: 'Run `lockkeeper runs` to see the latest plan of each run, or `lockkeeper log <run>` for all plans of one run.',
   });
 
 async function digestsWith(reads: Reads, repository: string, prefix: string): Promise<string[]> {

@@ -14,13 +14,17 @@ export async function findRun(store: Pick<JobWorld, 'table'>, repository: string
   if (run && !another) return run;
   if (!run) throw noRun(wanted, listed);
   const message = `${found.length} runs begin with ${JSON.stringify(wanted)}: ${found.map(({ id }) => id.slice(0, 12)).join(', ')}.`;
-  throw new LockkeeperError({ code: 'USAGE', message, hint: 'Give more of the id.' });
+  throw new LockkeeperError({ code: 'USAGE', message, hint: 'Use a longer run id.' });
 }
 
 /** Plan digests look like run ids, so the error names the right run if the user gave a digest. */
 function noRun(wanted: string, runs: readonly Run[]): LockkeeperError {
-  const message = `There is no run ${JSON.stringify(wanted)} here.`;
+  const message = `Run ${JSON.stringify(wanted)} was not found.`;
   const asks = wanted.length >= 12 ? runs.find(({ question }) => question?.digest.startsWith(wanted.toLowerCase())) : undefined;
   if (!asks) return new LockkeeperError({ code: 'NOT_FOUND', message });
-  return new LockkeeperError({ code: 'NOT_FOUND', message: `${message} It is a plan, that of run ${asks.id.slice(0, 12)}.`, hint: 'Name the run.' });
+  return new LockkeeperError({
+    code: 'NOT_FOUND',
+    message: `${message} That is the plan digest of run ${asks.id.slice(0, 12)}.`,
+    hint: 'Use the run id instead.',
+  });
 }

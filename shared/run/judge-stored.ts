@@ -41,7 +41,7 @@ function lost(at: Run, { run, ledger }: LatestReceipt, gone: readonly string[]):
   const resources = ledger.filter(({ line }) => gone.length === 0 || gone.includes(line)).reduce((sum, { entries }) => sum + entries.length, 0);
   const what = gone.length === 0 ? 'of this scope' : `of ${gone.length === 1 ? 'line' : 'lines'} ${listed(gone)}`;
   const said = resources === 1 ? `1 resource ${what} is` : `${resources} resources ${what} are`;
-  const message = `The receipt of run ${run} says that ${said} managed; the table does not know ${resources === 1 ? 'it' : 'them'} any more.`;
-  const hint = `Nothing is taken for unmanaged because of it. Type \`lockkeeper recover${placeOf(at)}\` to see what the newest receipt would bring back.`;
+  const message = `The receipt of run ${run} says that ${said} managed, but the ledger has no record of ${resources === 1 ? 'it' : 'them'}.`;
+  const hint = `Run \`lockkeeper recover${placeOf(at)}\` to preview restoring the ledger from the latest receipt.`;
   return new LockkeeperError({ code: 'LEDGER_LOST', message, hint });
 }

@@ -83,7 +83,7 @@ async function planBytes(world: ControlWorld, run: Planned): Promise<Uint8Array 
   } else {
     const bytes = await planFileAt(world.codeHost, run.repository, run.plan.path, run.commit);
     if (bytes === 'not-a-file')
-      throw new LockkeeperError({ code: 'PLAN_MISSING', message: `${run.plan.path} at commit ${run.commit.slice(0, 7)} is no file.` });
+      throw new LockkeeperError({ code: 'PLAN_MISSING', message: `${run.plan.path} at commit ${run.commit.slice(0, 7)} is not a regular file.` });
     if (bytes) return bytes;
   }
   throw new LockkeeperError({ code: 'PLAN_MISSING', message: `Commit ${run.commit.slice(0, 7)} has no ${run.plan.path}.` });

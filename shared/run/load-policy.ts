@@ -26,9 +26,9 @@ export async function policyText({ codeHost }: PolicyWorld, repository: Reposito
   const tip = await codeHost.defaultTip(repository);
   if (tip === undefined) return undefined;
   const file = await codeHost.file(repository, policyPath, tip);
-  if (file === 'not-a-file') throw invalid(`${policyPath} on ${repository.defaultBranch} is no file: a folder, a link or a submodule has its name`);
+  if (file === 'not-a-file') throw invalid(`${policyPath} on ${repository.defaultBranch} must be a regular file, not a folder, link or submodule`);
   if (file === undefined && (await codeHost.file(repository, misspeltPolicyPath, tip)) !== undefined) {
-    throw invalid(`The policy on ${repository.defaultBranch} is called ${misspeltPolicyPath}, which nothing reads: rename it to ${policyPath}`);
+    throw invalid(`The policy file on ${repository.defaultBranch} is named ${misspeltPolicyPath}. Rename it to ${policyPath}`);
   }
   return file === undefined ? undefined : Buffer.from(file).toString('utf8');
 }

@@ -4,7 +4,7 @@ import { saveLine } from './run-store.ts';
 import type { World } from './world.ts';
 
 /**
- * Masks stored line results again, since a line may have finished before another line revealed a secret. Call `registerRunSecrets` first.
+ * Masks stored line results again, since a line may have finished before another line revealed a secret. Decrypt all secrets first.
  * Idempotent; does not overwrite a line that changed meanwhile.
  */
 export async function maskLines(world: World, lines: readonly RunLine[]): Promise<RunLine[]> {

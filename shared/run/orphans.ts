@@ -58,6 +58,6 @@ export function orphanDrift(line: Pick<LedgerLine, 'line'>, entry: Entry): Drift
     op: entry.op,
     line: line.line,
     resource,
-    message: `No line wants ${entry.label} any more; it stays until \`lockkeeper prune ${typedWord(line.line)}\` or a destroy removes it.`,
+    message: `${entry.label} is no longer in the plan. Run \`lockkeeper prune ${typedWord(line.line)}\` to remove it.`,
   };
 }

@@ -8,7 +8,7 @@ export const planStateKey = (run: Pick<Run, 'id' | 'round'>): string => `runs/${
 
 export async function readPlanState(world: ControlWorld, run: Run): Promise<LineState[]> {
   const stored = await world.objects.get(planStateKey(run));
-  if (!stored) throw new Again('the state that was planned over is not there', 5);
+  if (!stored) throw new Again('the ledger snapshot for this plan is missing', 5);
   // mutation-point: plan.stored-state
   return JSON.parse(stored.body) as LineState[];
 }

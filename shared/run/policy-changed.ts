@@ -27,12 +27,12 @@ function whatOf(proposed: FileAnswer, standing: FileAnswer): string {
 
 function mistakesIn(proposed: FileAnswer): string {
   if (proposed === undefined) return '';
-  if (proposed === 'not-a-file') return 'It is no file there: merged like that, it stops every run.';
+  if (proposed === 'not-a-file') return 'It is not a regular file, so merging would make every run fail.';
   const { problems } = readPolicy(proposed, policyPath);
   const [first] = problems;
   if (first === undefined) return '';
   const place = first.at ? `${first.at.line}:${first.at.column} ` : '';
-  return `It has ${count(problems.length, 'mistake')}, and merged like that it stops every run: ${place}${first.message}.`;
+  return `It has ${count(problems.length, 'error')}, so merging would make every run fail: ${place}${first.message}.`;
 }
 
 const same = (a: FileAnswer, b: FileAnswer): boolean => a === b || (a instanceof Uint8Array && b instanceof Uint8Array && Buffer.compare(a, b) === 0);

@@ -44,7 +44,7 @@ export async function preparePrune(world: ControlWorld, unkinded: Run): Promise<
   const wanted = takenBy(unkinded, ledger);
   // A run that already requested approval must replan to complete its stale record.
   if (wanted.length === 0 && undo !== undefined && !restore && unkinded.protects === undefined)
-    return closeEarly(world, unkinded, 'complete', 'Nothing of it is left.');
+    return closeEarly(world, unkinded, 'complete', 'Nothing is left to undo.');
   const gate = await removalGate(world, unkinded, wanted);
   if (gate.is === 'asked') return askAboutRemoval(world, unkinded, 'prune', ledger, gate);
   if (await stoppedByFreeze(world, unkinded)) return;
@@ -74,11 +74,10 @@ async function showOrphans(world: ControlWorld, run: Run): Promise<void> {
 
 function noOrphans(line: string, ledger: readonly LedgerLine[]): Problem {
   const lines = ledger.filter(({ entries }) => entries.some(isOrphan)).map((one) => one.line);
-  const where = lines.length === 0 ? 'No line of this scope holds any.' : `Those of this scope lie in ${listed(lines)}.`;
-  const message = `Line ${quoted(line)} holds nothing that no line wants. ${where}`;
-  if (!ledger.some((one) => one.line === line && one.entries.length > 0))
-    return { code: 'USAGE', message, hint: 'Type `lockkeeper prune` to see what there is.' };
+  const where = lines.length === 0 ? 'This scope has no orphans.' : `Lines with orphans: ${listed(lines)}.`;
+  const message = `Line ${quoted(line)} has no orphaned resources. ${where}`;
+  if (!ledger.some((one) => one.line === line && one.entries.length > 0)) return { code: 'USAGE', message, hint: 'Run `lockkeeper prune` to list orphans.' };
   // A line removed from the plan file is orphaned only once that plan is applied.
-  const hint = `What it holds the plan wants that was applied last. Apply one without it; then \`lockkeeper prune ${typedWord(line)}\` removes it.`;
+  const hint = `Remove the line from the plan file and run \`lockkeeper apply\`, then \`lockkeeper prune ${typedWord(line)}\`.`;
   return { code: 'USAGE', message, hint };
 }

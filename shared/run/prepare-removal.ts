@@ -62,7 +62,7 @@ export async function planRemoval(
   const seen = await storeSeen(world, run, text === undefined ? {} : { policy: text }).catch(withoutGlass);
   const change = { gated: true, ...askedAs(world, policy, protects, run), ...seen, ...stacks.sources } as const;
   const entered = await enterPhase(world, run, { phase: 'planning', lines, change, fence: 0 });
-  if (entered) await logEvent(world, entered, 'prepared', { detail: `${entries.length} resources, to be asked about` });
+  if (entered) await logEvent(world, entered, 'prepared', { detail: `${entries.length} resources, approval required` });
 }
 
 /** If GitHub no longer has the commit, approval is still requested but break-glass is unavailable. */

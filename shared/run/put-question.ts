@@ -66,7 +66,7 @@ async function pastOrAway(world: ControlWorld, run: Run): Promise<Past | 'away' 
     return await whatIsPast(watched.world, run);
   } catch (error) {
     if (world.stack === 'embedded' || !watched.away(error)) throw error;
-    world.log.warn('a question waits for the host to answer', { run: run.id, code: problemOf(error).code });
+    world.log.warn('approval request delayed because GitHub is unavailable', { run: run.id, code: problemOf(error).code });
     return 'away';
   }
 }

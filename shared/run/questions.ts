@@ -51,8 +51,8 @@ export async function openOf({ table }: Reads, { id, phase, question: asked }: R
 export function digestPrefix(wanted: string): string {
   const prefix = wanted.toLowerCase();
   if (/^[0-9a-f]{1,64}$/.test(prefix) && prefix.length >= shortest) return prefix;
-  const message = `${JSON.stringify(wanted)} does not name a plan: give at least the first ${shortest} of the 64 hexadecimal digits of its digest.`;
-  throw new LockkeeperError({ code: 'USAGE', message, hint: 'List open questions with `lockkeeper runs`.' });
+  const message = `${JSON.stringify(wanted)} is not a plan digest. Give at least the first ${shortest} of its 64 hexadecimal digits.`;
+  throw new LockkeeperError({ code: 'USAGE', message, hint: 'Run `lockkeeper runs` to list pending approvals.' });
 }
 
 /** Finds the open approval request with this digest prefix. @throws LockkeeperError USAGE for an invalid or ambiguous prefix; QUESTION_UNKNOWN. */
@@ -63,8 +63,8 @@ export async function findQuestion(store: Reads, repository: string, wanted: str
   if (question && !another) return question;
   if (!question) throw await unknown(store, repository, prefix);
   const runs = found.map(({ run, digest }) => `${digest.slice(0, prefix.length + 4)} of run ${run.id.slice(0, 12)} (${run.environment}, ${run.scope})`);
-  const message = `${found.length} open questions begin with ${prefix}: ${runs.join('; ')}.`;
-  throw new LockkeeperError({ code: 'USAGE', message, hint: 'Give more of the digest.' });
+  const message = `${found.length} plans waiting for approval begin with ${prefix}: ${runs.join('; ')}.`;
+  throw new LockkeeperError({ code: 'USAGE', message, hint: 'Use a longer digest prefix.' });
 }
 
 /** Like {@link findPendingApproval}, but also finds the closed request of an unfinished run. */
@@ -114,11 +114,11 @@ async function unknown(store: Reads, repository: string, prefix: string): Promis
   if (became) return new LockkeeperError({ code: 'QUESTION_UNKNOWN', ...became });
   const named = (await latestRuns(store, repository)).find(({ id }) => id.startsWith(prefix));
   if (named?.question) {
-    const message = `${prefix.slice(0, shortest)} is a run and not a plan. What it asked about last is plan ${named.question.digest.slice(0, shortest)}.`;
-    return new LockkeeperError({ code: 'QUESTION_UNKNOWN', message, hint: 'Name the plan, once you have looked at it.' });
+    const message = `${prefix.slice(0, shortest)} is a run id, not a plan digest. The latest plan of that run is ${named.question.digest.slice(0, shortest)}.`;
+    return new LockkeeperError({ code: 'QUESTION_UNKNOWN', message, hint: 'Review the plan, then use its digest.' });
   }
   const open = await openQuestions(store, repository);
   const names = open.map(({ digest, run }) => `${digest.slice(0, shortest)} (${run.environment}, ${run.scope})`).join(', ');
-  const message = `No open question of this repository has a digest that begins with ${prefix}. ${names === '' ? 'None is open.' : `Open: ${names}.`}`;
-  return new LockkeeperError({ code: 'QUESTION_UNKNOWN', message, ...(names === '' ? {} : { hint: 'Type one of those.' }) });
+  const message = `No pending approval in this repository matches ${prefix}. ${names === '' ? 'No plans are waiting for approval.' : `Waiting for approval: ${names}.`}`;
+  return new LockkeeperError({ code: 'QUESTION_UNKNOWN', message, ...(names === '' ? {} : { hint: 'Use one of these digests.' }) });
 }

@@ -6,7 +6,7 @@ import type { ControlWorld } from './world.ts';
 /** Reads the run's latest masked report, with its approval progress. @throws LockkeeperError RECEIPT_CORRUPT if it is missing. */
 export async function readAsked({ objects }: Pick<ControlWorld, 'objects'>, run: Run): Promise<RunReport> {
   const stored = run.report === undefined ? undefined : await objects.get(run.report);
-  if (!stored) throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: `What run ${run.id} asked is not in the bucket.` });
+  if (!stored) throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: `The report of run ${run.id} is missing from the bucket.` });
   return asItStands(JSON.parse(stored.body) as RunReport, run);
 }
 

@@ -22,7 +22,7 @@ async function waitersOf(world: JobWorld, run: Run, scope: string): Promise<read
   } catch (error) {
     const { code, message } = problemOf(error);
     if (!isUnreadable(code)) throw error;
-    world.log.error('a lease could not be given back', { run: run.id, code, why: message });
+    world.log.error('could not release the lease', { run: run.id, code, why: message });
     return [];
   }
 }

@@ -43,10 +43,10 @@ function underBrokenPolicy(run: Run, held: readonly LedgerLine[]): RemovalGate {
   const guarded = held.filter((line) => line.protected === true || environmentsOf(run, line).includes(alwaysProtected)).map(({ line }) => line);
   if (guarded.length === 0 && run.protects === undefined) return { is: 'free' };
   const what = guarded.length === 0 ? 'it' : `${guarded.length === 1 ? 'line' : 'lines'} ${listed(guarded)}`;
-  const message = `Removing ${what} would write in a protected environment, and nobody can approve that while lockkeeper.yaml has a mistake in it.`;
+  const message = `Removing ${what} requires approval in a protected environment, which is not possible while lockkeeper.yaml is invalid.`;
   return {
     is: 'refused',
-    problem: { code: 'ENV_NOT_APPROVED', message, hint: 'Nothing was removed. Mend lockkeeper.yaml on the default branch, and try again.' },
+    problem: { code: 'ENV_NOT_APPROVED', message, hint: 'Nothing was removed. Fix lockkeeper.yaml on the default branch and try again.' },
   };
 }
 

@@ -38,13 +38,17 @@ export async function retryRun(world: JobWorld, run: Run, start: string = world.
 }
 
 function tickAgain(): LockkeeperError {
-  return new LockkeeperError({ code: 'USAGE', message: 'That run did what somebody ticked on the dashboard.', hint: 'Tick the box as it is now.' });
+  return new LockkeeperError({
+    code: 'USAGE',
+    message: 'A run started from the dashboard cannot be retried.',
+    hint: 'Select the checkbox on the dashboard again.',
+  });
 }
 
 function notOver(run: Run): LockkeeperError {
   const short = run.id.slice(0, 12);
-  if (run.phase !== 'awaiting') return new LockkeeperError({ code: 'RUN_NOT_OVER', message: `Run ${short} is at work: it is ${run.phase}.` });
+  if (run.phase !== 'awaiting') return new LockkeeperError({ code: 'RUN_NOT_OVER', message: `Run ${short} is still running (${run.phase}).` });
   const digest = run.question?.digest.slice(0, 12) ?? '';
-  const hint = `Answer it with \`lockkeeper approve ${digest}\` or \`lockkeeper reject ${digest}\`; then run it again if need be.`;
-  return new LockkeeperError({ code: 'RUN_NOT_OVER', message: `Run ${short} waits for an answer to ${digest}.`, hint });
+  const hint = `Run \`lockkeeper approve ${digest}\` or \`lockkeeper reject ${digest}\` first.`;
+  return new LockkeeperError({ code: 'RUN_NOT_OVER', message: `Run ${short} is waiting for approval of plan ${digest}.`, hint });
 }

@@ -47,7 +47,7 @@ export async function saveRun(writer: Writer, run: Run, change: RunChange, remov
 /** Like {@link saveRun}, but throws RetryLater on conflict. */
 export async function saveOrAgain(writer: Writer, run: Run, change: RunChange, remove: readonly (keyof Run | 'since')[] = []): Promise<Run> {
   const saved = await saveRun(writer, run, change, remove);
-  if (!saved) throw new Again(`run ${run.id} moved on meanwhile`, 0);
+  if (!saved) throw new Again(`run ${run.id} was changed by another step`, 0);
   return saved;
 }
 
@@ -63,7 +63,7 @@ export async function claimStep(world: JobWorld, run: Run, remove: readonly (key
   const now = world.clock.now();
   const free = (run.step?.until ?? 0) + 2 * world.timing.skew;
   // mutation-point: step.claim
-  if (run.step && now <= free) throw new Again(`another step of run ${run.id} is at work`, (free - now) / 1000, 'claimed');
+  if (run.step && now <= free) throw new Again(`another step of run ${run.id} is running`, (free - now) / 1000, 'claimed');
   const step = { attempt: (run.step?.attempt ?? 0) + 1, until: now + world.timing.functionTimeout + claimMargin };
   return saveOrAgain(world, run, { step }, remove);
 }

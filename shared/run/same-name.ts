@@ -40,7 +40,7 @@ function blockDependants(lines: readonly RunLine[], refused: Map<string, Problem
     for (const { spec } of lines) {
       const dead = spec.needs.find((id) => refused.has(id));
       if (dead === undefined || refused.has(spec.id)) continue;
-      const message = `Line ${dead}, which this line needs, ended blocked.`;
+      const message = `This line depends on line ${dead}, which is blocked.`;
       refused.set(spec.id, { code: 'DEPENDENCY_BLOCKED', message, details: { line: dead } });
     }
   }

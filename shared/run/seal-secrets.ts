@@ -113,7 +113,7 @@ async function store(world: ControlWorld, run: Run, set: SecretSet): Promise<voi
   const ttl = Math.floor(world.clock.now() / 1000) + runLifetime;
   const put = { sealed: sealSet(world.keys.sealing, run.id, set), salt, round: run.round, sealedIn: run.phase, ttl };
   const stored = await write(world, key, { put }, found ? equal('writeId', found['writeId'] as string) : absent);
-  if (!stored.won) throw new Again(`another step of run ${run.id} has sealed its secrets`, 0);
+  if (!stored.won) throw new Again(`another step of run ${run.id} has stored its secrets`, 0);
   if (world.clock.now() > (run.step?.until ?? 0)) await takeBack(world, run);
 }
 
@@ -126,5 +126,5 @@ async function takeBack(world: ControlWorld, { id }: Run): Promise<void> {
   const after = now && rests[now.phase as keyof typeof rests];
   if (!now || !after) return;
   await forgetSecrets(world, now, after);
-  throw new Again(`run ${id} has come to rest without this step`, 0);
+  throw new Again(`run ${id} paused or ended during this step`, 0);
 }

@@ -44,7 +44,7 @@ export async function settleIntents(
       resolved.push(await resolveIntents({ world, run, scope, tenure, guard, ledger: line, callOf }));
     } catch (error) {
       if (!(error instanceof LockkeeperError) || (againCodes.has(error.code) && !(await busyTooLong(world, run, error.problem)))) throw error;
-      const message = `An interrupted create of line ${line.line} could not be looked for: ${world.redactor.mask(error.message)}`;
+      const message = `Could not check whether an interrupted create of line ${line.line} succeeded: ${world.redactor.mask(error.message)}`;
       unresolved ??= { code: 'INTENT_UNRESOLVED', message };
       resolved.push(line);
     }

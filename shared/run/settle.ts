@@ -59,7 +59,7 @@ export async function settle(world: ControlWorld, run: Run): Promise<void> {
   const tenure = entry.ours ? entry.tenure : (await awaitLease(world, run))?.tenure;
   if (!tenure) return;
   const head = run.ending === undefined ? await readHead(world.table, scope) : await ensureHead(world, runAddress(run), tenure);
-  if (!head) return fencedOut(world, run, 'nobody: the scope has no head');
+  if (!head) return fencedOut(world, run, 'no run (the scope’s head record is missing)');
   const { secrets, lines } = await openRun(world, run);
   const { ledger, unresolved } = await settleIntents(world, run, tenure, secrets);
   const atWork = ownJobs(run, ledger);
@@ -100,7 +100,7 @@ export async function openRun(world: ControlWorld, run: Run): Promise<{ secrets:
   } catch (error) {
     const problem = problemOf(error);
     if (problem.code !== 'SEAL_UNREADABLE') throw error;
-    world.log.error('a run ends without its secrets', { run: run.id, code: problem.code });
+    world.log.error('run is finalized without its secrets, which cannot be decrypted', { run: run.id, code: problem.code });
     return { secrets: { references: {}, failures: {}, credentials: {} }, lines };
   }
 }
@@ -194,7 +194,7 @@ function isOvertaken({ id, ending, honoured, appliedUnder }: Run, { settled }: H
 /** Ends a run that lost its lease. Its intents and entries are left for the new holder (P3). */
 async function fencedOut(world: ControlWorld, run: Run, holder: string): Promise<void> {
   const { lines } = await openRun(world, run);
-  const problem: Problem = { code: 'LOCK_LOST', message: `The lease ran out and went to ${holder}.` };
+  const problem: Problem = { code: 'LOCK_LOST', message: `The lease expired and is now held by ${holder}.` };
   const managed = await managedNow(world, run);
   const report = reportOf(run, { status: 'fenced-out', lines, managed, finishedAt: iso(world), problem });
   await logEvent(world, run, 'fenced out', { problem });

@@ -33,7 +33,7 @@ export async function attempt(world: ControlWorld, run: Run, show: () => Promise
     await show();
   } catch (error) {
     const problem = problemOf(error);
-    world.log.warn('a surface could not be written', { run: run.id, code: problem.code });
+    world.log.warn('could not publish to GitHub or Slack', { run: run.id, code: problem.code });
     await logEvent(world, run, 'surface failed', { problem: maskProblem(world, { code: 'SURFACE_FAILED', message: problem.message }) });
   }
 }

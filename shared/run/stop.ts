@@ -13,5 +13,5 @@ export async function stopIfFailed(world: JobWorld, run: Run, line: string, resu
   if (run.stopping || !stopsTheRun(run, result)) return;
   const stopping = { cause: 'failed', round: run.round, ...(result.problem ? { problem: result.problem } : {}) };
   await write(world, runKey(run.id), { set: { stopping } }, all(present, lacks('stopping')));
-  world.log.warn('line stops its run', { run: run.id, line, code: result.problem?.code });
+  world.log.warn('line failed, stopping the run', { run: run.id, line, code: result.problem?.code });
 }

@@ -60,5 +60,5 @@ async function stopAsked(world: ControlWorld, run: Run, by: Run): Promise<void> 
 
 export const tookItsPlace = (by: Pick<Run, 'id' | 'commit'>, of?: Pick<Run, 'commit'>) => ({
   code: 'SUPERSEDED' as const,
-  message: `Run ${by.id}${of?.commit === by.commit ? ', of the same commit,' : ''} took its place.`,
+  message: `Superseded by run ${by.id}${of?.commit === by.commit ? ' of the same commit' : ''}.`,
 });

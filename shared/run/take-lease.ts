@@ -13,7 +13,7 @@ export async function takeLease(world: ControlWorld, run: Run): Promise<Held | u
   if (run.options.busy === 'wait') return awaitLease(world, run);
   const grant = await grantLease(world, runScope(run), run.id, { ttl: run.leaseTtlMs });
   if (grant.granted) return heldBy(grant);
-  await closeEarly(world, run, 'failed', 'The lease is held.', leaseHeld(grant.lease));
+  await closeEarly(world, run, 'failed', 'Another run holds the lease.', leaseHeld(grant.lease));
   return undefined;
 }
 
@@ -25,6 +25,6 @@ export function withLeaseTtl(run: Run, policy: Policy): Run {
 
 export function leaseHeld(lease: Lease): Problem {
   const [since, until] = [lease.grantedAt, lease.expiresAt].map((at) => new Date(at).toISOString());
-  const message = `Run ${lease.holder} has held the lease since ${since}, until ${until} at the latest.`;
+  const message = `Run ${lease.holder} has held the lease since ${since}. It expires at ${until} unless renewed.`;
   return { code: 'LOCK_HELD', message, details: { holder: lease.holder, since, until } };
 }

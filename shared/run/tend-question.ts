@@ -121,7 +121,7 @@ async function whileHostAnswers<T>(world: ControlWorld, run: Run, ask: () => Pro
   } catch (error) {
     const { code, message } = problemOf(error);
     if (code !== 'CODE_HOST' && code !== 'GIT_FAILED' && !code.startsWith('PROVIDER_')) throw error;
-    world.log.warn('a question waits for the host to answer', { run: run.id, code, why: world.redactor.mask(message) });
+    world.log.warn('approval request delayed because GitHub is unavailable', { run: run.id, code, why: world.redactor.mask(message) });
     return undefined;
   }
 }

@@ -18,12 +18,12 @@ interface UndoOptions {
 export function runThatUndoes(run: Run, { busy = 'wait', restore }: UndoOptions = {}): NewRun {
   const short = run.id.slice(0, 12);
   if (run.phase !== 'done') {
-    const message = `Run ${short} is not over (${run.phase === 'waiting' ? 'it waits for an event' : run.phase}): nothing of it is undone while it may go on.`;
-    throw new LockkeeperError({ code: 'RUN_NOT_OVER', message, hint: `Stop it first: \`lockkeeper cancel ${short}\`.` });
+    const message = `Run ${short} cannot be undone because it has not ended (${run.phase === 'waiting' ? 'waiting for an event' : run.phase}).`;
+    throw new LockkeeperError({ code: 'RUN_NOT_OVER', message, hint: `Run \`lockkeeper cancel ${short}\` first.` });
   }
   if (run.kind !== 'apply') {
-    const message = `Run ${short} is a ${run.kind ?? run.intent}: it created nothing.`;
-    throw new LockkeeperError({ code: 'USAGE', message, hint: 'Name the run that applied; `lockkeeper runs` lists the latest.' });
+    const message = `Run ${short} is a ${run.kind ?? run.intent} run and created nothing to undo.`;
+    throw new LockkeeperError({ code: 'USAGE', message, hint: 'Run `lockkeeper runs` to find the id of an apply.' });
   }
   const { repository, plan, environment, scope, commit, branch, pullRequest } = run;
   const { name, path } = plan;

@@ -18,7 +18,7 @@ export function overdueLine(line: string, waitsFor: keyof typeof lineWaits, wait
   if (waitedMs <= ms) return undefined;
   return {
     code: 'WAIT_TIMEOUT',
-    message: `Line ${line} waited more than ${text}.${lastAnswer ? ` Last answer: ${lastAnswer}` : ''}`,
+    message: `Line ${line} waited more than ${text}.${lastAnswer ? ` Last response: ${lastAnswer}` : ''}`,
     hint: `Check ${check}, then run \`lockkeeper retry\`.`,
   };
 }

@@ -22,13 +22,13 @@ export async function becameInRun(store: Reads, run: Run, prefix: string): Promi
   if (run.question?.digest.startsWith(prefix)) {
     const name = short(run.question.digest);
     return isAtRest(run)
-      ? `Plan ${name} is not open any more: run ${short(run.id)} has ended as ${run.outcome}.${tookPlace(run)}`
-      : `Plan ${name} has been answered: run ${short(run.id)} is at work (${run.phase}).`;
+      ? `Plan ${name} is no longer waiting for approval: run ${short(run.id)} has ended as ${run.outcome}.${tookPlace(run)}`
+      : `Plan ${name} has already been decided: run ${short(run.id)} is running (${run.phase}).`;
   }
   const stop = run.round > 1 ? (await readStops(store, run.id)).find(({ approved }) => approved.startsWith(prefix)) : undefined;
   if (!stop) return undefined;
   const next = stop.replanned === null ? 'and is being planned again' : `and was planned again as ${short(stop.replanned)}`;
-  return `Plan ${short(stop.approved)} no longer held, ${next}: run ${short(run.id)} is ${run.outcome ?? run.phase}.`;
+  return `Plan ${short(stop.approved)} became stale ${next}: run ${short(run.id)} is ${run.outcome ?? run.phase}.`;
 }
 
 const isAtRest = ({ phase }: Pick<Run, 'phase'>): boolean => phase === 'done' || phase === 'waiting';
@@ -41,17 +41,17 @@ function tookPlace({ outcome, problem, stopping }: Run): string {
 export function wayOnFrom(run: Pick<Run, 'id' | 'phase' | 'outcome' | 'options'>): string | undefined {
   const id = short(run.id);
   if (run.phase === 'awaiting') return undefined;
-  if (run.phase !== 'done') return `\`lockkeeper cancel ${id}\` stops it before its next write.`;
+  if (run.phase !== 'done') return `Run \`lockkeeper cancel ${id}\` to stop the run before its next write.`;
   switch (run.outcome) {
     case 'rejected':
     case 'expired':
     case 'cancelled':
     case 'failed':
-      return run.options.ticked ? 'Tick the box of the dashboard as it is now.' : `\`lockkeeper retry ${id}\` plans and asks again.`;
+      return run.options.ticked ? 'Select the checkbox on the dashboard again.' : `Run \`lockkeeper retry ${id}\` to plan again and request a new approval.`;
     case 'superseded':
     case 'stale':
-      return 'What is asked now is listed by `lockkeeper runs`.';
+      return 'Run `lockkeeper runs` to list pending approvals.';
     default:
-      return `\`lockkeeper receipt ${id}\` tells what it did; \`lockkeeper undo ${id}\` removes what it created.`;
+      return `Run \`lockkeeper receipt ${id}\` to see its changes, or \`lockkeeper undo ${id}\` to remove what it created.`;
   }
 }

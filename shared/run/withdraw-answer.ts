@@ -49,14 +49,14 @@ export async function withdrawFrom(
   const said = await withdraw(world, { digest, q, run: run.id }, by, at, given);
   const [plan, short] = [digest.slice(0, 12), run.id.slice(0, 12)];
   if (said === 'none')
-    throw new LockkeeperError({ code: 'NOT_FOUND', message: `You have given no answer to plan ${plan}.`, hint: 'There is nothing to take back.' });
+    throw new LockkeeperError({ code: 'NOT_FOUND', message: `You have not approved or rejected plan ${plan}.`, hint: 'There is nothing to withdraw.' });
   if (said === 'later') {
-    const message = `Your answer to plan ${plan} was given after you wanted to take one back, and it stands.`;
-    throw new LockkeeperError({ code: 'TOO_LATE', message, hint: 'If that one is to be taken back, say so once more.' });
+    const message = `Your decision on plan ${plan} is newer than this withdrawal, so it was kept.`;
+    throw new LockkeeperError({ code: 'TOO_LATE', message, hint: 'Repeat the withdraw command to withdraw the newer decision.' });
   }
   if (said === 'honoured') {
-    const message = `Your answer to plan ${plan} has been honoured: run ${short} is ${run.outcome ?? run.phase}.`;
-    throw new LockkeeperError({ code: 'TOO_LATE', message, hint: `\`lockkeeper cancel ${short}\` stops a run before its next write.` });
+    const message = `It is too late to withdraw your decision on plan ${plan}: run ${short} is ${run.outcome ?? run.phase}.`;
+    throw new LockkeeperError({ code: 'TOO_LATE', message, hint: `Run \`lockkeeper cancel ${short}\` to stop the run before its next write.` });
   }
   await queueStep(world, run);
   return run;

@@ -65,7 +65,7 @@ async function claim(world: World, line: RunLine): Promise<RunLine | undefined> 
     return now?.result && now.round === line.round && now.phase === line.phase ? now : undefined;
   }
   // mutation-point: line.retry-if-claimed
-  if ('live' in answer) throw new Again(`line ${line.spec.id} is being worked on`, (answer.live - world.clock.now()) / 1000 + 1, 'claimed');
+  if ('live' in answer) throw new Again(`line ${line.spec.id} is claimed by another worker`, (answer.live - world.clock.now()) / 1000 + 1, 'claimed');
   return answer.claimed;
 }
 
@@ -140,7 +140,7 @@ const longestWaitForParent = 10 * 60_000;
 function parentBusy(world: World, run: Run, line: RunLine, { holder }: ParentBusy): JobAnswer {
   const since = line.pollingSince ?? world.clock.now();
   if (world.clock.now() - since <= longestWaitForParent) return { later: betweenLooks, pollingSince: since };
-  const message = `The object that line ${line.spec.id} writes a part of has been locked by others for ${longestWaitForParent / 60_000} minutes, last by ${holder}.`;
+  const message = `Line ${line.spec.id} waited ${longestWaitForParent / 60_000} minutes for the lock on its parent object, last held by ${holder}.`;
   return { result: { ...nothing, status: failedStatus(run), problem: { code: 'LOCK_HELD', message } } };
 }
 

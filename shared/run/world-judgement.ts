@@ -24,7 +24,7 @@ export async function judgeWorld(world: ControlWorld, run: Run): Promise<Judgeme
   const pullRequest = await world.codeHost.pullRequest(run.repository, run.pullRequest);
   if (!pullRequest?.open) return { is: 'destroy' };
   // Check again here, because anyone with the webhook secret can forge the payload.
-  if (pullRequest.head.fork) return { is: 'superseded', why: `Pull request #${run.pullRequest} comes from a fork: it gets no secret and no apply.` };
+  if (pullRequest.head.fork) return { is: 'superseded', why: `Pull request #${run.pullRequest} comes from a fork, so it gets no secrets and is not applied.` };
   // mutation-point: pull-request.check-head
   if (pullRequest.head.sha === run.commit) return { is: 'apply' };
   return { is: 'superseded', newer: true, why: `Commit ${pullRequest.head.sha.slice(0, 7)} is the head of pull request #${run.pullRequest} now.` };
@@ -35,18 +35,18 @@ async function judgeLeft(world: ControlWorld, run: Run): Promise<Judgement> {
   const { repository, pullRequest, branch } = run;
   if (pullRequest === undefined) {
     if (branch === repository.defaultBranch) return { is: 'superseded', why: `${branch} is the default branch.` };
-    return (await world.codeHost.branchTip(repository, branch)) === undefined ? { is: 'destroy' } : { is: 'superseded', why: `${branch} is there again.` };
+    return (await world.codeHost.branchTip(repository, branch)) === undefined ? { is: 'destroy' } : { is: 'superseded', why: `Branch ${branch} exists again.` };
   }
   const pull = await world.codeHost.pullRequest(repository, pullRequest);
   if (pull && !pull.open) return { is: 'destroy' };
-  return { is: 'superseded', why: pull ? `Pull request #${pullRequest} is open.` : `The host has no pull request #${pullRequest}.` };
+  return { is: 'superseded', why: pull ? `Pull request #${pullRequest} is open.` : `Pull request #${pullRequest} was not found.` };
 }
 
 /** A push is applied only while its commit is the branch tip. */
 async function judgeTip(world: ControlWorld, run: Run): Promise<Judgement> {
   const tip = await world.codeHost.branchTip(run.repository, run.branch);
   if (tip === run.commit) return { is: 'apply' };
-  if (tip === undefined) return { is: 'superseded', why: `${run.branch} is gone.` };
+  if (tip === undefined) return { is: 'superseded', why: `Branch ${run.branch} was deleted.` };
   return { is: 'superseded', newer: true, why: `Commit ${tip.slice(0, 7)} is the tip of ${run.branch} now.` };
 }
 
@@ -55,8 +55,8 @@ export async function judgeAskedWorld(world: ControlWorld, run: Run, head: Head 
   const judged = await judgeWorld(world, run);
   if (judged.is === 'superseded' || judged.is === 'stale') return judged;
   // Commit age does not matter for a removal. The approval check detects ledger changes.
-  if (isRemoval(run.kind)) return judged.is === 'apply' && run.intent === 'follow' ? { is: 'superseded', why: 'Its pull request is open again.' } : undefined;
-  if (judged.is === 'destroy') return { is: 'superseded', why: 'Its pull request is closed.' };
+  if (isRemoval(run.kind)) return judged.is === 'apply' && run.intent === 'follow' ? { is: 'superseded', why: 'The pull request was reopened.' } : undefined;
+  if (judged.is === 'destroy') return { is: 'superseded', why: 'The pull request is closed.' };
   return judgeHead(world, run, head);
 }
 
@@ -75,7 +75,7 @@ export async function judgeAge(world: ControlWorld, run: Run, head: Head): Promi
   if (run.intent === 'follow') return { is: 'apply' };
   const last = head.history.at(-1)?.sha;
   if (last === undefined || last === run.commit) return { is: 'apply' };
-  const why = `Commit ${last.slice(0, 7)} was applied here, and ${run.commit.slice(0, 7)} is older.`;
+  const why = `Commit ${run.commit.slice(0, 7)} is older than ${last.slice(0, 7)}, which is already applied in this scope.`;
   if (head.history.some((applied) => applied.sha === run.commit)) return { is: 'stale', why };
   return (await world.codeHost.ancestry(run.repository, run.commit, last)) === 'behind' ? { is: 'stale', why } : { is: 'apply' };
 }

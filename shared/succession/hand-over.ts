@@ -86,14 +86,14 @@ async function lineIn({ world, to, run, guard }: HandOver, old: LedgerLine): Pro
   await createLedgerLine(world, to.scope, to.tenure, run, facts);
   const made = await readLedgerLine(world.table, to.scope, old.line);
   // Another run took the lease and destroyed the scope.
-  if (!made) throw new Again(`line ${old.line} is gone again`, 0);
+  if (!made) throw new Again(`line ${old.line} was deleted during the ownership transfer`, 0);
   return made;
 }
 
 async function swap({ world, to, guard }: HandOver, { entry, claim }: Going, line: string): Promise<void> {
   if (claim === undefined || claim.scope === to.scope) return;
   guard.beforeWrite(world.timing.storeTimeout);
-  if (!(await moveClaim(world, entry, claim, line, to.scope))) throw new LedgerMoved(`the claim on ${entry.key} moved`);
+  if (!(await moveClaim(world, entry, claim, line, to.scope))) throw new LedgerMoved(`the claim on ${entry.key} was changed by another run`);
 }
 
 async function letGo({ world, from, run, guard }: HandOver, old: LedgerLine, going: readonly Going[]): Promise<void> {

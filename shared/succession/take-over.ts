@@ -25,7 +25,7 @@ export async function takeOver(world: ControlWorld, run: Run, tenure: Tenure): P
   if (!from || !(await isDue(world, run, from))) return;
   const scope = scopeKey(from);
   const grant = await grantLease(world, scope, run.id);
-  if (!grant.granted) return logEvent(world, run, 'inherited', { detail: `nothing of ${from.scope} yet: run ${grant.lease.holder} is at work there` });
+  if (!grant.granted) return logEvent(world, run, 'inherited', { detail: `transfer from ${from.scope} postponed: run ${grant.lease.holder} holds its lease` });
   const moved = await handOverAll(world, run, { scope: runScope(run), tenure }, { scope, tenure: grant.tenure });
   await supersedeOpenRuns(world, run, ((await readHead(world.table, scope)) as Head).openRuns, scope);
   await tell(world, run, from, grant.tenure);
@@ -68,7 +68,7 @@ async function tell(world: ControlWorld, run: Run, from: ScopeAddress, tenure: T
   const problem = { code: 'SUPERSEDED', message: `Pull request #${run.pullRequest} took over what ${from.scope} managed.` } as const;
   const report = reportOf(run, { status: 'superseded', lines: [], managed, finishedAt: new Date(world.clock.now()).toISOString(), problem });
   const receipt = { ...world.redactor.maskJson({ ...report, scope: from.scope }), fence: tenure.fence, ledger, history: head.history, supersededBy: run.scope };
-  if ((await storeReceipt(world, { path, scope }, receipt)) === 'lost') throw new Again(`the lease of ${from.scope} ran out`, 1);
+  if ((await storeReceipt(world, { path, scope }, receipt)) === 'lost') throw new Again(`the lease of ${from.scope} expired`, 1);
   const supersededBy = { scope: run.scope, run: run.id, round: run.round, at: receipt.finishedAt, told: true } as const;
   await saveHead(world, scope, tenure, head, { ...settledBy(head, run.id, tenure.fence), receipt: receiptKey(path, run.id, run.round), supersededBy });
   await inBatches(
