@@ -6,7 +6,7 @@ import { foldersInUse, lineFoldersInUse } from './bucket.ts';
 import { storedPolicies } from './grants.ts';
 import { stackRoles } from './tool-projects.ts';
 
-/** The wildcard resources the controller has, each named, so that one more is a finding again. */
+/** Suppresses cdk-nag findings for the controller's wildcard resources one by one, so that a new wildcard is still reported. */
 export function acknowledgeControllerNames(role: IConstruct, { bucket }: LockkeeperBucket, secretsPrefix: string): void {
   const stack = Stack.of(role);
   const logicalId = stack.getLogicalId(bucket.node.defaultChild as CfnBucket);
@@ -27,7 +27,6 @@ export function acknowledgeControllerNames(role: IConstruct, { bucket }: Lockkee
   });
 }
 
-/** The wildcard resources the line worker has, each named. */
 export function acknowledgeWorkerNames(role: IConstruct, { bucket }: LockkeeperBucket): void {
   const logicalId = Stack.of(role).getLogicalId(bucket.node.defaultChild as CfnBucket);
   for (const folder of lineFoldersInUse) {
@@ -53,7 +52,6 @@ export function acknowledgeStoredPolicies(role: IConstruct, { bucket }: Lockkeep
   });
 }
 
-/** The state machine's role: its logs and traces alone are on every resource. */
 export function acknowledgeMachineWildcard(role: IConstruct): void {
   Validations.of(role).acknowledge({
     id: 'AwsSolutions-IAM5[Resource::*]',

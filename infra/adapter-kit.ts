@@ -1,4 +1,4 @@
-/** Makes what adapters from elsewhere import: `lockkeeper/adapter`, its contract's suite and the example, with their types. Part of `npm pack`. */
+/** Builds `lockkeeper/adapter`, the contract test suite and the example adapter, with type declarations. Runs during `npm pack`. */
 import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -6,14 +6,12 @@ import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
 import { fail } from './build.ts';
 
-/** Exports of the package below `lockkeeper/`, and their sources. */
 const entryPoints = { kit: 'shared/adapters/kit.ts', contract: 'test/contract/kit.ts', example: 'test/contract/memory/note.ts' };
 
 /**
- * Writes `outdir`/*.js and `outdir`/types. The parts share what they have in common, so that an error of the one is an error to the other;
- * zod and vitest are the author's own.
- *
- * @throws when a source does not compile; the tools have printed where.
+ * Writes `outdir`/*.js and `outdir`/types. The entry points share chunks so that `instanceof LockkeeperError` works across them. The adapter
+ * author installs zod and vitest.
+ * @throws if a source file does not compile.
  */
 export async function buildAdapterKit(root: string, outdir: string): Promise<void> {
   rmSync(outdir, { recursive: true, force: true });

@@ -10,10 +10,10 @@ import { Construct } from 'constructs';
 import type { LockkeeperQueues } from './queues.ts';
 import { controlTimeoutOf, type Timing, visibilityOf } from './timing.ts';
 
-/** How long people may let a question lie before somebody else should know, hours. Half of the time it stays open by default. */
+/** Hours an approval request may stay open before an alarm fires: half its default lifetime. */
 const QUESTION_HOURS = 12;
 
-/** Log lines that are counted. The functions write them; a test holds the two together. */
+/** Log messages that the metric filters match. A test checks that the functions log exactly this text. */
 export const runEndedLine = 'run ended';
 export const sweptLine = 'swept';
 export const brokenGlassLine = 'the glass was broken';
@@ -27,16 +27,15 @@ export interface AlarmsProps {
   readonly worker: IFunction;
   /** Where the controller logs the end of each run. */
   readonly controllerLog: ILogGroup;
-  /** Where the schedule logs what it found. */
+  /** Where the schedule function logs each sweep. */
   readonly scheduleLog: ILogGroup;
-  /** Where the function that takes clicks in Slack logs those it could not take. */
+  /** Where failed Slack interactions are logged. */
   readonly interactionLog: ILogGroup;
 }
 
 /**
- * Tells people that something waits for them, through one topic that they subscribe to. Each alarm is named for its section in
- * docs/runbook.md. Missing figures are no alarm, since most of these metrics exist only while something is wrong; what the schedule
- * writes each time it looks is the exception.
+ * CloudWatch alarms, published to one SNS topic. Each is named after its section in docs/runbook.md. Missing data counts as healthy, because
+ * most metrics exist only during a failure. The exception is `stopped-schedule`.
  */
 export class LockkeeperAlarms extends Construct {
   readonly topic: Topic;
@@ -79,10 +78,7 @@ export class LockkeeperAlarms extends Construct {
     alarm.addAlarmAction(this.#action);
   }
 
-  /**
-   * A topic with a policy of its own, as TLS asks for one, has lost the policy SNS gives, under which alarms of the account may publish:
-   * it is said here, and of these alarms alone. docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring, "Notifying users on alarm changes".
-   */
+  /** Lets these alarms publish to the topic. Enforcing TLS replaces the default topic policy, which would otherwise allow that. */
   #tellsFromHere(): PolicyStatement {
     const arnOf = (name: string): string =>
       Stack.of(this).formatArn({ service: 'cloudwatch', resource: 'alarm', resourceName: alarmName(name), arnFormat: ArnFormat.COLON_RESOURCE_NAME });
@@ -115,19 +111,19 @@ export class LockkeeperAlarms extends Construct {
     return this.#counted('FailedClicks', log, failed, '1').with({ statistic: 'Sum', period: Duration.minutes(5) });
   }
 
-  /** The schedule looks every 15 minutes; a period of twice that always holds a look. */
+  /** The sweep runs every 15 minutes, so a 30-minute period always has a data point. */
   #oldestQuestion(log: ILogGroup): Metric {
     const looked = FilterPattern.stringValue('$.message', '=', sweptLine);
     return this.#counted('OldestQuestionSeconds', log, looked, '$.oldestQuestionSeconds').with({ statistic: 'Maximum', period: Duration.minutes(30) });
   }
 
-  /** Told by the same look, where anything is scanned. */
+  /** The sweep logs this count only when drift scans are configured. */
   #overdueScans(log: ILogGroup): Metric {
     const looked = FilterPattern.all(FilterPattern.stringValue('$.message', '=', sweptLine), FilterPattern.numberValue('$.scansOverdue', '>=', 0));
     return this.#counted('OverdueScans', log, looked, '$.scansOverdue').with({ statistic: 'Maximum', period: Duration.minutes(30) });
   }
 
-  /** A metric of this stack's own: two stacks of one account do not add up. */
+  /** Creates a log metric. The namespace keeps installations in one account separate. */
   #counted(
     metricName: string,
     logGroup: ILogGroup,
@@ -140,7 +136,7 @@ export class LockkeeperAlarms extends Construct {
   }
 }
 
-/** A message may be handed out this often, each time to a function that dies, before somebody should look. */
+/** Failed deliveries a message may go through before its age triggers an alarm. */
 const ATTEMPTS = 3;
 
 type When = Pick<AlarmProps, 'comparisonOperator' | 'treatMissingData'> & { readonly evaluationPeriods?: number };
@@ -157,15 +153,12 @@ const invocations = (of: IFunction): IMetric => of.metricInvocations({ period: D
 const alarmName = (name: string): string => `${Aws.STACK_NAME}-${name}`;
 
 /**
- * Messages taken out of a dead-letter queue. Depth would not do: the function that reads the queue empties it within seconds, and a move
- * by redrive is not counted as sent.
+ * Counts messages received from a dead-letter queue. Queue depth would miss them, because the consumer drains the queue within seconds, and
+ * SQS does not count redriven messages as sent.
  */
 const deadLetters = (queue: IQueue): IMetric => queue.metricNumberOfMessagesReceived({ period: Duration.minutes(5), statistic: 'Sum' });
 
-/**
- * Messages that lie in a dead-letter queue, where nobody takes them out: that function's mapping is disabled. An alarm of its own, because
- * the sum of both figures would be metric math, which not every endpoint knows that the template is deployed to.
- */
+/** Depth of a dead-letter queue, which grows if its event source mapping is disabled. This is a separate alarm because some AWS emulators lack metric math. */
 const unread = (queue: IQueue): IMetric => queue.metricApproximateNumberOfMessagesVisible({ period: Duration.minutes(5), statistic: 'Maximum' });
 
 const oldest = (queue: IQueue): IMetric => queue.metricApproximateAgeOfOldestMessage({ period: Duration.minutes(5), statistic: 'Maximum' });

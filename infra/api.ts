@@ -8,14 +8,14 @@ import { LogGroup, RetentionDays } from 'aws-cdk-lib/aws-logs';
 import { Construct } from 'constructs';
 import { cliRoutes } from '../events/cli-request.ts';
 
-/** Requests a second, and the burst above it, before a function is started: what an unsigned flood can cost at most. */
+/** Requests per second, and burst size. Caps the cost of a flood of unsigned requests. */
 const throttle = { rateLimit: 50, burstLimit: 100 };
 
-/** The one public address. GitHub and Slack authenticate by a signature over the raw body, the CLI by IAM. */
+/** The public HTTP API. GitHub and Slack authenticate with a signature over the raw body; the CLI uses IAM. */
 export class LockkeeperApi extends Construct {
   /** Where GitHub sends webhooks, Slack its interactions, and the CLI its requests. */
   readonly urls: { readonly webhook: string; readonly slack: string; readonly cli: string };
-  /** Part of the routes' ARNs in people's IAM policies. */
+  /** Needed to write route ARNs in IAM policies. */
   readonly apiId: string;
 
   constructor(scope: Construct, id: string, { webhook, interaction, cliApi }: Readonly<Record<'webhook' | 'interaction' | 'cliApi', IFunction>>) {
@@ -52,7 +52,7 @@ export class LockkeeperApi extends Construct {
   }
 }
 
-/** No header and no query: neither is needed, and either could hold what must not be logged. */
+/** Omits headers and query strings, which could contain secrets. */
 const accessLine = JSON.stringify({
   at: '$context.requestTime',
   route: '$context.routeKey',

@@ -1,5 +1,5 @@
 import { App } from 'aws-cdk-lib';
 import { deployableStack } from './lockkeeper-stack.ts';
 
-/** What `cdk deploy` and `cdk synth` run, after `npm run build` (cdk.json). */
+/** CDK entry point. cdk.json runs it after `npm run build`. */
 deployableStack(new App());

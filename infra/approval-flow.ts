@@ -9,8 +9,8 @@ import { approvalStates } from './approval-states.ts';
 import { send } from './grants.ts';
 
 /**
- * The state machine that stands where a person or the moved world is waited for (P7). A Standard one: an execution may last
- * days, and its transitions, at most ten a question, are all it costs.
+ * The state machine that waits for approval and replans stale plans (P7). It is a Standard workflow because an execution can last days. Each
+ * approval request costs at most ten transitions.
  */
 export class LockkeeperApprovalFlow extends Construct {
   readonly arn: string;
@@ -18,7 +18,7 @@ export class LockkeeperApprovalFlow extends Construct {
   constructor(scope: Construct, id: string, controlQueue: IQueue) {
     super(scope, id);
     const logGroup = new LogGroup(this, 'Log', {
-      // Deliveries to groups of this name share one resource policy; any other name adds to a policy that is soon full.
+      // Log groups with this prefix share one resource policy entry. Other names each add an entry to a size-limited policy.
       logGroupName: `/aws/vendedlogs/states/${Aws.STACK_NAME}-approval`,
       retention: RetentionDays.THREE_MONTHS,
       removalPolicy: RemovalPolicy.DESTROY,
@@ -36,7 +36,7 @@ export class LockkeeperApprovalFlow extends Construct {
       tracingConfiguration: { enabled: true },
       loggingConfiguration: {
         level: 'ALL',
-        // Without inputs and outputs: they hold task tokens, and whoever has one can answer for an approver.
+        // Execution data contains task tokens, which would let a log reader respond in place of an approver.
         includeExecutionData: false,
         destinations: [{ cloudWatchLogsLogGroup: { logGroupArn: logGroup.logGroupArn } }],
       },
@@ -45,7 +45,7 @@ export class LockkeeperApprovalFlow extends Construct {
   }
 }
 
-/** Vended logs are set up by calls that name no resource. */
+/** Log delivery actions do not support resource-level permissions. */
 const deliverLogs = new PolicyStatement({
   actions: [
     'logs:CreateLogDelivery',

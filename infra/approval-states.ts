@@ -1,20 +1,18 @@
 const HOUR_SECONDS = 3600;
-/** Guard and re-plan are work of functions: after a day nobody is coming back, and the sweep starts another execution. */
+/** Timeout for the approval check and for replanning. After it, the sweep starts a new execution. */
 const WORK_SECONDS = 24 * HOUR_SECONDS;
 const SEND_SECONDS = 300;
 
-/** Where the machine's messages go, and the partition of the ARNs of AWS's own integrations. */
 export interface ApprovalPlace {
   readonly controlQueueUrl: string;
   readonly partition: string;
 }
 
 /**
- * The approval flow of P7 in the Amazon States Language, JSONPath. It starts where `enter` says; each of three states sends a
- * control message with a task token and waits; whoever completes the token says what is `next`.
- *
- * Its input is `{ enter, run, group, expiresSeconds }`. An answer replaces the state's input, so one that says `ask` brings
- * `expiresSeconds` too; who the messages are about is taken from the execution's input, which nothing replaces.
+ * Defines the approval flow (P7) in Amazon States Language. Three states each send a control message with a task token and wait. The `next`
+ * field of the task result selects the following state.
+ * The input is `{ enter, run, group, expiresSeconds }`, where `enter` selects the first state. A task result replaces the state input, so a
+ * result of `ask` must include `expiresSeconds`. `run` and `group` always come from the execution input.
  */
 export function approvalStates(place: ApprovalPlace): object {
   const asked = { TimeoutSecondsPath: '$.expiresSeconds', Catch: [{ ErrorEquals: ['States.Timeout'], Next: 'TellExpired' }] };
@@ -42,10 +40,7 @@ export function approvalStates(place: ApprovalPlace): object {
 
 const about = { 'run.$': '$$.Execution.Input.run', 'group.$': '$$.Execution.Input.group' };
 
-/**
- * A state that waits for its token. A retry sends another token while the time of entry stays what it was: the number of the
- * retry makes the two comparable.
- */
+/** A state that waits for its task token. A retry issues a new token with the same entry time, so the retry count is needed to order tokens. */
 const waiting = (place: ApprovalPlace, step: string, timing: object): object => ({
   ...sending(place, '.waitForTaskToken', {
     format: 2,
@@ -63,7 +58,7 @@ const sending = ({ controlQueueUrl, partition }: ApprovalPlace, pattern: '' | '.
   Type: 'Task',
   Resource: `arn:${partition}:states:::sqs:sendMessage${pattern}`,
   Parameters: { QueueUrl: controlQueueUrl, 'MessageGroupId.$': about['group.$'], MessageBody: message },
-  // Of a queue that does not answer; an answer that says no is the caller's.
+  // Retries SQS failures only.
   Retry: [{ ErrorEquals: ['SQS.AmazonSQSException', 'SQS.SdkClientException'], IntervalSeconds: 2, MaxAttempts: 4, BackoffRate: 2 }],
 });
 

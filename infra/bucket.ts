@@ -2,21 +2,21 @@ import { Duration, RemovalPolicy, Validations } from 'aws-cdk-lib';
 import { BlockPublicAccess, Bucket, BucketEncryption, type LifecycleRule } from 'aws-cdk-lib/aws-s3';
 import { Construct } from 'constructs';
 
-/** Folders of the bucket and how many days their objects live (design 4). Receipts are not named: they never expire. */
+/** Retention in days, by key prefix. Receipts are not listed because they never expire. */
 const lifetimes = { runs: 90, plans: 180, drift: 180, tools: 2, sources: 2, 'plans/saved': 30, words: 90, 'unsaved-state': 90 } as const;
 
-/**
- * What a control step reads and writes, each a prefix of keys. Drift documents are written for whoever reads the bucket: no function reads one; and
- * the files of a commit are for tool jobs. Of those it looks after applies alone, where a run has lost its lease to another.
- */
+/** Key prefixes the controller reads. It reads `tools/apply` only to stop the apply of a run that lost its lease. */
 export const foldersRead = ['receipts', 'runs', 'plans', 'tools/apply'] as const;
 export const foldersInUse = [...foldersRead, 'drift', 'sources', 'unsaved-state'] as const;
 
-/** What a line's worker reads and writes there: the mailboxes of its tool jobs, and the plans they saved. What tools said is for people alone. */
+/** Key prefixes the line worker reads: tool job mailboxes and saved plans. It writes tool output (`words`) but never reads it. */
 export const lineFoldersRead = ['tools', 'plans/saved'] as const;
 export const lineFoldersInUse = ['tools', 'plans/saved', 'words', 'unsaved-state'] as const;
 
-/** The versioned bucket of receipts, plan documents, drift documents, run logs and what tool jobs are given and say. It outlives the stack, but not a first deployment that failed. */
+/**
+ * Versioned bucket for receipts, plan documents, drift reports, run logs and tool job files. Retained when the CloudFormation stack is
+ * deleted, unless its first deployment failed.
+ */
 export class LockkeeperBucket extends Construct {
   readonly bucket: Bucket;
 
@@ -38,7 +38,7 @@ export class LockkeeperBucket extends Construct {
   }
 }
 
-/** Expiry in a versioned bucket only hides an object: the hidden version goes a week later, and S3 then removes the delete marker by itself. */
+/** In a versioned bucket, expiry only adds a delete marker. The noncurrent version is deleted a week later, and S3 then removes the marker. */
 function expire(folder: string, days: number): LifecycleRule {
   const prefix = `${folder}/`;
   return { id: `${folder}-expire`, prefix, expiration: Duration.days(days), noncurrentVersionExpiration: Duration.days(7) };

@@ -8,11 +8,9 @@ import { localTiming } from './timing.ts';
 const root = join(import.meta.dirname, '..');
 
 /**
- * Makes `dist/`: the functions' bundles, the command line, and `template.json`, which the embedded stack behind the command line
- * reads in place of the CDK. With `strict`, an entry point without a handler is an error: nothing deployable is missing.
- * It is made beside and put in place whole, so that a command that starts meanwhile never meets half of it.
- *
- * @throws Error that names the missing handlers.
+ * Builds `dist/`: the function bundles, the CLI, and `template.json` for the local emulator. Builds in a temporary directory and renames it,
+ * so a concurrent command never sees a partial build.
+ * @throws Error if `strict` is set and an entry point has no handler.
  */
 export async function buildAll({ strict }: { readonly strict: boolean }): Promise<Bundled> {
   const made = join(root, `dist.${process.pid}`);
@@ -28,7 +26,7 @@ export async function buildAll({ strict }: { readonly strict: boolean }): Promis
   }
 }
 
-/** Another build may put its own in place between the two steps: then ours replaces that one. */
+/** Retries if a concurrent build creates `dist` between the two renames. */
 function putInPlace(made: string, dist: string): void {
   const old = `${made}.old`;
   for (;;) {
@@ -47,14 +45,13 @@ function putInPlace(made: string, dist: string): void {
   }
 }
 
-/** Name and size of each bundle, one a line, aligned. */
 export function sizeTable({ bundles, missing }: Bundled): string {
   const width = Math.max(0, ...bundles.map(({ name }) => name.length));
   const lines = bundles.map(({ name, bytes }) => `${name.padEnd(width)}  ${(bytes / 1024).toFixed(0).padStart(6)} KiB`);
   return [...lines, ...missing.map((file) => `${file} does not exist yet: skipped`)].join('\n');
 }
 
-/** Ends a command of this folder with the message alone: what failed is the input, not the program. */
+/** Prints the error without a stack trace and sets exit code 1. */
 export function fail(error: unknown): void {
   console.error(error instanceof Error ? error.message : String(error));
   process.exitCode = 1;

@@ -2,7 +2,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type BuildOptions, build, type LogLevel, type Metafile, type Plugin } from 'esbuild';
 
-/** The entry points, by folder below `functions/`: what the stack deploys. */
+/** Folders under `functions/` that are deployed as Lambda functions. */
 export const entries = ['github-webhook', 'slack-interaction', 'cli-api', 'schedule', 'run-controller', 'line-worker', 'dead-letter'] as const;
 
 export interface Bundle {
@@ -17,13 +17,12 @@ export interface Bundled {
   readonly missing: readonly string[];
 }
 
-/** Packages that cannot or need not be part of a file: native code, the emulators, and what only builds. */
+/** Packages left out of the bundle: native code, emulators and build tools. */
 const beside = ['dynalite', 'fauxqs', 'classic-level', 'aws-cdk-lib', 'aws-cdk-lib/*', 'constructs', 'cdk-nag', 'esbuild'];
 
 /**
- * One file per function with the AWS SDK inside, so that a cold start reads one file and the versions are ours. Whitespace
- * and syntax are shortened, since every byte is parsed at a cold start; names stay, so that a stack trace can be read even
- * where the map is not at hand. Dependencies in CommonJS call `require`, which an ES module has to make for itself.
+ * Each function is one file that includes the AWS SDK, which speeds up cold starts and pins versions. Identifiers are not minified, so stack
+ * traces are readable without source maps. The banner defines `require` for CommonJS dependencies.
  */
 const options = {
   bundle: true,
@@ -41,21 +40,16 @@ const options = {
   metafile: true,
 } as const satisfies BuildOptions;
 
-/** An adapter from elsewhere imports the package; here, that is the sources, so that there is one class of errors and not two. */
+/** Resolves `lockkeeper/adapter` to the sources, so that custom adapters share our LockkeeperError class. */
 const alias = (root: string) => ({ 'lockkeeper/adapter': join(root, 'shared/adapters/kit.ts') });
 
-/**
- * Bundles every function under `root`/functions into `outdir`/functions/<entry>/index.mjs, and the command line, where it
- * exists, into `outdir`/cli. What an earlier build left there is removed.
- *
- * @throws when esbuild cannot resolve or parse something; it has printed where.
- */
+/** Bundles each function into `outdir`/functions/<entry>/index.mjs and the CLI into `outdir`/cli, replacing earlier output. @throws if esbuild fails. */
 export async function bundle(root: string, outdir: string, logLevel: LogLevel = 'warning'): Promise<Bundled> {
   const { bundles, missing } = await bundleFunctions(root, outdir, logLevel);
   return { bundles: [...bundles, ...(await bundleCli(root, outdir, logLevel))], missing };
 }
 
-/** Bundles what the stack deploys into `outdir`/functions. `plugins` apply to the Lambda functions. */
+/** Bundles the deployed code into `outdir`/functions. `plugins` apply to the Lambda functions. */
 export async function bundleFunctions(root: string, outdir: string, logLevel: LogLevel = 'warning', plugins: Plugin[] = []): Promise<Bundled> {
   const sources = entries.map((entry) => ({ entry, file: `functions/${entry}/handler.ts` }));
   const there = sources.filter(({ file }) => existsSync(join(root, file)));
@@ -73,7 +67,7 @@ export async function bundleFunctions(root: string, outdir: string, logLevel: Lo
   return { bundles, missing: sources.filter((source) => !there.includes(source)).map(({ file }) => file) };
 }
 
-/** The program that a tool job is: for the Node.js of AWS's build image, which is older than that of the functions. */
+/** Tool job entry point. It targets the CodeBuild image's Node.js, which is older than the Lambda runtime. */
 const toolJob = 'functions/tool-job/main.ts';
 
 async function bundleToolJob(root: string, outdir: string, logLevel: LogLevel): Promise<Bundle[]> {
@@ -82,23 +76,20 @@ async function bundleToolJob(root: string, outdir: string, logLevel: LogLevel): 
   return sizes((await build({ ...options, alias: alias(root), target: 'node22', logLevel, absWorkingDir: root, entryPoints, outdir })).metafile);
 }
 
-/** The command line, and the programs of the embedded stack that run in a thread or a process and are looked for beside it. */
+/** The CLI, plus the thread and child process scripts that the local emulator loads from the same directory. */
 const cliSources = [
   { in: 'functions/cli/main.ts', out: 'cli/main' },
   { in: 'infra/local/data-plane/thread.ts', out: 'cli/data-plane-thread' },
   { in: toolJob, out: 'cli/tool-job' },
 ];
 
-/**
- * Bundles the command line into `outdir`/cli, with the functions inside: the embedded stack runs them in its process. It is made
- * for the oldest Node.js that may run it, and leaves the emulators outside, to be installed beside it.
- */
+/** Bundles the CLI into `outdir`/cli for the oldest supported Node.js. Includes the functions, which the local emulator runs in process. */
 export async function bundleCli(root: string, outdir: string, logLevel: LogLevel = 'warning'): Promise<Bundle[]> {
   rmSync(join(outdir, 'cli'), { recursive: true, force: true });
   const entryPoints = cliSources.filter((source) => existsSync(join(root, source.in)));
   if (entryPoints.length === 0) return [];
   const made = await build({ ...options, alias: alias(root), target: 'node22', logLevel, absWorkingDir: root, external: beside, entryPoints, outdir });
-  // The program of tool jobs is deployed by itself, and has its size there.
+  // The tool job's size is already reported with the functions.
   return sizes(made.metafile).filter(({ name }) => `${name}/main.ts` !== toolJob);
 }
 

@@ -1,7 +1,7 @@
 import { EventBus } from 'aws-cdk-lib/aws-events';
 import { Construct } from 'constructs';
 
-/** Where runs announce what they did, for whatever else in the account wants to know. Nothing here listens to it. */
+/** Event bus on which runs publish events for external consumers. */
 export class LockkeeperBus extends Construct {
   readonly bus: EventBus;
 

@@ -6,8 +6,8 @@ import { LogGroup, RetentionDays } from 'aws-cdk-lib/aws-logs';
 import { Construct } from 'constructs';
 
 /**
- * Where a function's code comes from. `bundle`: `dist/functions/<entry>`, which `npm run build` fills. `none`: a placeholder,
- * for tests and for the embedded stack, which loads the entry by the name in the function's metadata.
+ * `bundle` deploys `dist/functions/<entry>`. `none` uses a placeholder, for tests and for the local emulator, which loads the entry point
+ * named in the function's metadata.
  */
 export type CodeSource = 'bundle' | 'none';
 
@@ -21,17 +21,17 @@ export interface EntryFunctionProps {
   readonly timeoutSeconds: number;
   readonly memoryMiB: number;
   readonly environment: Readonly<Record<string, string>>;
-  /** Everything it may do, but writing its own log. */
+  /** IAM permissions, in addition to writing the function's own log. */
   readonly may: readonly PolicyStatement[];
   readonly code: CodeSource;
-  /** It sends messages that invoke it again. Without this, Lambda stops such a chain after about 16 invocations. */
+  /** Set if the function queues messages for itself. Lambda otherwise stops such a chain after about 16 invocations. */
   readonly recursive?: true;
 }
 
-/** Where `npm run build` puts them. */
+/** Output directory of the function bundles. */
 export const bundles = join(import.meta.dirname, '..', 'dist', 'functions');
 
-/** One entry point: its function, its role with nothing but `may`, and its log group. */
+/** A Lambda function with its own least-privilege role and log group. */
 export class EntryFunction extends Construct {
   readonly function: LambdaFunction;
   readonly role: Role;
@@ -41,7 +41,7 @@ export class EntryFunction extends Construct {
     super(scope, id);
     this.logGroup = new LogGroup(this, 'Log', { retention: RetentionDays.THREE_MONTHS, removalPolicy: RemovalPolicy.DESTROY });
     const log = new PolicyStatement({ actions: ['logs:CreateLogStream', 'logs:PutLogEvents'], resources: [this.logGroup.logGroupArn] });
-    // In the role itself rather than in a policy beside it: a mapping is refused when the role cannot read its queue yet.
+    // The policy is inline because creating an event source mapping fails if the role cannot read the queue yet.
     this.role = new Role(this, 'Role', {
       assumedBy: new ServicePrincipal('lambda.amazonaws.com'),
       inlinePolicies: { work: new PolicyDocument({ statements: [log, ...props.may] }) },

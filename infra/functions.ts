@@ -38,7 +38,7 @@ import type { LockkeeperToolProjects } from './tool-projects.ts';
 
 /** GitHub gives up on a delivery after ten seconds. */
 const WEBHOOK_TIMEOUT_SECONDS = 10;
-/** Slack tells whoever clicked after three seconds that nothing came of it; what is written afterwards is handled all the same. */
+/** Slack shows an error after three seconds, but an interaction recorded later is still processed. */
 const INTERACTION_TIMEOUT_SECONDS = 6;
 /** API Gateway gives up after 30 seconds. */
 const CLI_API_TIMEOUT_SECONDS = 25;
@@ -59,7 +59,7 @@ export interface FunctionsProps {
   readonly code: CodeSource;
 }
 
-/** One function per entry point, each with the variables and rights it uses and no others, and what wakes it. */
+/** The Lambda functions, with their environment variables, permissions and event sources. */
 export class LockkeeperFunctions extends Construct {
   readonly webhook: LambdaFunction;
   readonly interaction: LambdaFunction;
@@ -67,9 +67,9 @@ export class LockkeeperFunctions extends Construct {
   readonly schedule: LambdaFunction;
   readonly controller: LambdaFunction;
   readonly worker: LambdaFunction;
-  /** The role that takes the roles of stacks: their trust policies name it. */
+  /** The principal that stack roles must trust. */
   readonly lineWorkerRoleArn: string;
-  /** Where the functions whose lines are counted write them. */
+  /** Log groups that the alarms' metric filters read. */
   readonly logs: { readonly controllerLog: ILogGroup; readonly scheduleLog: ILogGroup; readonly interactionLog: ILogGroup };
 
   constructor(scope: Construct, id: string, props: FunctionsProps) {
@@ -113,7 +113,7 @@ function webhook(scope: Construct, { table, queues, secrets, repositories, code 
   });
 }
 
-/** A click comes seldom and has three seconds, a cold start included: more memory is more processor. */
+/** Must respond within three seconds, usually from a cold start. More memory gives the function more CPU. */
 function interaction(scope: Construct, { table, queues, secrets, code }: FunctionsProps): EntryFunction {
   return new EntryFunction(scope, 'SlackInteraction', {
     entry: 'slack-interaction',
@@ -253,14 +253,13 @@ function deadLetter(scope: Construct, props: FunctionsProps): EntryFunction {
   });
 }
 
-/** Where tool jobs run, and the bucket through which they are spoken to. */
 const toolVariables = ({ bucket, tools }: FunctionsProps): Record<string, string> => ({
   BUCKET_NAME: bucket.bucket.bucketName,
   TOOL_PLAN_PROJECT: tools.plan.ref,
   TOOL_APPLY_PROJECT: tools.apply.ref,
 });
 
-/** What every job needs: where its item lies, whom it wakes, and the times of claim and lease (P1, P3). */
+/** Variables for every queue consumer: the table, the queues, and claim and lease timing (P1, P3). */
 const jobVariables = ({ table, queues, timing }: FunctionsProps, timeoutSeconds: number): Record<string, string> => ({
   TABLE_NAME: table.table.tableName,
   CONTROL_QUEUE_URL: queues.control.queueUrl,
@@ -271,8 +270,8 @@ const jobVariables = ({ table, queues, timing }: FunctionsProps, timeoutSeconds:
 });
 
 /**
- * One message per invocation. A claim runs from its start to the function's time-out: a second message in the batch would
- * begin late, under a claim that promises time it no longer has, and a time-out would take the whole batch with it.
+ * Delivers one message per invocation. A claim assumes the full function timeout, which a second message in a batch would not have, and a
+ * timeout would fail the whole batch.
  */
 function readOneByOne(id: string, queue: IQueue, reader: EntryFunction, maxConcurrency: number): void {
   new EventSourceMapping(reader, `From${id}`, {

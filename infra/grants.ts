@@ -7,10 +7,10 @@ import type { IQueue } from 'aws-cdk-lib/aws-sqs';
 import { foldersInUse, foldersRead, lineFoldersInUse, lineFoldersRead } from './bucket.ts';
 import { type LockkeeperToolProjects, stackRoles } from './tool-projects.ts';
 
-/** What a function may do, written out: the ready-made grants of the library allow more than is used here. */
+/** Permissions are listed explicitly because CDK's built-in grants allow more than is needed. */
 const allow = (actions: string[], ...resources: string[]): PolicyStatement => new PolicyStatement({ actions, resources });
 
-/** Puts items of runs (an intake is `RUN#<id>` / `META`), and nothing of any other partition. */
+/** Allows puts in run partitions only. Inbound events are stored as `RUN#<id>` / `META`. */
 export const putRunItems = (table: Table): PolicyStatement =>
   new PolicyStatement({
     actions: ['dynamodb:PutItem'],
@@ -18,7 +18,7 @@ export const putRunItems = (table: Table): PolicyStatement =>
     conditions: { 'ForAllValues:StringLike': { 'dynamodb:LeadingKeys': ['RUN#*'] } },
   });
 
-/** Puts what was clicked in Slack, and nothing of any other partition. */
+/** Allows storing Slack interactions only. */
 export const putClicks = (table: Table): PolicyStatement =>
   new PolicyStatement({
     actions: ['dynamodb:PutItem'],
@@ -40,7 +40,7 @@ const inPartitions = (table: Table, actions: string[], partitions: string[]): Po
 export const storedPolicies = 'runs/*/seen-*';
 export const readStoredPolicies = (bucket: Bucket): PolicyStatement => allow(['s3:GetObject'], bucket.arnForObjects(storedPolicies));
 
-/** Reads and writes items by key. No scan, no batch, no transaction: nothing uses them. */
+/** Allows access by key. Scans, batches and transactions are not used. */
 export const useItems = (table: Table): PolicyStatement =>
   allow(['dynamodb:GetItem', 'dynamodb:Query', 'dynamodb:PutItem', 'dynamodb:UpdateItem', 'dynamodb:DeleteItem'], table.tableArn);
 
@@ -48,7 +48,7 @@ export const queryIndex = (table: Table, index: 'due' | 'repo'): PolicyStatement
 
 export const send = (...queues: IQueue[]): PolicyStatement => allow(['sqs:SendMessage'], ...queues.map((queue) => queue.queueArn));
 
-/** What a mapping needs, and the visibility: a message under somebody else's live claim is handed back until that claim ends. */
+/** Event source permissions, plus ChangeMessageVisibility to defer a message until another worker's claim expires. */
 export const consume = (...queues: IQueue[]): PolicyStatement =>
   allow(['sqs:ReceiveMessage', 'sqs:DeleteMessage', 'sqs:GetQueueAttributes', 'sqs:ChangeMessageVisibility'], ...queues.map((queue) => queue.queueArn));
 
@@ -57,32 +57,31 @@ export const readSecrets = (...arns: (string | CfnSecret)[]): PolicyStatement =>
 
 export const readParameters = (...arns: string[]): PolicyStatement => allow(['ssm:GetParameter'], ...arns);
 
-/** Mailboxes of tool jobs, the plans they saved and what they said; the list without which S3 answers 403 where nothing is. */
+/** Access to tool job mailboxes, saved plans and tool output. Without ListBucket, S3 returns 403 for a missing key. */
 export const useToolObjects = (bucket: Bucket): PolicyStatement[] => [
   allow(['s3:GetObject'], ...lineFoldersRead.map((folder) => bucket.arnForObjects(`${folder}/*`))),
   allow(['s3:PutObject'], ...lineFoldersInUse.map((folder) => bucket.arnForObjects(`${folder}/*`))),
   allow(['s3:ListBucket'], bucket.bucketArn),
 ];
 
-/** Starts tool jobs, and looks after them. */
 export const runTools = (projects: LockkeeperToolProjects): PolicyStatement =>
   allow(['codebuild:StartBuild', 'codebuild:StopBuild', 'codebuild:BatchGetBuilds'], ...projects.arns);
 
-/** Ends an apply of a run that has lost its lease (P9), and starts nothing: a plan holds no lease. */
+/** Allows stopping the apply of a run that lost its lease (P9). Plan jobs hold no lease. */
 export const endTools = (projects: LockkeeperToolProjects): PolicyStatement =>
   allow(['codebuild:StopBuild', 'codebuild:BatchGetBuilds'], projects.apply.attrArn);
 
-/** Takes the roles that policy names for stacks, for a tool job to work with. */
+/** Allows assuming the stack roles named in the policy, whose credentials go to tool jobs. */
 export const assumeStackRoles = (): PolicyStatement => allow(['sts:AssumeRole'], stackRoles);
 
-/** Objects of the folders in use, and the list without which S3 answers 403 where nothing is. Nothing is deleted. */
+/** The controller's bucket access, which excludes deletes. Without ListBucket, S3 returns 403 for a missing key. */
 export const useObjects = (bucket: Bucket): PolicyStatement[] => [
   allow(['s3:GetObject'], ...foldersRead.map((folder) => bucket.arnForObjects(`${folder}/*`))),
   allow(['s3:PutObject'], ...foldersInUse.map((folder) => bucket.arnForObjects(`${folder}/*`))),
   allow(['s3:ListBucket'], bucket.bucketArn),
 ];
 
-/** Earlier versions of the receipts: what a recovery goes back to. */
+/** Recovery reads earlier versions of receipts. */
 export const readVersions = (bucket: Bucket): PolicyStatement[] => [
   allow(['s3:GetObjectVersion'], bucket.arnForObjects('receipts/*')),
   allow(['s3:ListBucketVersions'], bucket.bucketArn),
@@ -93,7 +92,7 @@ export const announce = (bus: EventBus): PolicyStatement => allow(['events:PutEv
 export const startExecutions = (stateMachineArn: string): PolicyStatement => allow(['states:StartExecution'], stateMachineArn);
 
 /**
- * Completes the tokens of one machine. The service authorization reference names no resource for it, but IAM asks on the ARN of the machine
- * that made the token, and the library's own grant says the same (`taskResponse` of a state machine; tried in aws/aws-cdk pull request 8486).
+ * Allows completing one state machine's task tokens. The service authorization reference lists no resource for this action, but IAM checks the
+ * state machine ARN, as CDK's own grant assumes (aws/aws-cdk#8486).
  */
 export const completeTasks = (stateMachineArn: string): PolicyStatement => allow(['states:SendTaskSuccess'], stateMachineArn);

@@ -20,17 +20,13 @@ import { LockkeeperToolProjects } from './tool-projects.ts';
 export interface LockkeeperStackProps extends StackProps {
   readonly timing: Timing;
   readonly code: CodeSource;
-  /** Default of the `Repositories` parameter, the allow-list. Nobody where absent. */
+  /** Default for the `Repositories` allow-list parameter. If omitted, no repository is allowed. */
   readonly repositories?: string;
-  /** First part of every secret's name; `lockkeeper` where absent. A second stack in one account needs another. */
+  /** Prefix of secret names; defaults to `lockkeeper`. Must be unique per installation in an account. */
   readonly secretsPrefix?: string;
 }
 
-/**
- * Lockkeeper in one AWS account.
- *
- * @throws Error when the times do not fit together (P1, P3).
- */
+/** The CloudFormation stack of one installation. @throws Error if the timing settings are inconsistent (P1, P3). */
 export class LockkeeperStack extends Stack {
   constructor(scope: Construct, id: string, props: LockkeeperStackProps) {
     super(scope, id, props);
@@ -78,7 +74,7 @@ export class LockkeeperStack extends Stack {
 
 const { version } = JSON.parse(readFileSync(join(import.meta.dirname, '..', 'package.json'), 'utf8')) as { version: string };
 
-/** An empty list serves nobody: a webhook of a repository that is not named is refused. */
+/** Webhooks from unlisted repositories are rejected, so an empty list allows none. */
 function allowList(stack: Stack, byDefault: string): string {
   const entry = '([\\w.-]+/([\\w.-]+|\\*)|\\d+|\\*)';
   const parameter = new CfnParameter(stack, 'Repositories', {
@@ -95,15 +91,14 @@ function outputs(stack: Stack, values: Readonly<Record<string, string>>): void {
   for (const [name, value] of Object.entries(values)) new CfnOutput(stack, name, { value });
 }
 
-/** What may be chosen with `-c name=value`: with each deploy and each destroy, since the CDK keeps none of it. */
+/** Options set with `-c name=value`. CDK does not save them, so pass them to every deploy and destroy. */
 export interface Chosen {
-  /** `-c stack=…`: the stack's name. */
+  /** CloudFormation stack name. */
   readonly stack: string;
-  /** `-c secretsPrefix=…`: first part of every secret's name. */
   readonly secretsPrefix: string;
 }
 
-/** @throws Error for a name that CloudFormation or Secrets Manager would not take, before anything is made. */
+/** @throws Error for a name that CloudFormation or Secrets Manager would reject. */
 export function chosenFor(scope: Construct): Chosen {
   const choice = (name: keyof Chosen, byDefault: string, pattern: RegExp): string => {
     const value: unknown = scope.node.tryGetContext(name) ?? byDefault;
@@ -116,7 +111,7 @@ export function chosenFor(scope: Construct): Chosen {
   };
 }
 
-/** The stack as it is deployed. Its functions come from `dist/functions`. */
+/** Creates the production CloudFormation stack, with function code from `dist/functions`. */
 export function deployableStack(scope: Construct): LockkeeperStack {
   const { stack, secretsPrefix } = chosenFor(scope);
   return new LockkeeperStack(scope, stack, { timing: awsTiming, code: 'bundle', secretsPrefix, description: 'Lockkeeper: release control plane' });

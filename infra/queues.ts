@@ -4,14 +4,14 @@ import { Construct } from 'constructs';
 import { controlTimeoutOf, type Timing, visibilityOf } from './timing.ts';
 
 /**
- * Receives before a message is dead. Lambda's guide asks for five at least, since throttling uses some up. Control steps get
- * more: several messages of one run meet at one step claim, and each that is handed back counts.
+ * Receives before a message is dead-lettered. AWS recommends at least five, because throttling uses some up. Control messages get more: they
+ * contend for their run's step claim, and each deferral counts.
  */
 const receives = { control: 10, lines: 5 } as const;
 
 /**
- * The control and the lines queue, each with its dead-letter queue. Standard queues: order and duplicates are the protocol's
- * business (P1, P2), and a FIFO queue would cap one repository at 300 lines a second and stall it behind one bad message.
+ * The control and lines queues and their dead-letter queues. They are standard queues because the protocol handles reordering and duplicates
+ * (P1, P2). FIFO would cap a repository at 300 lines per second and block it behind one bad message.
  */
 export class LockkeeperQueues extends Construct {
   readonly control: Queue;
@@ -21,7 +21,7 @@ export class LockkeeperQueues extends Construct {
 
   constructor(scope: Construct, id: string, timing: Timing) {
     super(scope, id);
-    // The function that reads them is a control job like any other.
+    // The dead-letter function uses the control step timeout.
     const dead = (name: string): Queue => this.queue(name, controlTimeoutOf(timing));
     this.controlDead = dead('ControlDead');
     this.linesDead = dead('LinesDead');

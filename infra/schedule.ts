@@ -5,13 +5,12 @@ import { CfnSchedule } from 'aws-cdk-lib/aws-scheduler';
 import { Construct } from 'constructs';
 
 const MINUTES = 15;
-/** Once a night, when few people push. UTC. */
+/** In UTC, at a time with few pushes. */
 const NIGHTLY = 'cron(17 3 * * ? *)';
 
 /**
- * The two schedules. Every 15 minutes one wakes a function that asks the table what is due; once a night the other has the same function ask
- * for the clean-up. No schedule is created while Lockkeeper runs. A tick that cannot be delivered is dropped before the next one: the next asks the same question, so
- * a lost tick costs one interval, and a queue of old ones would only ask it many times over.
+ * Schedules the sweep every 15 minutes and the cleanup every night. An undelivered event is dropped before the next is due: the next sweep
+ * finds the same work, so a lost event only costs one interval.
  */
 export class LockkeeperSchedule extends Construct {
   readonly name: string;
@@ -19,7 +18,7 @@ export class LockkeeperSchedule extends Construct {
   constructor(scope: Construct, id: string, target: LambdaFunction) {
     super(scope, id);
     const maxAge = Duration.minutes(MINUTES - 5);
-    // The scheduler's own limit ends when Lambda has taken the event; this is Lambda's.
+    // The scheduler's retry policy ends once Lambda accepts the event, so Lambda needs its own limit.
     target.configureAsyncInvoke({ maxEventAge: maxAge, retryAttempts: 1 });
     const role = new Role(this, 'Role', {
       assumedBy: new ServicePrincipal('scheduler.amazonaws.com', { conditions: { StringEquals: { 'aws:SourceAccount': Stack.of(this).account } } }),
@@ -33,7 +32,7 @@ export class LockkeeperSchedule extends Construct {
       description: 'Asks the table what is due',
       scheduleExpression: `rate(${MINUTES} minutes)`,
       flexibleTimeWindow: { mode: 'OFF' },
-      // The scheduler puts the time in: an event that comes twice, or late, is known by it.
+      // The scheduled time identifies duplicate and late events.
       target: { ...invoked, input: JSON.stringify({ scheduledAt: '<aws.scheduler.scheduled-time>' }) },
     });
     this.name = schedule.ref;

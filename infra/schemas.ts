@@ -1,4 +1,4 @@
-/** Writes the generated files that are checked in, the schemas and the reference pages: `npm run schema`. */
+/** `npm run schema`: regenerates the checked-in schemas and reference pages. */
 import { writeFileSync } from 'node:fs';
 import { registry } from '../shared/adapters/registry.ts';
 import { driftJsonSchema } from '../shared/drift/json-schema.ts';
@@ -11,7 +11,7 @@ import { planFormatPage } from './reference/plan-format-page.ts';
 import { policyPage } from './reference/policy-page.ts';
 
 const root = new URL('../', import.meta.url);
-/** Each generated file, from the repository's root, and what it must hold. */
+/** Generators by output path, relative to the repository root. */
 export const generatedFiles: Readonly<Record<string, () => string>> = {
   'docs/assumptions.md': assumptionsPage,
   'docs/drift.v1.schema.json': () => `${JSON.stringify(driftJsonSchema(), null, 2)}\n`,

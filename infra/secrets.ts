@@ -2,7 +2,7 @@ import { ArnFormat, RemovalPolicy, Stack, Validations } from 'aws-cdk-lib';
 import { CfnSecret } from 'aws-cdk-lib/aws-secretsmanager';
 import { Construct } from 'constructs';
 
-/** 64 hex digits: 32 random bytes, the key of HMAC-SHA256 and of AES-256. */
+/** 64 hex digits: a 32-byte key for HMAC-SHA256 or AES-256. */
 const hexKey: CfnSecret.GenerateSecretStringProperty = {
   passwordLength: 64,
   excludePunctuation: true,
@@ -16,21 +16,21 @@ const keyed =
   'Replaced by a person who knows what it costs, never on a timer: fingerprints made under another key cannot be compared any more, and values sealed under it cannot be opened.';
 
 /**
- * The five secrets of Lockkeeper's own. Those of the plans lie one level deeper, `<prefix>/<environment>/<NAME>`, and are
- * created by the adopter. Values never enter the template: they are generated in the account or put there by a person.
+ * Lockkeeper's own five secrets. Their values are generated in the account or set by an operator, so they never appear in the template.
+ * Operators create secrets for plans separately, as `<prefix>/<environment>/<NAME>`.
  */
 export class LockkeeperSecrets extends Construct {
-  /** Generated; a person copies it into the webhook's settings at GitHub. */
+  /** Generated. The operator copies it into GitHub's webhook settings. */
   readonly webhook: CfnSecret;
-  /** Left without a value: a person puts the app's id and private key there. */
+  /** Created empty. The operator stores the app id and private key. */
   readonly githubApp: CfnSecret;
-  /** Left without a value where nobody wants Slack: a person puts the app's bot token and signing secret there. */
+  /** Created empty. Storing a bot token and signing secret enables Slack. */
   readonly slack: CfnSecret;
-  /** JSON `{ "id", "key" }`, the key in hex. Fingerprints (HMAC-SHA256). Outlives the stack, as the ledger does. */
+  /** HMAC-SHA256 key, as JSON `{ "id", "key" }` with the key in hex. Retained on deletion because the ledger needs it. */
   readonly fingerprintKey: CfnSecret;
-  /** JSON `{ "id", "key" }`, the key in hex. Sealing (AES-256-GCM). Outlives the stack: receipts hold what it sealed. */
+  /** AES-256-GCM key, as JSON `{ "id", "key" }` with the key in hex. Retained on deletion because receipts contain encrypted values. */
   readonly sealingKey: CfnSecret;
-  /** ARN patterns of the plans' own secrets, and of their parameters. */
+  /** ARN patterns of the secrets and parameters that plans may reference. */
   readonly ofPlans: string;
   readonly parametersOfPlans: string;
 
@@ -53,7 +53,7 @@ export class LockkeeperSecrets extends Construct {
     this.parametersOfPlans = Stack.of(this).formatArn({ service: 'ssm', resource: 'parameter', resourceName: `${prefix}/*/*` });
   }
 
-  /** Kept, but not from a first deployment that failed: its name is fixed, and would stop the second one. */
+  /** Creates a retained key. A failed first deployment deletes it, because its fixed name would block the next attempt. */
   private key(id: string, name: string, description: string): CfnSecret {
     const secret = this.secret(id, name, description, keyed, { ...hexKey, secretStringTemplate: '{"id":"1"}', generateStringKey: 'key' });
     secret.applyRemovalPolicy(RemovalPolicy.RETAIN_ON_UPDATE_OR_DELETE);

@@ -7,7 +7,7 @@ import type { Template } from './template.ts';
 
 const root = join(import.meta.dirname, '..');
 
-/** Builds, then synthesizes what would be deployed, with CloudFormation's own checks on. Needs no account and no Docker. */
+/** Builds, synthesizes and validates the production template. Needs no AWS account or Docker. */
 async function synth(): Promise<void> {
   console.log(sizeTable(await buildAll({ strict: true })));
   const app = new App({ outdir: join(root, 'cdk.out'), analyticsReporting: false, builtinCloudFormationValidation: true });

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { App, BootstraplessSynthesizer, type IReusableStackSynthesizer } from 'aws-cdk-lib';
 import { LockkeeperStack, type LockkeeperStackProps } from './lockkeeper-stack.ts';
 
-/** One resource of a CloudFormation template. */
 export interface TemplateResource {
   readonly Type: string;
   readonly Properties?: Readonly<Record<string, unknown>>;
@@ -14,7 +13,7 @@ export interface TemplateResource {
   readonly UpdateReplacePolicy?: string;
 }
 
-/** A CloudFormation template, as far as it is read here. */
+/** The parts of a CloudFormation template that Lockkeeper reads. */
 export interface Template {
   readonly Parameters?: Readonly<Record<string, { readonly Type: string; readonly Default?: unknown; readonly AllowedPattern?: string }>>;
   readonly Resources: Readonly<Record<string, TemplateResource>>;
@@ -22,10 +21,9 @@ export interface Template {
 }
 
 /**
- * The template as data, made in this process in under a second: no account, no files, and functions without code, which
- * name their entry point in their metadata (`lockkeeper:entry`).
- *
- * @throws Error when the times do not fit together.
+ * Synthesizes the template in process, without an AWS account. Functions have placeholder code and name their entry point in
+ * `lockkeeper:entry` metadata.
+ * @throws Error if the timing settings are inconsistent.
  */
 export function synthesizeTemplate(props: Omit<LockkeeperStackProps, 'code'>): Template {
   const outdir = mkdtempSync(join(tmpdir(), `lockkeeper-template-${process.pid}-`));

@@ -1,43 +1,34 @@
-/**
- * The times one stack runs with. Their ratios keep the protocol safe (P1, P3), so they are chosen together and checked
- * together: a template with a wrong one cannot be synthesized.
- */
+/** Timeouts of an installation. Protocol safety depends on their ratios (P1, P3), which are checked at synthesis. */
 export interface Timing {
-  /** Time-out of the line worker, whole seconds: the longest one attempt at a line can take. */
+  /** Maximum duration of one attempt at a line. Must be an integer. */
   readonly lineTimeoutSeconds: number;
-  /** How long a lease is granted for, seconds. */
   readonly leaseTtlSeconds: number;
-  /** How far a function's clock may be off, seconds. 0 where everything shares one clock. */
+  /** Maximum clock error of a function. Zero if all share one clock. */
   readonly skewSeconds: number;
-  /** Time-out of a control step, whole seconds; the line worker's where absent. */
+  /** Must be an integer. Defaults to `lineTimeoutSeconds`. */
   readonly controlTimeoutSeconds?: number;
 }
 
-/** A deployed stack. */
 export const awsTiming: Timing = { lineTimeoutSeconds: 100, leaseTtlSeconds: 900, skewSeconds: 30 };
-/** The embedded stack behind the command line: one clock, and a person who waits. */
+/** For the local emulator, which has one clock and an interactive user. */
 export const localTiming: Timing = { lineTimeoutSeconds: 30, leaseTtlSeconds: 300, skewSeconds: 0 };
-/** The shortest times that fit together, for checking the ratios. Too short to run a stack with on a busy machine. */
+/** The smallest valid settings, for testing the ratios. Too short to run with on a busy machine. */
 export const shortTiming: Timing = { lineTimeoutSeconds: 2, leaseTtlSeconds: 18, skewSeconds: 0 };
 
-/** Lambda's own rule for queues it reads: a message stays hidden for six time-outs of the function that works on it. */
+/** AWS recommends a queue visibility timeout of six times the function timeout. */
 const VISIBILITY_FACTOR = 6;
-/** A lease outlives this many attempts at a line, so that a redelivery after a crash still falls under it. */
+/** A lease lasts this many line timeouts, so it is still valid when a message is redelivered after a crash. */
 const TTL_FACTOR = 9;
-/** What a claim adds to the function's time-out (P1.1). */
+/** How much longer a claim lasts than the function timeout (P1.1). */
 const CLAIM_MARGIN_SECONDS = 5;
 const LAMBDA_MAX_SECONDS = 900;
 
-/** Seconds a message of a queue stays hidden while a function with this time-out works on it. */
+/** Returns the queue visibility timeout in seconds. */
 export const visibilityOf = (functionTimeoutSeconds: number): number => VISIBILITY_FACTOR * functionTimeoutSeconds;
 
 export const controlTimeoutOf = (timing: Timing): number => timing.controlTimeoutSeconds ?? timing.lineTimeoutSeconds;
 
-/**
- * Refuses times under which the protocol does not hold.
- *
- * @throws Error that names every broken ratio, with the figures.
- */
+/** Checks the ratios that the protocol depends on. @throws Error listing every violation. */
 export function checkTiming(timing: Timing): void {
   const { lineTimeoutSeconds: line, leaseTtlSeconds: ttl, skewSeconds: skew } = timing;
   const control = controlTimeoutOf(timing);

@@ -16,12 +16,12 @@ import { bundles, type CodeSource } from './entry-function.ts';
 export const PROGRAM_METADATA = 'lockkeeper:program';
 const PROGRAM = 'tool-job';
 
-/** AWS's own image; Node.js is a part of it. Tools are not: a job fetches the version that its line names. */
+/** The standard AWS image includes Node.js. Each job downloads the tool version that its line specifies. */
 const IMAGE = 'aws/codebuild/amazonlinux-x86_64-standard:5.0';
 const NODE = 22;
-/** What a job may take at most; each start says how long it may itself. */
+/** Upper limit. Each job sets its own timeout when it starts. */
 const MOST_MINUTES = 480;
-/** How long a job waits for a machine: after that its line no longer waits for it. */
+/** How long a job may wait for build capacity. */
 const QUEUED_MINUTES = 15;
 
 const buildSpec = JSON.stringify({
@@ -29,19 +29,19 @@ const buildSpec = JSON.stringify({
   phases: { install: { 'runtime-versions': { nodejs: NODE } }, build: { commands: ['node index.mjs'] } },
 });
 
-/** Objects of the bucket that a job may get and put beside its mailbox. */
+/** Key prefixes a job may read in addition to its mailbox. */
 const foldersOf = { plan: ['sources'], apply: ['sources', 'plans/saved'] } as const;
 
 export interface ToolProjectsProps {
   readonly bucket: LockkeeperBucket;
-  /** Who is told of each build's end. */
+  /** Receives a message when a build finishes. */
   readonly control: Queue;
   readonly code: CodeSource;
 }
 
 /**
- * Where infrastructure tools run: one project for plans and one for applies, so that the rights of the one are never the other's. What a job may
- * do in the account beyond its mailbox is not theirs at all: its line's worker hands it the credentials of a role that policy names.
+ * CodeBuild projects that run infrastructure tools. Plans and applies are separate so that they never share permissions. The project roles
+ * only reach S3; the line worker passes each job credentials for the role named in the policy.
  */
 export class LockkeeperToolProjects extends Construct {
   readonly plan: CfnProject;
@@ -70,7 +70,7 @@ function project(scope: Construct, purpose: Purpose, { bucket: { bucket } }: Too
   const role = new Role(scope, `${id}Role`, {
     assumedBy: new ServicePrincipal('codebuild.amazonaws.com', { conditions: { StringEquals: { 'aws:SourceAccount': stack.account } } }),
     inlinePolicies: {
-      // No list: the names of mailboxes cannot be guessed, and whoever could list them could answer in another job's name.
+      // No ListBucket: mailbox names are unguessable, and listing them would let one job forge another's result.
       work: new PolicyDocument({
         statements: [
           new PolicyStatement({ actions: ['s3:GetObject'], resources: [mailboxes, ...reads] }),
@@ -98,7 +98,7 @@ function project(scope: Construct, purpose: Purpose, { bucket: { bucket } }: Too
         { name: purposeVariable, value: purpose, type: 'PLAINTEXT' },
       ],
     },
-    // What a tool prints is secret: nothing of it goes anywhere but through the mailbox.
+    // Tool output can contain secrets, so it leaves the job only through the mailbox.
     logsConfig: { cloudWatchLogs: { status: 'DISABLED' }, s3Logs: { status: 'DISABLED' } },
     timeoutInMinutes: MOST_MINUTES,
     queuedTimeoutInMinutes: QUEUED_MINUTES,
@@ -112,7 +112,7 @@ function project(scope: Construct, purpose: Purpose, { bucket: { bucket } }: Too
   return made;
 }
 
-/** CodeBuild tells the account's bus of each end; the rule puts it on the control queue, which wakes the line. */
+/** Forwards build completion events to the control queue, to resume the waiting line. */
 function ends(scope: Construct, control: Queue, projects: readonly CfnProject[]): void {
   new Rule(scope, 'Ended', {
     description: 'A tool job has ended: its line is looked at at once',
@@ -143,5 +143,5 @@ function acknowledgeFolders(role: Role, bucket: string, folders: readonly string
   }
 }
 
-/** Roles that a line's worker may hand to a tool: those of any account whose own trust policy lets it, and that are named for it. */
+/** ARN pattern of the roles that the line worker may assume for a tool, in any account that trusts it. */
 export const stackRoles = `arn:${Aws.PARTITION}:iam::*:role/lockkeeper-stack-*`;

@@ -6,11 +6,11 @@ import { providerHttp } from './http/client.ts';
 import { requireCredential } from './http/credential.ts';
 import { publicFetch } from './http/public-fetch.ts';
 
-/** What all lines of a process share; the composition root fills it. */
+/** HTTP settings shared by all lines in a process. */
 export interface HttpSettings {
   /** Overrides of base URLs, by variable name (`NEON_API_URL`). */
   readonly baseUrls: Readonly<Record<string, string | undefined>>;
-  /** Where every API that a plan names by its address is simulated. The composition root alone sets it; no plan and no policy can. */
+  /** Base URL of the fake cloud's generic APIs. Plans and policies cannot set it. */
   readonly simulatedApis?: string | undefined;
   /** Masks every value the run knows, credentials included. */
   readonly redact: (text: string) => string;
@@ -20,18 +20,16 @@ export interface HttpSettings {
   readonly retryBaseMs?: number;
   readonly random?: () => number;
   readonly fetch?: typeof fetch;
-  /** For addresses that a plan names: reaches public ones alone. */
+  /** Used for URLs that come from a plan. Connects to public addresses only. */
   readonly publicFetch?: typeof fetch;
-  /** Aborts after so many milliseconds; tests supply one they fire themselves. */
+  /** Creates the timeout signal. Tests replace it to trigger timeouts. */
   readonly deadline?: (ms: number) => AbortSignal;
 }
 
 /**
- * Gives an op the one HTTP client, pointed at its provider and carrying its credential: as a bearer token, or as its provider block says.
- *
- * The returned function throws LockkeeperError PROVIDER_AUTH for a missing credential, PLAN_INVALID for a provider block that
- * lacks something, PROVIDER_INVALID for a base URL that is none. Requests of an op with a `connection` of its own throw POLICY_DENIED for an
- * address that is not public.
+ * Returns a function that gives an op an authenticated HTTP client for its provider.
+ * That function throws PROVIDER_AUTH for a missing credential, PLAN_INVALID for an invalid provider block and PROVIDER_INVALID for an invalid
+ * base URL. If the op defines `connection`, requests to non-public addresses throw POLICY_DENIED.
  */
 export function opBinder(settings: HttpSettings): BindOp {
   return (op, binding) => {
@@ -57,7 +55,7 @@ export function opBinder(settings: HttpSettings): BindOp {
   };
 }
 
-/** One for the process: it keeps its connections. */
+/** Shared across the process to reuse connections. */
 const usualPublicFetch = publicFetch();
 
 function judgeProviderBlock(op: Op, binding: Binding): void {
@@ -77,7 +75,7 @@ function usualConnection(op: Op, where: Pick<HttpSettings, 'baseUrls' | 'simulat
   return { baseUrl: op.baseUrl ? baseUrlOf(op.baseUrl, where) : '', headers };
 }
 
-/** An address that the plan names: a public one, or its place in the fake cloud, below the host it has. */
+/** Restricts a URL from the plan to public addresses, or maps it into the fake cloud. */
 function planNamed(baseUrl: string, simulated: string | undefined, reachPublic: typeof fetch): { baseUrl: string; fetch?: typeof fetch } {
   if (simulated === undefined) return { baseUrl, fetch: reachPublic };
   return { baseUrl: simulatedPlace(baseUrl, simulated) };
@@ -88,7 +86,7 @@ function simulatedPlace(baseUrl: string, simulated: string): string {
   return `${simulated}/${host}${pathname === '/' ? '' : pathname}`;
 }
 
-/** Beside the fake cloud, an API that it does not know by name is one of the usual make: nothing real is ever reached from there. */
+/** With the fake cloud, an API without an override maps to the generic fake, so no real service is contacted. */
 function baseUrlOf(baseUrl: NonNullable<Op['baseUrl']>, { baseUrls, simulatedApis }: Pick<HttpSettings, 'baseUrls' | 'simulatedApis'>): string {
   const override = baseUrls[baseUrl.variable];
   if (override === undefined || override === '') return simulatedApis === undefined ? baseUrl.default : simulatedPlace(baseUrl.default, simulatedApis);

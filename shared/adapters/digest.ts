@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 
-/** SHA-256 of a text, hex. Stored only under a key (HMAC): on its own it would let a short value be guessed. */
+/** Hex SHA-256. Apply an HMAC before storing it, because a short value can be guessed from its plain hash. */
 export const sha256 = (text: string): string => createHash('sha256').update(text, 'utf8').digest('hex');
 
-/** SHA-256, hex, of named attributes, whatever order they are written in. */
+/** Hex SHA-256 of the attributes, independent of key order. */
 export function stateDigest(state: Readonly<Record<string, string | null>>): string {
   const sorted = Object.entries(state).sort(([a], [b]) => (a < b ? -1 : 1));
   return sha256(JSON.stringify(sorted));

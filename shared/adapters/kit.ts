@@ -1,7 +1,4 @@
-/**
- * What an adapter is written with, published as `lockkeeper/adapter`: the contract, the forms of values, errors, and what the adapters here use
- * themselves.
- */
+/** The public API for adapter authors, published as `lockkeeper/adapter`. */
 export type {
   AdoptedLine,
   Applied,

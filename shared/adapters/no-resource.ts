@@ -5,7 +5,7 @@ const never = (): never => {
   throw new LockkeeperError({ code: 'INTERNAL', message: 'This op keeps no resource: there is nothing to apply or look up.' });
 };
 
-/** The parts of the contract that an op without resources has no use for: the engine never asks for any of them. */
+/** Default implementations for ops that manage no resources. */
 export const noResource = {
   credentials: [],
   outputs: {},

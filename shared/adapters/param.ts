@@ -2,7 +2,7 @@ import { isValue, type ResolvedParams, type Value } from '../engine/value.ts';
 import { LockkeeperError } from '../errors/error.ts';
 import type { Scalar } from '../plan/types.ts';
 
-/** A parameter that is one value; undefined when the line leaves it out. */
+/** Returns a single-valued parameter, or undefined if it is omitted. */
 export function oneValue(params: ResolvedParams, name: string): Value | undefined {
   const node = Object.hasOwn(params, name) ? params[name] : undefined;
   if (node === undefined) return undefined;
@@ -10,7 +10,7 @@ export function oneValue(params: ResolvedParams, name: string): Value | undefine
   throw invalid(`\`${name}\` takes one value.`);
 }
 
-/** A parameter that is a map of values, in the file's order; empty when the line leaves it out. */
+/** Returns a map parameter's entries in file order. Empty if it is omitted. */
 export function manyValues(params: ResolvedParams, name: string): [string, Value][] {
   const node = Object.hasOwn(params, name) ? params[name] : undefined;
   if (node === undefined) return [];
@@ -22,9 +22,8 @@ export function manyValues(params: ResolvedParams, name: string): [string, Value
 }
 
 /**
- * A parameter that goes into a resource's key. Keys are stored and shown in clear, so nothing secret may become part of one.
- *
- * @throws LockkeeperError SECRET_IN_IDENTITY for a secret or sensitive value, PARAM_INVALID for `keep` or a missing one.
+ * Returns a parameter for use in a resource key. Keys are stored and displayed in plain text.
+ * @throws LockkeeperError SECRET_IN_IDENTITY for a sensitive value; PARAM_INVALID if it is `keep` or missing.
  */
 export function keyText(params: ResolvedParams, name: string): string {
   const value = oneValue(params, name);
@@ -40,7 +39,7 @@ export function keyText(params: ResolvedParams, name: string): string {
   return known(value, name);
 }
 
-/** The value as the text that is sent. The engine calls `apply` only when every value is known. */
+/** Returns the value as a string. Safe in `apply`, which the engine calls only when all values are known. */
 export function known(value: Value, name: string): string {
   if (value.kind === 'known') return String(value.value satisfies Scalar);
   throw new LockkeeperError({ code: 'INTERNAL', message: `\`${name}\` was used before its value was known (${value.kind}).` });

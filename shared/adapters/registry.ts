@@ -12,11 +12,7 @@ import { deploy } from './vercel/deploy.ts';
 import { env } from './vercel/env.ts';
 import { promote } from './vercel/promote.ts';
 
-/**
- * Ops by adapter and name.
- *
- * @throws Error when two ops carry one name: a mistake of whoever composes.
- */
+/** Indexes ops by adapter and name. @throws Error on a duplicate. */
 export function createRegistry(ops: readonly Op[]): OpRegistry {
   const byAdapter = new Map<string, Map<string, Op>>();
   for (const op of ops) {
@@ -31,7 +27,7 @@ export function createRegistry(ops: readonly Op[]): OpRegistry {
   };
 }
 
-/** Every op there is: those of this version, and those that `adapters.ts` names (R1.7). */
+/** The built-in ops and the custom ones from `adapters.ts`. */
 export const registry: OpRegistry = createRegistry([
   branch,
   env,

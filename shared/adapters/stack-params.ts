@@ -1,4 +1,4 @@
-/** What lines of an infrastructure tool have in common, whichever tool it is. */
+/** Parameter handling shared by the Terraform and Pulumi ops. */
 
 import { z } from 'zod';
 import type { OutputSpec, StackLine } from '../engine/op.ts';
@@ -12,7 +12,7 @@ import { invalid } from './param.ts';
 
 const below = /^(?:\.|(?!.*(?:^|\/)\.{0,2}(?:\/|$))[^/\\\p{Cc}][^\\\p{Cc}]*(?<!\/))$/u;
 
-/** A path that leads out of nothing. */
+/** A relative path that cannot escape the repository. */
 export const pathBelow = z.string().regex(below, 'this takes a path below it, as in `infra/network`: no `..`, no `//`, no `/` at either end');
 
 /** A file relative to the stack's folder. It may lie in a parent folder; the job refuses one outside the repository. */
@@ -25,17 +25,13 @@ export const invalidName = (rule: string): { error(issue: { readonly input: unkn
 
 export const exactVersion = (example: string) => z.string().regex(/^\d+\.\d+\.\d+$/, `write the whole version, as in \`${example}\``);
 
-/** The outputs that a line says other lines may use. Whether one is sensitive the tool alone knows. */
+/** Returns the outputs that the line exposes. Their sensitivity is unknown until the tool runs. */
 export function outputsNamed(line: Params, name: z.ZodType<string>, about: string): Record<string, OutputSpec> {
   const names = z.array(name).safeParse(line['outputs'] ?? []);
   return Object.fromEntries((names.success ? names.data : []).map((output): [string, OutputSpec] => [output, { available: 'immediate', about }]));
 }
 
-/**
- * The values that the tool is given, and which of them are secret. Those that are pending are left out.
- *
- * @throws LockkeeperError PARAM_INVALID for `keep`: `instead` says what is meant by it.
- */
+/** Collects the tool's input values and marks the secret ones. Omits pending values. @throws LockkeeperError PARAM_INVALID for `keep`. */
 export function valuesGiven(given: ResolvedParams, param: string, instead: string): Pick<StackLine, 'variables' | 'secretVariables' | 'structured'> {
   const all = given[param] ?? {};
   if (Array.isArray(all) || isValue(all)) throw invalid(`\`${param}\` takes a map of names to values.`);
@@ -56,7 +52,6 @@ function encoded(node: Resolved): Scalar {
   return JSON.stringify(mapLeaves(node, (leaf) => (leaf.kind !== 'known' ? null : leaf.structured ? parseExact(String(leaf.value)) : leaf.value)));
 }
 
-/** The same lists and maps with each leaf converted. */
 export function mapLeaves(node: Resolved, convert: (leaf: Value) => unknown): unknown {
   if (Array.isArray(node)) return node.map((item: Resolved) => mapLeaves(item, convert));
   return isValue(node) ? convert(node) : Object.fromEntries(Object.entries(node).map(([name, child]) => [name, mapLeaves(child, convert)]));
@@ -65,7 +60,7 @@ export function mapLeaves(node: Resolved, convert: (leaf: Value) => unknown): un
 export const secretsIn = (node: Resolved): string[] =>
   leaves({ node }).flatMap(({ value }) => (value.kind === 'known' && value.sensitive ? [String(value.value)] : []));
 
-/** A parameter that is one text; undefined where it is left out or pending. */
+/** Returns undefined if the parameter is omitted or pending. */
 export function textGiven(given: ResolvedParams, name: string): string | undefined {
   const node = given[name];
   return node !== undefined && isValue(node) && node.kind === 'known' ? String(node.value) : undefined;

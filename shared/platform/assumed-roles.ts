@@ -3,10 +3,10 @@ import { LockkeeperError } from '../errors/error.ts';
 import type { Roles } from '../ports/roles.ts';
 import { exceptionOf, failureOf, isThrottled, unreachable } from './failure.ts';
 
-/** The longest that a role can be assumed for by another role. */
+/** The maximum session duration for role chaining, in seconds. */
 const HOUR = 3600;
 
-/** Roles by STS. What it answers is secret, and goes to the one job that asked. */
+/** Assumes roles through STS. The credentials are secret and go only to the requesting job. */
 export function assumedRoles(client: STSClient): Roles {
   return {
     async assume(role, session) {
@@ -23,7 +23,7 @@ export function assumedRoles(client: STSClient): Roles {
   };
 }
 
-/** On a person's own machine there is nobody whom a role could trust. */
+/** Local runs have no line worker role for a stack role to trust. */
 export const noRolesHere: Roles = {
   async assume(role) {
     throw new LockkeeperError({

@@ -12,28 +12,28 @@ import { proxySettings } from '../policy/proxy-settings.ts';
 import { systemClock } from './clock.ts';
 import { retryThrottled } from './throttling.ts';
 
-/** Environment variables, read at every call: a process may run functions of several stacks one after another. */
+/** Environment variables. Read on every call, because one process may serve several installations. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Workers of one process share a pool that no burst of ready lines exhausts. */
+/** Large enough for a burst of lines whose workers share one process. */
 const sockets = { keepAlive: true, maxSockets: 128 };
 const requestHandler = { connectionTimeout: 2_000, socketTimeout: 20_000, httpAgent: sockets, httpsAgent: sockets };
 
-/** The only state of the module: clients are dear (sockets, credentials) and may be shared. */
+/** Clients are cached to reuse sockets and credentials. */
 const made = new Map<string, unknown>();
 
-/** The process's client of one kind for the endpoint and region in force; made when it is first asked for. */
+/** Returns the cached client for this endpoint, region and identity, creating it on first use. */
 function client<T>(kind: string, service: string, environment: Environment, make: (settings: ReturnType<typeof settingsOf>) => T): T {
   const settings = settingsOf(service, environment);
   const key = JSON.stringify([kind, settings.endpoint, settings.region, environment['AWS_PROFILE'], environment['AWS_ACCESS_KEY_ID']]);
   const known = made.get(key);
-  if (known !== undefined) return known as T; // put there under the same key by the same `make`
+  if (known !== undefined) return known as T; // the key includes `kind`, which determines the type
   const fresh = make(settings);
   made.set(key, fresh);
   return fresh;
 }
 
-/** What is not set here, the SDK finds as it always does: profile, credentials of a container or machine, regional endpoint. */
+/** Unset values fall back to the SDK's default resolution. */
 function settingsOf(service: string, environment: Environment) {
   const endpoint = environment[`AWS_ENDPOINT_URL_${service}`] || environment['AWS_ENDPOINT_URL'];
   const region = environment['AWS_REGION'] || environment['AWS_DEFAULT_REGION'];
@@ -47,7 +47,7 @@ function settingsOf(service: string, environment: Environment) {
   };
 }
 
-/** Of the environment that was given, not of the process: the two differ where several stacks share one. */
+/** Reads `environment` rather than `process.env`. They differ when several local emulators share a process. */
 function credentialsOf(environment: Environment) {
   const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey, AWS_SESSION_TOKEN: sessionToken } = environment;
   if (!accessKeyId || !secretAccessKey) return undefined;
@@ -56,21 +56,21 @@ function credentialsOf(environment: Environment) {
 
 const marshallOptions = { removeUndefinedValues: true };
 
-/** For conditional writes: one attempt. Whoever sends the write decides what a lost answer means. */
+/** Client for conditional writes. SDK retries are off, so that the caller can handle a lost response. */
 export const dynamoWrites = (environment: Environment): DynamoDBDocumentClient =>
   client('dynamodb writes', 'DYNAMODB', environment, (settings) =>
     DynamoDBDocumentClient.from(new DynamoDBClient({ ...settings, maxAttempts: 1 }), { marshallOptions }),
   );
 
-/** For reads: the SDK's own retries. */
+/** Client for reads, with SDK retries. */
 export const dynamoReads = (environment: Environment): DynamoDBDocumentClient =>
   client('dynamodb reads', 'DYNAMODB', environment, (settings) => DynamoDBDocumentClient.from(new DynamoDBClient(settings), { marshallOptions }));
 
-/** With an endpoint of its own every request goes there; the queue URLs of emulators name hosts that not every machine resolves. */
+/** A custom endpoint overrides queue URLs, whose host names may not resolve with an emulator. */
 export const sqs = (environment: Environment): SQSClient =>
   client('sqs', 'SQS', environment, (settings) => new SQSClient({ ...settings, useQueueUrlAsEndpoint: settings.endpoint === undefined }));
 
-/** One attempt: a put that is sent again must know about the first one (`s3-objects.ts`). */
+/** SDK retries are off: `s3Objects` must know whether an earlier attempt may have succeeded. */
 export const s3Writes = (environment: Environment): S3Client =>
   client('s3 writes', 'S3', environment, (settings) => new S3Client({ ...settings, maxAttempts: 1, forcePathStyle: settings.endpoint !== undefined }));
 
@@ -87,7 +87,7 @@ export const eventBridge = (environment: Environment): EventBridgeClient =>
 
 export const sfn = (environment: Environment): SFNClient => client('step functions', 'SFN', environment, (settings) => new SFNClient(settings));
 
-/** For tool jobs. Only throttled requests are repeated: whoever starts one decides what a lost answer means. */
+/** Retries only throttled requests, so that the caller can handle a lost response. */
 export const codebuild = (environment: Environment): CodeBuildClient =>
   client('codebuild', 'CODEBUILD', environment, (settings) => {
     const builds = new CodeBuildClient({ ...settings, maxAttempts: 1 });

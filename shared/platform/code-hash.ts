@@ -3,8 +3,8 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
- * What tells the code of two builds apart: the first 16 hex digits of a SHA-256 over every function's bundle below a folder, by name.
- * Undefined where nothing was built. Versions do not tell it: the code between two of them has many states.
+ * Identifies a build by the first 16 hex digits of a SHA-256 over its function bundles, since different builds can share a version number.
+ * Undefined if there are no bundles.
  */
 export function codeHash(functions: string): string | undefined {
   const bundles = (existsSync(functions) ? readdirSync(functions).sort() : []).map((name) => [name, join(functions, name, 'index.mjs')] as const);

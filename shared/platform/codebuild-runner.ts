@@ -6,23 +6,22 @@ import { tokenVariable } from '../stacks/job-environment.ts';
 import { exceptionOf, failureOf, unreachable } from './failure.ts';
 
 export interface CodebuildRunnerOptions {
-  /** One attempt a request: a start that is sent again must be the same start. */
+  /** Must have SDK retries disabled. The runner retries with the same idempotency token. */
   readonly client: CodeBuildClient;
   readonly projects: Readonly<Record<ToolPurpose, string>>;
   readonly clock: Pick<Clock, 'now' | 'sleep'>;
 }
 
-/** CodeBuild's own bounds of a build's time, minutes. */
+/** CodeBuild's limits on a build timeout. */
 const [leastMinutes, mostMinutes] = [5, 480];
 const attempts = 3;
 const pause = 500;
 const permanentRefusals: ReadonlySet<string> = new Set(['AccessDeniedException', 'ResourceNotFoundException', 'InvalidInputException']);
 
 /**
- * Tool jobs as builds of CodeBuild. A start names the token alone: it is the client token too, so that a start whose answer was lost is found
- * again within CodeBuild's five minutes. A later one makes a second build, which finds the mailbox of its token taken and ends (P9).
- *
- * @throws LockkeeperError STORE_UNREACHABLE; from `start` also PROVIDER_AGAIN (the quota is in use) and TOOL_FAILED (a permanent refusal).
+ * Runs tool jobs as CodeBuild builds. The job token is also the idempotency token, so a retry within five minutes returns the same build. A
+ * later retry starts a second build, which finds the mailbox claimed and exits (P9).
+ * @throws LockkeeperError STORE_UNREACHABLE; from `start` also PROVIDER_AGAIN (quota exhausted) and TOOL_FAILED (permanent rejection).
  */
 export function codebuildRunner({ client, projects, clock }: CodebuildRunnerOptions): ToolRunner {
   async function start(token: string, project: string, minutes: number): Promise<string> {
@@ -72,7 +71,7 @@ export function codebuildRunner({ client, projects, clock }: CodebuildRunnerOpti
   };
 }
 
-/** https://docs.aws.amazon.com/codebuild/latest/APIReference/API_Build.html: a build in the queue is in progress, too. */
+/** Queued builds also report IN_PROGRESS. https://docs.aws.amazon.com/codebuild/latest/APIReference/API_Build.html */
 function stateOf(build: Build | undefined): ToolJobState {
   switch (build?.buildStatus) {
     case 'SUCCEEDED':
@@ -97,7 +96,7 @@ const failedPhase = ({ phases = [] }: Build): BuildPhase | undefined =>
 
 function detailsOf(build: Build | undefined): ToolJobDetails {
   if (!build) return { state: 'unknown' };
-  // Time in the queue has a time-out of its own.
+  // Time spent queued does not count toward the build timeout.
   const began = build.phases?.find(({ phaseType }) => phaseType === 'QUEUED')?.endTime ?? build.startTime;
   const ms = (build.timeoutInMinutes ?? 0) * 60_000;
   return { state: stateOf(build), summary: summaryOf(build), ...(began && ms > 0 ? { timeout: { ms, at: began.getTime() + ms } } : {}) };

@@ -6,13 +6,12 @@ import { type CommandEnd, runCommand } from './command.ts';
 
 export interface CommandSourceOptions {
   readonly environment: Environment;
-  /** Until a command is killed, ms. */
   readonly timeoutMs: number;
-  /** Knows what a failed command may have said of the secret. */
+  /** Masks secrets in a failed command's output. */
   readonly redactor: Pick<Redactor, 'register' | 'mask'>;
 }
 
-/** How a scheme is asked for: the program and its arguments, and which variables of the process it sees beside the usual ones. */
+/** How to call a secret manager's CLI. `variables` is the prefix of extra environment variables to pass. */
 interface Asked {
   readonly program: string;
   readonly install: string;
@@ -36,12 +35,12 @@ const asked: Readonly<Partial<Record<Scheme, Asked>>> = {
   },
 };
 
-/** What any program needs to find itself, its settings and the network. Credentials of providers are none of a secret manager's business. */
+/** Variables that any CLI needs for its configuration and network access. Provider credentials are deliberately excluded. */
 const usual = /^(PATH|HOME|USER|LOGNAME|TMPDIR|LANG|LC_ALL|XDG_\w+|DBUS_SESSION_BUS_ADDRESS|DISPLAY|WAYLAND_DISPLAY|SSL_CERT_\w+|(https?|no|all)_proxy)$/i;
 
 /**
- * `doppler://` and `op://` by the commands of the same name on a person's machine, which know how to sign in. Arguments are passed as
- * they are, without a shell. One whose time was up is not started again by the same source: it waits for somebody, and the others would too.
+ * Resolves `doppler://` and `op://` with the locally installed CLIs, without a shell. After one timeout, later lookups fail immediately,
+ * because the CLI is probably waiting for a sign-in.
  */
 export function commandSource(scheme: 'doppler' | 'op', options: CommandSourceOptions): SecretSource {
   const { program, install, variables, args } = asked[scheme] as Asked;
@@ -65,7 +64,7 @@ export function commandSource(scheme: 'doppler' | 'op', options: CommandSourceOp
     }
   }
 
-  /** What it wrote to the output it wrote about the secret; a session's key has no name that tells it from a setting. */
+  /** Treats stdout and the CLI's session variables as secrets before masking stderr. */
   function said({ bytes, stderr }: Extract<CommandEnd, { end: 'failed' }>): string {
     for (const [name, value] of seen) if (/^(OP|DOPPLER)_\w*(SESSION|TOKEN|SECRET|KEY|PASS)/.test(name)) options.redactor.register(value ?? '', name);
     options.redactor.register(bytes.toString('utf8').trim(), `what ${program} wrote`);
@@ -88,7 +87,7 @@ export function commandSource(scheme: 'doppler' | 'op', options: CommandSourceOp
   return { resolve };
 }
 
-/** Without the one line end that a command writes after what it was asked for. */
+/** Decodes UTF-8 and strips one trailing newline. */
 function textOf(bytes: Buffer): string | undefined {
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes).replace(/\r?\n$/, '');

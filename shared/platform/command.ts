@@ -1,35 +1,32 @@
 import { spawn } from 'node:child_process';
 import type { Environment } from './clients.ts';
 
-/** A command of a person's machine, to be run once. */
 export interface Command {
-  /** Folder it runs in; absent: that of the process. */
+  /** Working directory. Defaults to the current one. */
   readonly folder?: string;
   readonly program: string;
   readonly args: readonly string[];
-  /** Everything it sees; nothing of the process is added. */
+  /** The complete environment. Nothing is inherited. */
   readonly environment: Environment;
-  /** Until it is killed, ms. */
   readonly timeoutMs: number;
-  /** How much it may write, bytes; absent: more than any secret. */
+  /** Limit on stdout. Defaults to 1 MiB. */
   readonly mostBytes?: number;
-  /** Aborted: the command is to end, as by Ctrl-C. It has some seconds for it. Such a command is also interrupted first when it reaches a limit. */
+  /** Aborting sends SIGINT, then SIGKILL after a grace period. If a signal is given, reaching a limit also stops the command this way. */
   readonly signal?: AbortSignal;
 }
 
-/** What became of it. `stderr` is what the command said, cut and unmasked: mask it before it is shown. */
+/** `stderr` is truncated but not redacted. Mask it before displaying it. */
 export type CommandEnd =
   | { readonly end: 'output'; readonly bytes: Buffer }
   | { readonly end: 'failed'; readonly exit: string; readonly bytes: Buffer; readonly stderr: string }
   | { readonly end: 'missing' | 'not-executable' | 'timed-out' | 'too-large' };
 
-/** More than any secret; a command that gives more is stopped. */
 const secretBytes = 1024 * 1024;
 const mostStderr = 4096;
-/** How long a command may take to end when it is asked to. */
+/** Time between SIGINT and SIGKILL. */
 const graceMs = 10_000;
 
-/** Runs a command without a shell and without input, and gives what it wrote. It is killed when its time is up or it writes too much. */
+/** Runs a command without a shell or stdin. Kills it if it exceeds the time or output limit. */
 export function runCommand({ program, args, environment, timeoutMs, mostBytes = secretBytes, folder, signal }: Command): Promise<CommandEnd> {
   return new Promise((resolve) => {
     const child = spawn(program, args, {
@@ -44,7 +41,7 @@ export function runCommand({ program, args, environment, timeoutMs, mostBytes = 
     let ended = false;
     let limit: CommandEnd | undefined;
 
-    /** Pipes are let go of as well: something that the command started may hold them open for ever. */
+    /** Also closes the pipes, which a grandchild process could otherwise hold open forever. */
     function end(how: CommandEnd): void {
       if (ended) return;
       ended = true;

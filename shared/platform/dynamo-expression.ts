@@ -1,11 +1,11 @@
 import type { Change } from '../ports/table.ts';
 import type { Condition } from '../table/condition.ts';
 
-/** Names and values of one request, each given its placeholder once. */
+/** Allocates expression attribute names and values for one request. */
 export interface Placeholders {
   name(attribute: string): string;
   value(value: unknown): string;
-  /** What the request carries of them; without any, nothing: DynamoDB refuses empty maps. */
+  /** Returns the request fields, omitting empty maps, which DynamoDB rejects. */
   readonly parts: () => { ExpressionAttributeNames?: Record<string, string>; ExpressionAttributeValues?: Record<string, unknown> };
 }
 
@@ -26,7 +26,7 @@ export function placeholders(): Placeholders {
   };
 }
 
-/** The condition as an expression; undefined where it holds whatever is there. */
+/** Returns undefined for a condition that is always true. */
 export function conditionExpression(condition: Condition, use: Placeholders): string | undefined {
   switch (condition.is) {
     case 'always':
@@ -57,7 +57,7 @@ function all(of: readonly Condition[], use: Placeholders): string | undefined {
   return parts.length === 0 ? undefined : joined(parts, 'AND');
 }
 
-/** Of nothing, none holds; with one that always holds, so does the whole. */
+/** An empty list is always false. */
 function any(of: readonly Condition[], use: Placeholders): string | undefined {
   if (of.some(holdsAlways)) return undefined;
   if (of.length === 0) return `(attribute_exists(${use.name('pk')}) AND attribute_not_exists(${use.name('pk')}))`;
@@ -67,7 +67,7 @@ function any(of: readonly Condition[], use: Placeholders): string | undefined {
   );
 }
 
-/** Decided before anything is written down, so that no value is named that no expression uses: DynamoDB refuses those. */
+/** Checked before allocating placeholders, because DynamoDB rejects unused ones. */
 function holdsAlways(condition: Condition): boolean {
   if (condition.is === 'always') return true;
   if (condition.is === 'all') return condition.of.every(holdsAlways);
@@ -76,7 +76,7 @@ function holdsAlways(condition: Condition): boolean {
 
 const joined = (parts: readonly string[], operator: 'AND' | 'OR') => (parts.length === 1 ? parts[0] : `(${parts.join(` ${operator} `)})`);
 
-/** The clauses of an update; undefined for one that changes nothing. A set that would be empty is an attribute to remove. */
+/** Returns undefined if nothing changes. Setting an empty set removes the attribute. */
 export function updateExpression(change: Exclude<Change, { put: unknown } | { delete: true }>, use: Placeholders): string | undefined {
   const values = Object.entries(change.set ?? {}).filter(([, value]) => value !== undefined);
   const kept = values.filter(([, value]) => !isEmptySet(value));

@@ -10,20 +10,18 @@ import { retryThrottled } from './throttling.ts';
 
 export interface DynamoTableOptions {
   readonly name: string;
-  /** One attempt a request: see `dynamoWrites`. */
+  /** Must have SDK retries disabled. See `dynamoWrites`. */
   readonly writes: DynamoDBDocumentClient;
   readonly reads: DynamoDBDocumentClient;
-  /** Milliseconds a write may take from the call to its answer (P1.2: no write starts unless this ends before the deadlines). */
+  /** Time limit for a write, in ms. Callers start a write only if this much time remains before their deadlines (P1.2). */
   readonly writeTimeout: number;
   readonly clock?: Clock;
 }
 
 /**
- * The table on DynamoDB. Single-item conditional writes only.
- *
- * @throws AnswerLost from `write`: time-out, broken connection, or an answer of 5xx.
- * @throws LockkeeperError STORE_UNREACHABLE: the request was refused (throttled through all retries, not allowed, not valid), never left, or a
- * read failed through all its attempts.
+ * Implements Table on DynamoDB, using single-item conditional writes only. After a timeout, network error or 5xx, `write` reports a lost
+ * response.
+ * @throws LockkeeperError STORE_UNREACHABLE if a request was rejected, stayed throttled or was never sent, or a read ran out of retries.
  */
 export function dynamoTable({ name, writes, reads, writeTimeout, clock = systemClock }: DynamoTableOptions): Table {
   const TableName = name;
@@ -58,7 +56,7 @@ export function dynamoTable({ name, writes, reads, writeTimeout, clock = systemC
     if (atMost !== undefined && prefix > atMost) return [];
     const use = placeholders();
     const parts = [`${use.name(attributes.partition)} = ${use.value(partition)}`];
-    // A sort key takes one condition only. What starts with the prefix is not below it, and its first stranger ends the range.
+    // DynamoDB allows one sort key condition, so query the range and filter by prefix afterwards.
     if (atMost !== undefined && prefix !== '') parts.push(`${use.name(attributes.sort)} BETWEEN ${use.value(prefix)} AND ${use.value(atMost)}`);
     else if (atMost !== undefined) parts.push(`${use.name(attributes.sort)} <= ${use.value(atMost)}`);
     else if (prefix !== '') parts.push(`begins_with(${use.name(attributes.sort)}, ${use.value(prefix)})`);

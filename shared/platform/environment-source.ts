@@ -1,7 +1,7 @@
 import type { SecretSource } from '../secrets/source.ts';
 import type { Environment } from './clients.ts';
 
-/** `env://` from the variables of the process: for the command line, where the environment of the run makes no difference. */
+/** Resolves `env://` from process environment variables, for local runs. Ignores the run's environment name. */
 export function environmentSource(environment: Environment): SecretSource {
   return {
     async resolve(_environment, reference) {

@@ -2,7 +2,7 @@ import { type EventBridgeClient, PutEventsCommand } from '@aws-sdk/client-eventb
 import type { Bus } from '../ports/bus.ts';
 import { unreachable } from './failure.ts';
 
-/** Announces what happened, with `lockkeeper` as the source. */
+/** Publishes events to EventBridge with the source `lockkeeper`. */
 export function eventBus(client: EventBridgeClient, name: string): Bus {
   return {
     async announce(detailType, detail) {

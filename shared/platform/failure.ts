@@ -1,8 +1,8 @@
 import { LockkeeperError, permanentError } from '../errors/error.ts';
 
 /**
- * What an AWS request that threw says about its effect. `refused`: the service answered and did nothing. `unsent`: no
- * connection was made. `unknown`: it may have taken effect, now or a little later.
+ * The effect of a failed AWS request. `refused`: the service rejected it. `unsent`: no connection was made. `unknown`: it may have taken
+ * effect, or may still.
  */
 export type Failure = 'refused' | 'unsent' | 'unknown';
 
@@ -25,11 +25,11 @@ const throttles = /Throttl|^(ProvisionedThroughputExceededException|RequestLimit
 /** Whether AWS asks the caller to slow down. Most services say so with HTTP 400. */
 export const isThrottled = (error: unknown): boolean => statusOf(error) === 429 || throttles.test(exceptionOf(error));
 
-/** A missing right, a missing resource or an invalid request. Expired credentials, clock skew and unknown errors may pass, and are retried. */
+/** Errors that retrying cannot fix. Expired credentials, clock skew and unknown errors may be temporary, so they are not listed. */
 const permanent =
   /AccessDenied|NotAuthorized|^(AllAccessDisabled|KmsDisabled|ResourceNotFoundException|NoSuchBucket|QueueDoesNotExist|NonExistentQueue|StateMachineDoesNotExist|Validation(Exception|Error)|InvalidInputException|InvalidMessageContents)$/;
 
-/** The store did not do what it was asked: a run-failed error that says what and why. */
+/** Wraps an AWS error as STORE_UNREACHABLE, marked permanent if a retry cannot help. */
 export function unreachable(what: string, error: unknown): LockkeeperError {
   const { name, message, status } = factsOf(error);
   const answer = status === undefined ? name : `${name}, HTTP ${status}`;

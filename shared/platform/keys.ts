@@ -8,12 +8,7 @@ export interface Keys {
   readonly sealing: SealingKey;
 }
 
-/**
- * Reads the two keys from Secrets Manager.
- *
- * @param ids names or ARNs of the two secrets.
- * @throws LockkeeperError SECRET_UNRESOLVED, STORE_UNREACHABLE, KEY_INVALID
- */
+/** Reads the fingerprint and encryption keys from Secrets Manager, by name or ARN. @throws LockkeeperError SECRET_UNRESOLVED, STORE_UNREACHABLE, KEY_INVALID */
 export async function readKeys(client: SecretsManagerClient, ids: { readonly fingerprint: string; readonly sealing: string }): Promise<Keys> {
   const [fingerprint, sealing] = await Promise.all([readSecret(client, ids.fingerprint), readSecret(client, ids.sealing)]);
   return { fingerprint: fingerprintKey(fingerprint), sealing: sealingKey(sealing, randomBytes) };

@@ -4,7 +4,7 @@ import type { SecretSource } from '../secrets/source.ts';
 import { exceptionOf, unreachable } from './failure.ts';
 import { notOfThePlan } from './secrets-manager.ts';
 
-/** What the parameter store answers when there is nothing to be had, as people would say it. */
+/** Messages for Parameter Store errors that leave a reference unresolved. */
 const reasons: Readonly<Record<string, string>> = {
   ParameterNotFound: 'does not exist',
   ParameterVersionNotFound: 'has no such version',
@@ -13,7 +13,7 @@ const reasons: Readonly<Record<string, string>> = {
   ValidationException: 'has a name that the parameter store does not take',
 };
 
-/** `ssm://name`: a parameter that the function may read, decrypted; never one under the prefix that is not of the run's environment. */
+/** Resolves `ssm://name` with decryption. Under Lockkeeper's prefix, only the run's own environment is readable. */
 export function parameterSource(client: SSMClient, prefix: string): SecretSource {
   return {
     async resolve(environment, reference) {

@@ -6,26 +6,21 @@ import { backoffMs } from './throttling.ts';
 
 export interface S3ObjectsOptions {
   readonly bucket: string;
-  /** One attempt a request: see `s3Writes`. */
+  /** Must have SDK retries disabled. See `s3Writes`. */
   readonly writes: S3Client;
   readonly reads: S3Client;
   readonly clock: Pick<Clock, 'sleep'>;
-  /** Whoever asks may not list the bucket, so that S3 refuses what is not there (403): taken for nothing there. */
+  /** Set if the caller lacks ListBucket. S3 then returns 403 for a missing key, which is treated as not found. */
   readonly unlisted?: true;
 }
 
 const attempts = 4;
 
 /**
- * The versioned bucket on S3.
- *
- *     we:     put, if absent ───▶ stored ──✗ answer lost
- *     we:     the same put ─▶ 412: there is something
- *     we:     get ─▶ our body is on top: stored
- *
- * Only after a lost answer is the body compared: a plain 412 is somebody else's object, even where it says the same.
- *
- * @throws LockkeeperError STORE_UNREACHABLE when the bucket refuses or does not answer; a put may then have been stored.
+ * Implements the object store on a versioned S3 bucket.
+ * If a conditional put loses its response, the retry may get a 412 caused by our own write, so the stored body is compared with ours. Without
+ * a lost response, a 412 always means another writer won.
+ * @throws LockkeeperError STORE_UNREACHABLE if S3 rejects the request or does not respond. A put may still have succeeded.
  */
 export function s3Objects({ bucket, writes, reads, clock, unlisted }: S3ObjectsOptions): Objects {
   async function get(key: string, version?: string): Promise<StoredObject | undefined> {
@@ -90,8 +85,8 @@ const stored = (answer: PutObjectCommandOutput): PutAnswer => ({ stored: true, e
 const isNothingThere = (error: unknown) =>
   ['NoSuchKey', 'NoSuchVersion'].includes(exceptionOf(error)) || (statusOf(error) === 404 && exceptionOf(error) === 'NotFound');
 
-/** S3 answers 404 where an object with that ETag is asked for and none is there. */
+/** S3 returns 404 for `If-Match` on a missing object. */
 const isPreconditionFailed = (error: unknown) => statusOf(error) === 412 || isNothingThere(error);
 
-/** Another conditional put of the key was under way: S3 asks to send it again. */
+/** S3 returns 409 for concurrent conditional puts and expects a retry. */
 const isConflict = (error: unknown) => statusOf(error) === 409;

@@ -4,7 +4,7 @@ import { standingOf } from '../secrets/own-names.ts';
 import type { Resolution, SecretSource } from '../secrets/source.ts';
 import { exceptionOf, unreachable } from './failure.ts';
 
-/** `env://NAME` from Secrets Manager: `<prefix>/<environment>/<NAME>`, as text. */
+/** Resolves `env://NAME` from the secret `<prefix>/<environment>/<NAME>`. */
 export function secretsManagerSource(client: SecretsManagerClient, prefix: string): SecretSource {
   return {
     resolve: async (environment, reference) =>
@@ -15,8 +15,8 @@ export function secretsManagerSource(client: SecretsManagerClient, prefix: strin
 }
 
 /**
- * `aws-sm://id#KEY`: any secret that the function may read, by name or ARN; with a key, that member of a JSON object. Never one under
- * the prefix that is not of the run's environment: what policy lists cannot open Lockkeeper's own, nor another environment's.
+ * Resolves `aws-sm://id#KEY` by name or ARN. The optional key selects a JSON property. Lockkeeper's own secrets and those of other
+ * environments are refused, regardless of policy.
  */
 export function anySecretSource(client: SecretsManagerClient, prefix: string): SecretSource {
   return {
@@ -29,11 +29,10 @@ export function anySecretSource(client: SecretsManagerClient, prefix: string): S
   };
 }
 
-/** Why a name under the prefix is not read. */
 export const notOfThePlan = (id: string, prefix: string, environment: string): string =>
   `${id} lies under ${prefix}/ and not under ${prefix}/${environment}/, where a plan may look`;
 
-/** Text, numbers and booleans are values; the text that did not parse may be the secret and is not told. */
+/** Extracts a scalar property. Parse errors are discarded because they could quote the secret. */
 function memberOf(text: string, id: string, key: string): Resolution {
   let parsed: unknown;
   try {
@@ -48,18 +47,14 @@ function memberOf(text: string, id: string, key: string): Resolution {
   return member === '' ? { found: false, why: `the key ${key} of the secret ${id} is empty` } : { found: true, value: String(member) };
 }
 
-/**
- * One of Lockkeeper's own secrets: the webhook's, the app's, the keys.
- *
- * @throws LockkeeperError SECRET_UNRESOLVED when it has no value, STORE_UNREACHABLE when Secrets Manager does not answer.
- */
+/** Reads one of Lockkeeper's own secrets. @throws LockkeeperError SECRET_UNRESOLVED if it has no value; STORE_UNREACHABLE if the request fails. */
 export async function readSecret(client: SecretsManagerClient, id: string): Promise<string> {
   const answer = await secretText(client, id);
   if (!answer.found) throw new LockkeeperError({ code: 'SECRET_UNRESOLVED', message: `Lockkeeper cannot start: ${answer.why}.` });
   return answer.value;
 }
 
-/** What Secrets Manager answers when there is nothing to be had, as people would say it. */
+/** Messages for Secrets Manager errors that leave a reference unresolved. */
 const reasons: Readonly<Record<string, string>> = {
   ResourceNotFoundException: 'does not exist, or has no value',
   AccessDeniedException: 'may not be read by this function',
@@ -69,7 +64,7 @@ const reasons: Readonly<Record<string, string>> = {
   ValidationException: 'has a name that Secrets Manager does not take',
 };
 
-/** What Secrets Manager has under a name or ARN, as text. @throws LockkeeperError STORE_UNREACHABLE */
+/** Reads a secret string by name or ARN. @throws LockkeeperError STORE_UNREACHABLE */
 export async function secretText(client: SecretsManagerClient, id: string): Promise<Resolution> {
   try {
     const { SecretString } = await client.send(new GetSecretValueCommand({ SecretId: id }));

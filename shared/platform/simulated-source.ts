@@ -1,7 +1,7 @@
 import type { SecretReference } from '../secrets/reference.ts';
 import type { SecretSource } from '../secrets/source.ts';
 
-/** Stands in for every secret and credential beside the fake cloud: what is real is neither sent to a fake nor kept in its file. */
+/** Returns dummy values for the fake cloud, so that it never receives or stores a real secret. */
 export const simulatedSource: SecretSource = {
   resolve: async (_environment, reference) => ({ found: true, value: `simulated-${nameOf(reference).toLowerCase()}` }),
 };

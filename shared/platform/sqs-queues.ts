@@ -18,16 +18,15 @@ export interface SqsQueuesOptions {
   readonly clock: Pick<Clock, 'sleep'>;
 }
 
-/** SQS takes so many messages in one request. */
+/** The SQS limit per batch request. */
 const batchSize = 10;
 const requestsAtOnce = 8;
 const attempts = 4;
 
 /**
- * The two queues on SQS. A message may be sent twice when an answer is lost: every message may arrive twice anyway.
- * `MessageGroupId` on a standard queue orders nothing; it keeps a busy repository from delaying the others.
- *
- * @throws LockkeeperError STORE_UNREACHABLE when a message could not be sent; others of the same call may have been.
+ * Implements the queues on SQS. A lost response can duplicate a message, which consumers tolerate. `MessageGroupId` enables fair queueing
+ * between repositories; it does not order messages.
+ * @throws LockkeeperError STORE_UNREACHABLE if any message fails. Others may have been sent.
  */
 export function sqsQueues({ client, control, lines, clock }: SqsQueuesOptions): Queues {
   async function sendBatch(messages: readonly { group: string }[], delaySeconds: number): Promise<void> {

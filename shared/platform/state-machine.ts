@@ -2,13 +2,10 @@ import { SendTaskSuccessCommand, type SFNClient, StartExecutionCommand } from '@
 import type { StateMachine } from '../ports/state-machine.ts';
 import { exceptionOf, unreachable } from './failure.ts';
 
-/** A token nobody waits for any more. Which of them is said depends on what became of its state, and on the endpoint. */
+/** Errors that mean the task is no longer waiting. Which one occurs depends on the task's state and the endpoint. */
 const goneTokens = new Set(['InvalidToken', 'TaskTimedOut', 'TaskDoesNotExist']);
 
-/**
- * The state machine on Step Functions. The SDK sends a request again when its answer was lost; the second answer is then
- * `exists` or `gone`, which tell the caller no more than that somebody was there before.
- */
+/** Implements StateMachine on Step Functions. The SDK retries after a lost response, so `exists` or `gone` may result from this call's own first attempt. */
 export function stepFunctions(client: SFNClient, stateMachineArn: string): StateMachine {
   return {
     async start(name, input) {

@@ -5,10 +5,8 @@ import { exceptionOf, unreachable } from './failure.ts';
 const longest = 43_200;
 
 /**
- * Hands a received message back: it is delivered again after `seconds` (a live claim of somebody else, P1.1). A message that is
- * visible again already needs nothing.
- *
- * @throws LockkeeperError STORE_UNREACHABLE; the message then comes back when its visibility ends by itself.
+ * Redelivers a message after `seconds`, typically when another worker's claim expires (P1.1). Does nothing if it is already visible.
+ * @throws LockkeeperError STORE_UNREACHABLE. The message then returns after its normal visibility timeout.
  */
 export async function handBack(client: SQSClient, queueUrl: string, receiptHandle: string, seconds: number): Promise<void> {
   const VisibilityTimeout = Math.min(longest, Math.max(0, Math.ceil(seconds)));

@@ -13,7 +13,7 @@ type Live = { readonly found?: RedirectUrl };
 
 const keyOf = (url: string): string => `redirect:${url}`;
 
-/** `clerk.redirect_allow`: one allowed redirect URL of a native app; web sign-in needs none. It is there or not: nothing of it can be updated. */
+/** `clerk.redirect_allow`: an allowed redirect URL for a native app (web sign-in needs none). It can be created and deleted, but not updated. */
 export const redirectAllow: Op<Live> = {
   adapter: 'clerk',
   name: 'redirect_allow',
@@ -68,7 +68,7 @@ async function apply(params: Parameters<Op['apply']>[0], reading: Reading<Live>,
   return { done: true, resources: [resourceOf(made)], created: [keyOf(made.url)], outputs: { id: made.id } };
 }
 
-/** Clerk refuses a URL it has in words that differ by version: whatever it says, the list tells whether the URL is there. */
+/** Clerk's duplicate error differs between API versions, so after a rejection this checks whether the URL exists. */
 async function create(url: string, call: OpCall): Promise<RedirectUrl> {
   try {
     return await refusedAsExisting(createRedirectUrl(call, url));

@@ -10,11 +10,11 @@ export type RedirectUrl = z.infer<typeof redirectUrl>;
 
 type Call = Pick<OpCall, 'http'>;
 
-/** With `paginated` an answer may count; the published description has a bare list all the same. */
+/** With `paginated`, Clerk may return a total count, although its OpenAPI spec describes a plain array. */
 const listing = z.union([z.object({ data: z.array(redirectUrl), total_count: z.number() }), z.array(redirectUrl)]);
 const pageSize = 100;
 
-/** A bare list does not say whether it is complete, so it is read until a page brings nothing new. */
+/** A plain array has no end marker, so paging continues until a page has no new items. */
 export function listRedirectUrls(call: Call): Promise<RedirectUrl[]> {
   return everyPage(
     'Clerk redirect URLs',
@@ -37,7 +37,7 @@ export function createRedirectUrl(call: Call, url: string): Promise<RedirectUrl>
   return call.http.send({ method: 'POST', path: path`/redirect_urls`, body: { url }, answer: redirectUrl });
 }
 
-/** Absent is success. */
+/** Succeeds if the URL is already deleted. */
 export async function deleteRedirectUrl(call: Call, id: string): Promise<void> {
   await orAbsent(call.http.send({ method: 'DELETE', path: path`/redirect_urls/${id}`, answer: z.unknown() }));
 }

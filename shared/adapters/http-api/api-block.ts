@@ -4,11 +4,6 @@ import { didYouMean } from '../../errors/nearest.ts';
 import { isPlainMap, listed, quoted } from '../../errors/quoted.ts';
 import type { Params, ProviderBlock } from '../../plan/types.ts';
 
-/**
- * `providers.http`: one block for each API that lines speak to. A block names its credentials by variable and holds none. What makes the
- * resources behind it one thing is its address and, where that does not say it, `account`: neither headers nor the names of variables do.
- */
-
 const written = (pattern: RegExp, error: string) => z.string().regex(pattern, { error, abort: true });
 
 const variable = written(/^[A-Za-z_][A-Za-z0-9_]*$/, 'this takes the name of a variable, as in `UNLEASH_TOKEN`');
@@ -20,7 +15,7 @@ const credentialVariable = written(
   'a credential’s variable ends with `TOKEN`, `SECRET`, `PASSWORD`, `PASSWD`, `_KEY` or `APIKEY`, so that it is told from others',
 );
 
-/** Headers that the client writes itself, or that say how the connection is used. */
+/** Headers that the HTTP client sets or that control the connection. */
 const ownHeaders =
   /^(accept|accept-encoding|connection|content-length|content-type|cookie|expect|host|keep-alive|te|trailer|transfer-encoding|upgrade|user-agent)$/i;
 const headerName = written(/^[A-Za-z0-9!#$%&'*+.^_|~-]+$/, 'this takes the name of a header, as in `X-Api-Key`').refine(
@@ -73,13 +68,12 @@ export const apiBlock = z
 
 export type ApiBlock = z.infer<typeof apiBlock>;
 
-/** The adapter's block in the plan file. */
+/** Schema of `providers.http`: one block per API. Blocks refer to credentials by variable name only. */
 export const provider = z.record(written(/^[a-z][a-z0-9_-]*$/, 'an API is named with lower-case letters, digits, `_` and `-`, a letter first'), apiBlock);
 
 /**
- * The block narrowed to the one API a line names, its address resolved (R1.76).
- *
- * @throws LockkeeperError PLAN_INVALID when there is no such API, or its variable holds no address.
+ * Narrows the provider block to the line's API and resolves its base URL.
+ * @throws LockkeeperError PLAN_INVALID if the API is unknown or the URL override is invalid.
  */
 export function providerFor(
   blocks: ProviderBlock,
@@ -103,11 +97,7 @@ function unknownApi(adapter: string, api: string, known: readonly string[]): Loc
   return new LockkeeperError({ code: 'PLAN_INVALID', message, details: { api } });
 }
 
-/**
- * The one API of a narrowed block, as a line or a ledger entry carries it.
- *
- * @throws LockkeeperError PLAN_INVALID for anything else.
- */
+/** Parses a block narrowed by `providerFor`. @throws LockkeeperError PLAN_INVALID unless it has exactly one valid API. */
 export function apiOf(narrowed: ProviderBlock): ApiBlock {
   const [found, ...others] = Object.values(narrowed);
   const judged = apiBlock.safeParse(found);
@@ -115,16 +105,16 @@ export function apiOf(narrowed: ProviderBlock): ApiBlock {
   throw new LockkeeperError({ code: 'PLAN_INVALID', message: 'The line’s part of `providers.http` is not one API’s block.' });
 }
 
-/** The API's address in one spelling, without a slash at its end. */
+/** Returns the normalized base URL, without a trailing slash. */
 export const baseOf = ({ base_url }: Pick<ApiBlock, 'base_url'>): string => new URL(base_url).href.replace(/\/+$/, '');
 
-/** What makes resources behind an API one thing (R1.74). A header or the name of a credential's variable is none of it. */
+/** An API is identified by its base URL and account. Headers and credential variables can change without affecting identity. */
 export function identityOf(narrowed: ProviderBlock): Record<string, string> {
   const block = apiOf(narrowed);
   return { base_url: baseOf(block), ...(block.account === undefined ? {} : { account: block.account }) };
 }
 
-/** The environment that lines through this block write (R1.26). A line whose API is not there yet is told so elsewhere. */
+/** Returns `production` if the API is marked as such. Plan validation reports unknown APIs. */
 export function writesEnvironment(narrowed: Params | ProviderBlock): string | undefined {
   const [block] = Object.values(narrowed);
   return isPlainMap(block) && block['production'] === true ? 'production' : undefined;

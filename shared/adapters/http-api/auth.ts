@@ -2,7 +2,7 @@ import type { Connection, CredentialSpec } from '../../engine/op.ts';
 import type { ProviderBlock } from '../../plan/types.ts';
 import { type ApiBlock, apiBlock, apiOf, baseOf } from './api-block.ts';
 
-/** The variables that a narrowed block names as credentials. */
+/** Lists the credential variables that the line's API needs. */
 export function credentialsFor(narrowed: ProviderBlock): readonly CredentialSpec[] {
   return Object.values(narrowed).flatMap((block) => {
     const judged = apiBlock.safeParse(block);
@@ -17,7 +17,7 @@ function variablesOf(auth: ApiBlock['auth']): readonly string[] {
   return [auth.basic.user_env, auth.basic.password_env];
 }
 
-/** Where requests through a narrowed block go, with its headers and its credential. */
+/** Returns the base URL and headers, including authentication, for the line's API. */
 export function connection(narrowed: ProviderBlock, credential: (spec: CredentialSpec) => string): Connection {
   const block = apiOf(narrowed);
   return { baseUrl: baseOf(block), headers: { ...block.headers, ...authHeaders(block.auth, (variable) => credential({ variable })) } };

@@ -1,6 +1,6 @@
 import { LockkeeperError } from '../../errors/error.ts';
 
-/** The answer, or undefined where the provider says with 404, or a status that the line names, that nothing is there. */
+/** Resolves to undefined if the request fails with 404 or one of the `gone` statuses. */
 export async function orGone<T>(answer: Promise<T>, gone: readonly number[]): Promise<T | undefined> {
   try {
     return await answer;
@@ -13,7 +13,7 @@ export async function orGone<T>(answer: Promise<T>, gone: readonly number[]): Pr
 const isGone = (thrown: unknown, gone: readonly number[]): boolean =>
   thrown instanceof LockkeeperError && (thrown.code === 'PROVIDER_NOT_FOUND' || gone.includes(Number(thrown.problem.details?.['status'])));
 
-/** A create that is refused with a status that the line names, or a conflict: what is there is not ours (`details.exists`). */
+/** Converts a conflict or one of the `exists` statuses to PROVIDER_CONFLICT with `details.exists`, meaning that this request did not create the object. */
 export async function orExists<T>(create: Promise<T>, exists: readonly number[]): Promise<T> {
   try {
     return await create;

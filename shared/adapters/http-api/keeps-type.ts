@@ -1,7 +1,7 @@
 import type { UnquotedParam } from '../../engine/op.ts';
 import { valueAt } from '../../yaml/shape-problems.ts';
 
-/** Whether a parameter is sent as JSON or compared with a JSON answer. Path variables, form bodies, map keys and delimited items are text. */
+/** Whether a parameter is sent as JSON or compared with a JSON response. Path variables, form bodies, map keys and delimited items are text. */
 export function keepsType({ path, value, line, block }: UnquotedParam): boolean {
   const [first, second] = path;
   if (first === 'vars') return false;

@@ -1,15 +1,13 @@
 import { LockkeeperError } from '../../errors/error.ts';
 
-/** `{name}` in a path: a variable of the line, or `{id}`, the provider's id. `${…}` is the plan file's own and filled in before. */
+/** Matches `{name}` (a line variable) or `{id}` (the provider's id), but not the plan file's `${…}` syntax. */
 const placeholder = /(?<!\$)\{([a-z][a-z0-9_]*)\}/g;
 
-/** The names in a path, each once. */
 export const placeholdersIn = (path: string): readonly string[] => [...new Set([...path.matchAll(placeholder)].map(([, name]) => name as string))];
 
 /**
- * A path with its placeholders filled in, each value URI-encoded. Those without a value stay.
- *
- * @throws LockkeeperError PARAM_INVALID where the path would lead above the API's address: an empty value, `.` or `..` as a step.
+ * Substitutes URI-encoded values, leaving unknown placeholders in place.
+ * @throws LockkeeperError PARAM_INVALID for an empty value or a `.` or `..` segment, which would address a different resource.
  */
 export function filled(path: string, values: Readonly<Record<string, string>>): string {
   const whole = path.replaceAll(placeholder, (text, name: string) => (Object.hasOwn(values, name) ? encodeURIComponent(values[name] as string) : text));
@@ -22,7 +20,7 @@ export function filled(path: string, values: Readonly<Record<string, string>>): 
   return whole;
 }
 
-/** The same for a name that people see: the marks of outputs that are not there yet stay readable, so that they can be put in later. */
+/** Expands a path for keys and labels. Placeholders for pending outputs stay unencoded so that they can be substituted later. */
 export function named(path: string, values: Readonly<Record<string, string>>): string {
   const encode = (value: string) => (/^\{[^{}]+\}$/.test(value) ? value : encodeURIComponent(value));
   return path.replaceAll(placeholder, (text, name: string) => (Object.hasOwn(values, name) ? encode(values[name] as string) : text));

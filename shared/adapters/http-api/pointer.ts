@@ -1,6 +1,6 @@
-/** A place in a JSON document: a top-level name, or a pointer (RFC 6901). `/` alone is a pointer to the member with no name; the empty text is the whole document. */
+/** A field is a top-level name or a JSON Pointer (RFC 6901). The empty string means the whole document, and `/` the member with an empty name. */
 
-/** The steps of a field: `name` is one, `/a/b~1c` are two. */
+/** Splits a field into segments: `/a/b~1c` gives `a` and `b/c`. */
 export function stepsOf(field: string): readonly string[] {
   if (field === '') return [];
   if (!field.startsWith('/')) return [field];
@@ -10,10 +10,10 @@ export function stepsOf(field: string): readonly string[] {
     .map((step) => step.replaceAll('~1', '/').replaceAll('~0', '~'));
 }
 
-/** Whether a text can be a field: a pointer's `~` stands only before 0 or 1. */
+/** In a JSON Pointer, `~` must be followed by 0 or 1. */
 export const isField = (text: string): boolean => !text.startsWith('/') || !/~(?![01])/.test(text);
 
-/** What stands at a field; undefined where nothing does. A list is indexed by whole numbers without zeros in front. */
+/** Returns the field's value, or undefined. Array indexes cannot have leading zeros. */
 export function valueAt(document: unknown, field: string): unknown {
   let here = document;
   for (const step of stepsOf(field)) {
@@ -24,7 +24,7 @@ export function valueAt(document: unknown, field: string): unknown {
   return here;
 }
 
-/** The document with another value at a field; the maps on the way are made where they are not. The given document stays as it is. */
+/** Returns a copy with the field set, creating intermediate objects as needed. */
 export function withValueAt(document: unknown, field: string, value: unknown): unknown {
   return placed(document, stepsOf(field), value);
 }
@@ -41,7 +41,7 @@ function placed(here: unknown, [step, ...rest]: readonly string[], value: unknow
   return Object.fromEntries([...Object.entries(map).filter(([name]) => name !== step), [step, placed(member, rest, value)]]);
 }
 
-/** Two documents as one: members of both are merged at any depth, else the second's stand. */
+/** Merges objects recursively. For other values, `other` wins. */
 export function merged(one: unknown, other: unknown): unknown {
   if (!isMap(one) || !isMap(other)) return other;
   const names = [...new Set([...Object.keys(one), ...Object.keys(other)])];

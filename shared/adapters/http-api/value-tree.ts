@@ -5,7 +5,6 @@ import type { Scalar } from '../../plan/types.ts';
 import { scalar, value } from '../../plan/value-forms.ts';
 import { invalid, known } from '../param.ts';
 
-/** What a body holds: a value in any of its forms, or lists and maps of them. */
 export const valueTree: z.ZodType = z
   .union([
     value(scalar),
@@ -17,7 +16,7 @@ export const valueTree: z.ZodType = z
   ])
   .meta({ id: 'tree', description: 'A value, or lists and maps of values.' });
 
-/** The part of a line's parameters at a path of names; undefined where the line leaves it out. */
+/** Returns the nested parameter, or undefined if the line omits it. */
 export function partAt(params: ResolvedParams, ...names: readonly string[]): Resolved | undefined {
   let here: Resolved | undefined = params as Resolved;
   for (const name of names) {
@@ -27,7 +26,7 @@ export function partAt(params: ResolvedParams, ...names: readonly string[]): Res
   return here;
 }
 
-/** A text, number or boolean of the plan file, which takes no value form. */
+/** Returns the nested parameter if it is a known scalar. */
 export function literalAt(params: ResolvedParams, ...names: readonly string[]): Scalar | undefined {
   const part = partAt(params, ...names);
   return part !== undefined && isValue(part) && part.kind === 'known' ? part.value : undefined;
@@ -38,7 +37,6 @@ export function textAt(params: ResolvedParams, ...names: readonly string[]): str
   return literal === undefined ? undefined : String(literal);
 }
 
-/** A list of literals, or a map's entries; empty where the line leaves it out. */
 export function numbersAt(params: ResolvedParams, name: string): readonly number[] {
   const part = partAt(params, name);
   return Array.isArray(part) ? part.flatMap((item: Resolved) => (isValue(item) && item.kind === 'known' ? [Number(item.value)] : [])) : [];
@@ -49,11 +47,7 @@ export function entriesAt(params: ResolvedParams, ...names: readonly string[]): 
   return part === undefined || isValue(part) || Array.isArray(part) ? [] : Object.entries(part as ResolvedParams);
 }
 
-/**
- * A tree as the JSON that is sent.
- *
- * @throws LockkeeperError PARAM_INVALID for `keep` inside it, INTERNAL for a value that is not known yet.
- */
+/** Converts a resolved tree to JSON. @throws LockkeeperError PARAM_INVALID for a nested `keep`; INTERNAL for a value that is not yet known. */
 export function plain(tree: Resolved, name: string): unknown {
   if (Array.isArray(tree)) return tree.map((item: Resolved) => plain(item, name));
   if (!isValue(tree)) return Object.fromEntries(Object.entries(tree).map(([key, inside]) => [key, plain(inside as Resolved, name)]));
@@ -62,7 +56,7 @@ export function plain(tree: Resolved, name: string): unknown {
   return tree.kind === 'known' ? tree.value : undefined;
 }
 
-/** A tree as one value: a list or map as its canonical JSON, sensitive when anything in it is, pending while anything in it is. */
+/** Collapses a list or map into one canonical JSON value, which is sensitive or pending if any leaf is. */
 export function whole(tree: Resolved, name: string): Value {
   if (isValue(tree)) return tree;
   const inside = leavesOf(tree);
@@ -77,7 +71,7 @@ function leavesOf(tree: Resolved): readonly Value[] {
   return (Array.isArray(tree) ? tree : Object.values(tree)).flatMap((inside: Resolved) => leavesOf(inside));
 }
 
-/** JSON as one value of an attribute, as {@link whole} writes it. */
+/** Encodes live JSON the same way as {@link collapseTree}, for comparison. */
 export const asScalar = (json: unknown): Scalar =>
   typeof json === 'string' || typeof json === 'number' || typeof json === 'boolean' ? json : canonicalJson(json);
 

@@ -1,6 +1,6 @@
 import { LockkeeperError } from '../../errors/error.ts';
 
-/** The answer, or undefined where the provider says 404: for lookups and deletes, to which absence is an answer. */
+/** Resolves to undefined if the provider responds with 404. */
 export async function orAbsent<T>(answer: Promise<T>): Promise<T | undefined> {
   try {
     return await answer;

@@ -1,11 +1,11 @@
 import type { z } from 'zod';
 
-/** An answer that could be read, or one sentence on why not; the sentence names fields and kinds, never a value. */
+/** On failure, `wrong` describes the problem using field names and types, never values. */
 export type ParsedAnswer<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly wrong: string };
 
 const issuesNamed = 3;
 
-/** Judges the text of a successful answer by the request's shape. An empty body is `undefined`, which `z.unknown()` takes. */
+/** Validates a response body against a schema. An empty body parses as `undefined`. */
 export function parseAnswer<T>(text: string, shape: z.ZodType<T>): ParsedAnswer<T> {
   const empty = text.trim() === '';
   const json = empty ? { value: undefined } : jsonOf(text);

@@ -1,16 +1,11 @@
-/** Bytes of one answer after decompression. The largest list page asked for is far below it. */
+/** Measured after decompression. Far above the largest list page that any adapter requests. */
 export const answerLimit = 8 * 1024 * 1024;
 
-/** The answer is longer than {@link answerLimit}. */
 export class AnswerTooLarge extends Error {
   override readonly name = 'AnswerTooLarge';
 }
 
-/**
- * An answer's body as text, read as a stream so that a provider gone mad cannot fill the memory.
- *
- * @throws AnswerTooLarge when more than `limit` bytes come; whatever the connection throws when it breaks.
- */
+/** Streams the body into a string, with a size limit to bound memory use. @throws ResponseTooLarge above `limit` bytes, or the network error. */
 export async function readBody(response: Response, limit = answerLimit): Promise<string> {
   if (response.body === null) return '';
   const decoder = new TextDecoder();

@@ -12,7 +12,7 @@ import { type Attempt, exchange } from './exchange.ts';
 import { nextStep } from './retry.ts';
 import { wireBody } from './wire-body.ts';
 
-/** Thirty seconds a request including its body, four retries from half a second on. */
+/** The timeout covers one attempt, including reading the body. */
 export const httpDefaults = { timeoutMs: 30_000, retries: 4, retryBaseMs: 500 } as const;
 
 /** The pause proposed to a caller that has no back-off of its own. */
@@ -21,31 +21,29 @@ const busyPauseMs = 20_000;
 export interface ProviderHttpOptions {
   readonly adapter: string;
   readonly baseUrl: string;
-  /** Headers that every request carries, the credential among them. */
+  /** Headers for every request, including the credential. */
   readonly authorize: Readonly<Record<string, string>>;
-  /** Named when the provider refuses the credential. */
+  /** Named in authentication errors. */
   readonly credential?: CredentialSpec | undefined;
   readonly guard: WriteGuard;
-  /** Masks secrets; must know the credential as well. */
+  /** Must mask the credential as well as other secrets. */
   readonly redact: (text: string) => string;
   readonly clock: Clock;
   readonly timeoutMs?: number | undefined;
   readonly retries?: number | undefined;
   readonly retryBaseMs?: number | undefined;
-  /** 0 to 1, spreads the waits; absent: every wait has its full length. */
+  /** Jitter source, from 0 to 1. Omit to disable jitter. */
   readonly random?: (() => number) | undefined;
   readonly fetch?: typeof fetch | undefined;
-  /** Aborts after so many milliseconds; tests supply one they fire themselves. */
+  /** Creates the timeout signal. Tests replace it to trigger timeouts. */
   readonly deadline?: ((ms: number) => AbortSignal) | undefined;
 }
 
 /**
- * The one HTTP client. Retries by class ({@link nextStep}), judges the guard before every attempt of anything but a GET,
- * follows no redirect, and lets no provider's text out unmasked.
- *
- * Errors carry `details` { adapter, method, path, status?, exists?, at?, busy? }. A provider that is still busy after the retries is
- * PROVIDER_AGAIN with `busy`: the caller requeues the job. PROVIDER_TIMEOUT is never retried: the request may
- * still be performed, and the read that follows tells.
+ * The HTTP client for all adapters. It retries according to {@link nextStep}, checks the write guard before each non-GET attempt, never
+ * follows redirects, and redacts provider error text.
+ * Errors have `details` { adapter, method, path, status?, exists?, at?, busy? }. A provider that is still busy after the retries causes
+ * PROVIDER_AGAIN with `busy`, and the caller requeues the job. PROVIDER_TIMEOUT is never retried, because the request may still take effect.
  */
 export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
   const { adapter, guard, clock, redact } = options;
@@ -135,5 +133,5 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
 
 const isIdempotent = ({ idempotent, method }: ProviderRequest<unknown>): boolean => idempotent ?? (method !== 'POST' && method !== 'PATCH');
 
-/** With a full stop at its end, so that a hint can follow. */
+/** Adds a final period so that a hint can follow. */
 const sentence = (text: string): string => (text === '' || /[.!?…)]$/.test(text) ? text : `${text}.`);

@@ -1,20 +1,15 @@
 import type { CredentialSpec } from '../../engine/op.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 
-/**
- * The value of a credential that `line` cannot do without.
- *
- * @throws LockkeeperError PROVIDER_AUTH when it is missing, blank, or holds a character no header can carry. The value is never shown.
- */
+/** @throws LockkeeperError PROVIDER_AUTH if the credential is missing, blank or not valid in a header. The error never includes the value. */
 export function requireCredential(spec: CredentialSpec, values: Readonly<Record<string, string>>, line: string): string {
   const value = Object.hasOwn(values, spec.variable) ? values[spec.variable] : undefined;
   if (value === undefined || value.trim() === '') throw unusable(spec, line, 'is not set');
-  // A line break copied along with a token is the usual case; fetch would answer with an error that quotes the header.
+  // Usually a newline pasted with the token. Caught here because fetch's own error would quote the header.
   if (!/^[\x21-\x7e]+$/.test(value)) throw unusable(spec, line, 'holds blanks, line breaks or other characters that no token has');
   return value;
 }
 
-/** Where a person gets a credential, as a sentence. */
 export const whereFrom = ({ variable, createAt }: CredentialSpec): string =>
   createAt === undefined ? `Store it as ${variable} where the secrets of this environment lie.` : `Create one at ${createAt}.`;
 

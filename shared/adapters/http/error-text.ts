@@ -1,16 +1,15 @@
 import { replaceInvisible } from '../../errors/invisible.ts';
 
-/** Characters of a provider's text that are kept. */
+/** Maximum length in characters. */
 export const errorTextLimit = 500;
 
-/** Fields in which providers put what a person should read. */
+/** JSON fields in which providers put error messages. */
 const spokenFields = new Set(['code', 'message', 'long_message', 'error', 'errors', 'detail', 'error_description']);
 const deepest = 4;
 
 /**
- * A provider's error body, as far as people may see it. Masked before it is flattened, so that a secret that spans lines is found,
- * and again afterwards, because dropping a control character can join the halves of one; only then cut, so that no half of a
- * secret stands at the end.
+ * Makes a provider's error body safe to display. Redacts before flattening, to catch multi-line secrets, and again afterwards, because
+ * removing a control character can join a split secret. Truncates last so that no partial secret remains.
  */
 export function errorText(body: string, redact: (text: string) => string): string {
   const spoken = sentences(body).map(redact).join(': ');
@@ -34,7 +33,7 @@ function spokenIn(node: unknown, depth: number): string[] {
   return Object.entries(node).flatMap(([name, value]) => (spokenFields.has(name) ? spokenIn(value, depth - 1) : []));
 }
 
-/** One line without control and formatting characters: neither a terminal nor a reader is to be fooled. */
+/** Collapses to one line and strips control and formatting characters, to prevent terminal injection and spoofing. */
 function flatten(text: string): string {
   return replaceInvisible(text.replace(/\s+/g, ' '), () => '').trim();
 }

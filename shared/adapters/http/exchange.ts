@@ -2,12 +2,12 @@ import { LockkeeperError } from '../../errors/error.ts';
 import { AnswerTooLarge, readBody } from './body.ts';
 import type { WireBody } from './wire-body.ts';
 
-/** What came of sending a request once. */
+/** The outcome of sending a request once. */
 export type Attempt =
   | { readonly kind: 'answered'; readonly status: number; readonly retryAfter: string | null; readonly text: string }
   | { readonly kind: 'timed-out' }
   | { readonly kind: 'too-large' }
-  /** The connection could not be made or broke; `why` is the system's code, such as ECONNRESET. */
+  /** A network failure. `why` is the system error code, such as ECONNRESET. */
   | { readonly kind: 'broken'; readonly why: string };
 
 export interface Sending {
@@ -17,9 +17,8 @@ export interface Sending {
 }
 
 /**
- * Sends a request once and reads the whole answer before `deadline` aborts. Follows no redirect: the credential stays with its host.
- *
- * @throws LockkeeperError what `send` throws on purpose: an address that may not be reached.
+ * Sends a request once and reads the response before `deadline`. Redirects are not followed, so credentials never reach another host.
+ * @throws LockkeeperError if `send` rejects the address.
  */
 export async function exchange(url: URL, sending: Sending, deadline: AbortSignal, send: typeof fetch): Promise<Attempt> {
   try {
@@ -44,7 +43,7 @@ export async function exchange(url: URL, sending: Sending, deadline: AbortSignal
   }
 }
 
-/** The code alone: fetch's messages may quote a header or a host. */
+/** Returns only the error code, because fetch's messages can quote headers or hosts. */
 function systemCode(thrown: unknown): string {
   const cause = thrown instanceof Error ? thrown.cause : undefined;
   const code = typeof cause === 'object' && cause !== null && 'code' in cause ? cause.code : undefined;

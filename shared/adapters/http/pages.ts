@@ -9,10 +9,9 @@ export interface Page<T> {
 const mostPages = 1_000;
 
 /**
- * Every item of a paged list, each id once. The list ends where no next page is named, where a page brings nothing new, and
- * where a cursor comes a second time: some providers name a next page for ever.
- *
- * @throws LockkeeperError PROVIDER_RESPONSE after 1,000 pages. A cut list would make what exists look absent.
+ * Collects all items, deduplicated by id. Also stops at a page with no new items or a repeated cursor, because some providers always return a
+ * cursor.
+ * @throws LockkeeperError PROVIDER_RESPONSE after 1,000 pages, since a truncated list would make resources look deleted.
  */
 export async function everyPage<T>(list: string, idOf: (item: T) => string, fetchPage: (cursor: string | undefined) => Promise<Page<T>>): Promise<T[]> {
   const items = new Map<string, T>();

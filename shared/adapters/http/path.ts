@@ -1,10 +1,9 @@
 import { LockkeeperError } from '../../errors/error.ts';
 
 /**
- * Builds a request path whose parts are escaped one by one, so that an id from a ledger or a plan can never reach another resource.
- *
+ * Builds a request path, escaping each value so that an id cannot address another resource.
  * @example path`/projects/${project}/branches/${branch}`
- * @throws LockkeeperError PROVIDER_INVALID when a part is empty, `.` or `..`: such a path would name the parent, and a DELETE the collection.
+ * @throws LockkeeperError PROVIDER_INVALID if a value is empty, `.` or `..`, which could make a DELETE target the whole collection.
  */
 export function path(fixed: TemplateStringsArray, ...parts: readonly string[]): string {
   return fixed.reduce((built, text, index) => built + segment(parts[index - 1] ?? '') + text);

@@ -14,15 +14,11 @@ export type Resolve = (hostname: string, answer: (error: NodeJS.ErrnoException |
 const systemResolve: Resolve = (hostname, answer) => systemLookup(hostname, { all: true }, answer);
 
 /**
- * A `fetch` for addresses that a plan names: it connects to public ones alone.
- *
- *     name ─▶ one lookup ─▶ every address judged ─▶ the connection is made to one of exactly these
- *
- * The lookup is that of the connection itself, so no second one can answer otherwise (DNS rebinding). One bad address among several refuses
- * the name. A connection that is kept was judged when it was made. Redirects are answers like others: they are not followed.
- *
- * @param judge says why an address may not be reached; tests let one pass, to see what is sent there.
- * @param proxies through a proxy the same holds: the name is resolved and checked here.
+ * A `fetch` for URLs from a plan, which connects to public addresses only and does not follow redirects.
+ * The check runs inside the connection's own DNS lookup, which prevents DNS rebinding. A host is rejected if any of its addresses is not
+ * public.
+ * @param checkAddress returns the reason an address is blocked. Tests override it.
+ * @param proxies with a proxy, the host is still resolved and checked here.
  * @throws LockkeeperError POLICY_DENIED
  */
 export function publicFetch(resolve: Resolve = systemResolve, judge = notPublic, proxies?: ProxySettings): typeof fetch {
@@ -48,7 +44,7 @@ async function proxied(proxy: URL, url: URL, lookup: LookupFunction, signal: Abo
     const found = await new Promise<LookupAddress[]>((resolve, reject) =>
       lookup(url.hostname.replace(/^\[|\]$/g, ''), { all: true }, (error, all) => (error ? reject(error) : resolve(all as LookupAddress[]))),
     );
-    // Many proxies have no IPv6 route. The lookup never answers with an empty list.
+    // Prefer IPv4, because many proxies have no IPv6 route. The list is never empty.
     const { address } = found.find(({ family }) => family === 4) ?? (found[0] as LookupAddress);
     const socket = await tunnel(proxy, url, address, signal);
     return { createConnection: () => socket, defaultPort: url.protocol === 'https:' ? 443 : 80 };

@@ -1,9 +1,6 @@
 import { LockkeeperError } from '../../errors/error.ts';
 
-/**
- * Awaits the create of one resource and marks every conflict as "exists" (`details.exists`): it was plainly refused, so what
- * is there is not ours, whatever words the provider found.
- */
+/** Sets `details.exists` on any conflict from a create request, which tells the engine that this request did not create the resource. */
 export async function refusedAsExisting<T>(create: Promise<T>): Promise<T> {
   try {
     return await create;

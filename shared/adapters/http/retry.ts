@@ -1,25 +1,23 @@
-/** The longest a request waits in place; whatever takes longer comes back as a delayed message. */
+/** Longest in-process wait. Longer waits requeue the job with a delay. */
 export const longestWaitMs = 2_000;
-/** A provider that asks for more than a day is taken to ask for a day. */
+/** Cap on `Retry-After`. */
 const longestPauseMs = 24 * 60 * 60 * 1_000;
 
 export interface RetryPolicy {
   /** Attempts after the first. */
   readonly retries: number;
-  /** The first wait in milliseconds; each further one is twice as long, up to {@link longestWaitMs}. */
+  /** Initial backoff. Doubles with each retry, up to {@link longestWaitMs}. */
   readonly baseMs: number;
-  /** 0 (inclusive) to 1: spreads each wait over the upper half of its length. */
+  /** Jitter source in [0, 1). Scales each wait to between 50% and 100%. */
   readonly random: () => number;
 }
 
-/** How an attempt failed, as far as trying again is concerned. */
 export interface FailedAttempt {
-  /** Absent for a connection that broke before the answer was complete. */
+  /** Undefined after a network error. */
   readonly status?: number;
   /** The provider says that it is busy and did nothing, whatever the status. */
   readonly busy?: boolean;
   readonly retryAfter?: string | null;
-  /** May the request be performed twice without harm? */
   readonly idempotent: boolean;
   /** 0 for the first attempt. */
   readonly attempt: number;
@@ -28,9 +26,9 @@ export interface FailedAttempt {
 export type NextStep = { readonly step: 'wait'; readonly ms: number } | { readonly step: 'again'; readonly at: number } | { readonly step: 'give-up' };
 
 /**
- * What follows a failed attempt. After 429 and 423 every request may go again, since nothing was done. 502, 503, 504 and a broken
- * connection leave that open: only an idempotent one may. 500 never: it tends to come back, and nobody knows what was done.
- * A `Retry-After` above two seconds is handed to the caller as an instant (`at`, epoch ms), whatever retries are left.
+ * Decides whether to retry. Any request may be retried after 429 or 423, which have no effect. After 502, 503, 504 or a network error, only
+ * idempotent requests are. A 500 is never retried: it tends to recur and its effect is unknown.
+ * A `Retry-After` above two seconds returns `again` with a time in epoch ms, even if no retries remain.
  */
 export function nextStep(failed: FailedAttempt, policy: RetryPolicy, now: number): NextStep {
   if (!mayRepeat(failed)) return { step: 'give-up' };
@@ -50,7 +48,7 @@ function mayRepeat({ status, busy, idempotent }: FailedAttempt): boolean {
 export function retryAfterMs(header: string | null, now: number): number | undefined {
   const text = header?.trim() ?? '';
   if (/^\d+$/.test(text)) return Math.min(Number(text) * 1_000, longestPauseMs);
-  // The weekday guards against Date.parse, which reads dates into almost anything.
+  // Require a weekday, because Date.parse accepts almost any text.
   const date = /^[A-Z][a-z]{2,8}, /.test(text) ? Date.parse(text) : Number.NaN;
   return Number.isNaN(date) ? undefined : Math.min(Math.max(date - now, 0), longestPauseMs);
 }

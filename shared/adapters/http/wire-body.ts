@@ -1,6 +1,5 @@
 import type { ProviderRequest } from '../../engine/op.ts';
 
-/** A body as it goes over the wire. */
 export interface WireBody {
   readonly type: string;
   readonly text: string;
@@ -8,7 +7,7 @@ export interface WireBody {
 
 type Bodied = Pick<ProviderRequest<unknown>, 'body' | 'encoding' | 'contentType'>;
 
-/** What is sent of a request's body: JSON, or a form in which `a: { b: [c] }` reads `a[b][0]=c`. Nothing where there is none. */
+/** Encodes the body as JSON or as a form, where `a: { b: [c] }` becomes `a[b][0]=c`. */
 export function wireBody({ body, encoding = 'json', contentType }: Bodied): { readonly body?: WireBody } {
   if (body === undefined) return {};
   if (encoding === 'json') return { body: { type: contentType ?? 'application/json', text: JSON.stringify(body) } };

@@ -14,7 +14,7 @@ import { invalid, oneValue } from '../param.ts';
 import { filled, judgePlaceholders } from './placeholders.ts';
 import { connectionOf, isSeen, providerOf, verify } from './verify.ts';
 
-/** A text without a secret in it: neither `secret` nor `keep` is a form it takes. */
+/** Accepts a literal, template or `from` reference, but not `secret` or `keep`. */
 const open = <T extends z.ZodType>(literal: T) => z.union([literal, templateText, fromForm]);
 const markdown = z.string().trim().min(1);
 
@@ -40,10 +40,7 @@ const params = z.strictObject({
 
 const texts = ['title', 'instructions', 'undo'] as const;
 
-/**
- * `manual.step`: something only a person can do. Lockkeeper shows the instructions, waits without running anything, and goes on when the
- * step is confirmed. No outputs: lines that need it name it in `depends_on`.
- */
+/** `manual.step`: shows instructions and waits until a user confirms them. It has no outputs, so other lines refer to it with `depends_on`. */
 export const step: Op<undefined> = {
   ...noResource,
   adapter: 'manual',
@@ -73,11 +70,11 @@ function defaults(given: Params): Params {
   return given;
 }
 
-/** One change, whatever is done already: the engine judges that by what it remembers. Each attribute is what the plan file says of it. */
+/** Always returns one change. The engine decides from the ledger whether the step is already done. */
 function diff(given: ResolvedParams, _reading: Reading<undefined>): readonly ResourceChange[] {
   const title = rendered(given, 'title') ?? '';
   const instructions = isKnown(given) ? { hash: stateDigest({ title, instructions: rendered(given, 'instructions') ?? '' }) } : {};
-  // How it is looked at is nothing that anybody does.
+  // `verify` is not part of the user's task, so the diff omits it.
   const told = leaves(given).filter(({ path }) => !path.startsWith('verify'));
   const fields = told.map(({ path, value }) => ({
     path,
@@ -99,7 +96,7 @@ function stepOf(given: ResolvedParams): Step {
   return { title: rendered(given, 'title') ?? '', instructions: rendered(given, 'instructions') ?? '', ...(undo === undefined ? {} : { undo }) };
 }
 
-/** A text with its variables put in. What is not known yet stands there as the engine marks it. */
+/** Substitutes `vars` into the text. Pending values keep the engine's placeholder. */
 function rendered(given: ResolvedParams, name: (typeof texts)[number]): string | undefined {
   const text = oneValue(given, name);
   if (text === undefined) return undefined;

@@ -14,7 +14,6 @@ import { known } from '../param.ts';
 
 const field = z.string().min(1).refine(isField, 'a field is a name, or a pointer such as `/data/id` (RFC 6901)');
 
-/** Where a step can be seen to be done: one GET of an API that `providers.manual` describes. */
 export const verify = z
   .strictObject({
     api: z.string().min(1).describe('The API, by its name under `providers.manual`.'),
@@ -26,17 +25,17 @@ export const verify = z
     'Where it can be seen: `{ api, path, match, absent_status }`. The step counts as done when a GET succeeds and every field of `match` has its value; 404, or a status of `absent_status`, means not yet. It is looked at again with every run.',
   );
 
-/** The block narrowed to the API that is looked at; nothing where the line looks at none. */
+/** Narrows the provider block to the `verify` API. Empty if the line has no `verify`. */
 export function providerOf(blocks: ProviderBlock, { verify: look }: Params, variableOf: (name: string) => string | undefined): ProviderBlock {
   return isPlainMap(look) ? providerFor(blocks, look as Params, variableOf, 'manual') : {};
 }
 
-/** A step that is not looked at has nowhere to ask. */
+/** A step without `verify` sends no requests, so it gets a dummy URL. */
 export function connectionOf(narrowed: ProviderBlock, credential: (spec: CredentialSpec) => string): Connection {
   return Object.keys(narrowed).length === 0 ? { baseUrl: 'https://nowhere.invalid', headers: {} } : connection(narrowed, credential);
 }
 
-/** Whether the API shows the step as done; undefined where the line does not say how to look. */
+/** Whether the API shows the step as done. Undefined if the line has no `verify`. */
 export async function isSeen(given: ResolvedParams, call: OpCall): Promise<boolean | undefined> {
   const look = given['verify'] as ResolvedParams | undefined;
   if (look === undefined) return undefined;

@@ -1,4 +1,4 @@
-/** What Neon answers, as far as it is read here (API v2, `/projects/{id}/branches…`). */
+/** Schemas for the parts of Neon API v2 responses that the adapter uses. */
 import { z } from 'zod';
 
 export const branchRecord = z.object({

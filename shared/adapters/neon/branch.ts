@@ -14,7 +14,7 @@ import { checkPassword, reservedBranchWarning, secureBranch } from './password.t
 import { baseUrl, credential, type NeonCall, projectOf, provider } from './provider.ts';
 import { createBranch, deleteBranch, findBranch, listBranches } from './requests.ts';
 
-/** What a read found: the branch, or the one a new branch would grow from; neither while the parent's name is pending. */
+/** The existing branch, or the parent for a new one. Both are absent while the parent's name is pending. */
 interface LiveBranch {
   readonly branch?: BranchRecord;
   readonly parent?: BranchRecord;
@@ -28,9 +28,8 @@ const keyPrefix = 'branch:';
 const keyOf = (name: string): string => keyPrefix + name;
 
 /**
- * `neon.branch`: a database branch with one endpoint that takes writes. The parent counts at the create only: a branch that
- * exists under another one is unchanged, because Neon cannot move it. The project's default, root and protected branches can
- * be used by a line and are never deleted.
+ * `neon.branch`: a database branch with one read-write endpoint. `parent` applies only on creation, because Neon cannot move a branch. Lines
+ * may use default, root and protected branches, which are never deleted.
  */
 export const branch: Op<LiveBranch> = {
   adapter: 'neon',
@@ -86,7 +85,7 @@ async function read(params: Parameters<Op['read']>[0], call: OpCall): Promise<Re
   if (found && found.parent_id !== parent?.id) return readExisting(params, found, branches, call);
   if (parent === undefined) return { resources: [], outputs: {}, live: {} };
   const selection = selectionOf(params);
-  // A new branch copies its parent's databases and roles, so a typing error shows before anything is created.
+  // A new branch copies its parent's databases and roles, so checking the parent catches typos early.
   if (selection?.database || selection?.role) await resolveSelection(call, parent, selection);
   return { resources: [], outputs: {}, live: { parent, ancestors: lineageOf(branches, parent.id), ...(found ? { unfinished: found } : {}) } };
 }
@@ -147,7 +146,7 @@ function create(name: string, parent: BranchRecord | undefined, call: NeonCall):
   return refusedAsExisting(createBranch(call, name, parent.id));
 }
 
-/** Looks before it deletes: a branch that became the default or was protected since is somebody's by now. */
+/** Rereads the branch first, in case it has since become protected or the default. */
 async function destroy(resource: LiveResource, call: NeonCall): Promise<void> {
   const found = await findBranch(call, resource.id);
   if (found === undefined) return;
@@ -174,7 +173,6 @@ function resourceOf(found: BranchRecord): LiveResource {
 const hashOf = (name: string, parentId: string | undefined): string => stateDigest({ name, parent_id: parentId ?? null });
 const labelOf = (name: string): string => `Neon branch ${name}`;
 
-/** Not known yet. `keep` has no meaning for a parent. */
 function isOpen(wanted: Value): boolean {
   if (wanted.kind === 'keep') throw invalid('`parent` cannot be `keep`: leave it out to grow from the default branch.');
   return wanted.kind !== 'known';

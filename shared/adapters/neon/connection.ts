@@ -10,7 +10,7 @@ import { connectionUriOf, listDatabases, listEndpoints, listRoles } from './requ
 /** The database that Neon creates with a project. */
 const usualDatabase = 'neondb';
 
-/** The line's `database` and `role`, where it names them. */
+/** The line's optional `database` and `role`. */
 export interface Selection {
   readonly database?: string | undefined;
   readonly role?: string | undefined;
@@ -21,7 +21,7 @@ export interface Login {
   readonly password: string;
 }
 
-/** Undefined while one of them waits for another line. */
+/** Returns undefined while either value is waiting for another line's output. */
 export function selectionOf(params: ResolvedParams): Selection | undefined {
   const [database, role] = [oneValue(params, 'database'), oneValue(params, 'role')];
   if (database?.kind === 'keep' || role?.kind === 'keep') throw invalid('`database` and `role` cannot be `keep`: leave them out to use the defaults.');
@@ -48,7 +48,7 @@ function requireAmong(found: readonly { readonly name: string }[], kind: string,
     throw invalid(`Neon branch \`${branch.name}\` has no ${kind} \`${wanted}\`. Its ${kind}s: ${names.slice(0, 20).join(', ') || 'none'}.`);
 }
 
-/** A branch's outputs and the login in them. A branch without an endpoint or a database gives the outputs it can. */
+/** Returns the branch's outputs and login. Outputs are partial if the branch has no endpoint or database. */
 export async function connectionOf(call: NeonCall, branch: BranchRecord, wanted: Selection): Promise<{ outputs: Outputs; login?: Login }> {
   const endpoints = await listEndpoints(call, branch.id);
   const endpoint = endpoints.find(({ type }) => type === 'read_write') ?? endpoints[0];

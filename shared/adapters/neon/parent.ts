@@ -1,12 +1,7 @@
 import { invalid } from '../param.ts';
 import type { BranchRecord } from './answers.ts';
 
-/**
- * The branch a new one grows from: the one named or with that id; without a name the one called `main`, else the project's
- * default branch, else its root.
- *
- * @throws LockkeeperError PARAM_INVALID when no branch fits.
- */
+/** Finds the parent by name or id. Defaults to `main`, then the default branch, then the root. @throws LockkeeperError PARAM_INVALID if there is no match. */
 export function parentOf(branches: readonly BranchRecord[], wanted: string | undefined): BranchRecord {
   const parent =
     wanted === undefined

@@ -52,7 +52,10 @@ async function sharedWith(call: NeonCall, ancestors: readonly BranchRecord[], { 
   return undefined;
 }
 
-/** Checks an existing branch. An inherited password is reset if the branch was created with that promise; otherwise it may be in use, and is a warning. */
+/**
+ * Checks an existing branch for an inherited password. Returns `reset` if Lockkeeper marked the branch for a reset on creation. Otherwise only
+ * warns, since the password may be in use.
+ */
 export async function checkPassword(
   call: NeonCall,
   branch: BranchRecord,

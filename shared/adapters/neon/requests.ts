@@ -20,7 +20,7 @@ import {
 } from './answers.ts';
 import { type NeonCall, projectOf } from './provider.ts';
 
-/** Branches a page; Neon allows up to 10,000. */
+/** Neon allows up to 10,000. */
 const pageSize = 1_000;
 
 export function listBranches(call: NeonCall): Promise<BranchRecord[]> {
@@ -51,13 +51,13 @@ export async function isMarkedForReset(call: NeonCall, { id, name }: BranchRecor
   return annotation?.value?.[resetMark] === sha256(name);
 }
 
-/** Creates a branch with one endpoint that takes writes. Not sent twice by the client: Neon knows no idempotency key. */
+/** Creates a branch with a read-write endpoint. Not safe to resend, because Neon has no idempotency keys. */
 export async function createBranch(call: NeonCall, name: string, parentId: string): Promise<BranchRecord> {
   const body = { branch: { name, parent_id: parentId }, endpoints: [{ type: 'read_write' }], annotation_value: { [resetMark]: sha256(name) } };
   return (await call.http.send({ method: 'POST', path: path`/projects/${projectOf(call)}/branches`, body, answer: oneBranch })).branch;
 }
 
-/** Absent is success. */
+/** Succeeds if the branch is already deleted. */
 export async function deleteBranch(call: NeonCall, id: string): Promise<void> {
   await orAbsent(call.http.send({ method: 'DELETE', path: path`/projects/${projectOf(call)}/branches/${id}`, answer: z.unknown() }));
 }

@@ -13,7 +13,7 @@ const stackName = z
     /^(?:[A-Za-z0-9_][A-Za-z0-9_.-]{0,99}\/){0,2}[A-Za-z0-9_][A-Za-z0-9_.-]{0,99}$/,
     invalidName('a stack is named as in `dev`, `acme/dev` or `acme/shop/dev`: letters, digits, `.`, `_` and `-`'),
   );
-/** Pulumi takes what begins with a dash for an option, and a name without a colon for one of the project. */
+/** Pulumi would parse a leading dash as an option. Keys without a colon belong to the project's namespace. */
 const configName = z
   .string()
   .regex(/^[A-Za-z0-9_][A-Za-z0-9_.-]{0,199}(?::[A-Za-z0-9_][A-Za-z0-9_.-]{0,199})?$/, 'a name is written as in `size` or `aws:region`');
@@ -35,8 +35,8 @@ const params = z.strictObject({
 });
 
 /**
- * `pulumi.stack`: one stack of a Pulumi project, with the backend and the credentials that policy gives its environment. Pulumi itself runs
- * elsewhere: the engine takes from here which stack is meant.
+ * `pulumi.stack`: one Pulumi stack, using the backend and credentials that the policy sets for its environment. This op only describes the
+ * stack; a tool job runs Pulumi.
  */
 export const stack: Op<undefined> = {
   ...noResource,

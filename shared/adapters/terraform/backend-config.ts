@@ -13,8 +13,8 @@ const settings = z.record(z.string().regex(/^[a-z][a-z0-9_]*$/, 'write the name 
 export const backendConfigParam = z.union([relativeFile, settings, z.array(z.union([relativeFile, settings]))]);
 
 /**
- * A line's `backend_config`, and its part of the stack's identity. A secret counts by its address, so rotating it changes no identity.
- *
+ * Returns `backend_config` and its contribution to the stack's identity. Secrets contribute their reference, so rotation does not change the
+ * identity.
  * @throws LockkeeperError PARAM_INVALID
  */
 export function backendGiven(given: ResolvedParams): Pick<StackLine, 'backend'> & { readonly id?: string } {

@@ -39,10 +39,7 @@ const params = z.strictObject({
     .meta({ description: 'The outputs of the root that other lines may use. Each is as sensitive as the root declares it.' }),
 });
 
-/**
- * `terraform.root`: one root module of Terraform or OpenTofu, with the backend that the root declares. The tool itself runs elsewhere: the engine
- * takes from here which stack is meant.
- */
+/** `terraform.root`: one Terraform or OpenTofu root module, using the backend it declares. This op only describes the stack; a tool job runs the tool. */
 export const root: Op<undefined> = {
   ...noResource,
   adapter: 'terraform',

@@ -5,11 +5,7 @@ import { createDeployment, type Deployment } from './deployment.ts';
 import { findProject, type GitLink } from './project.ts';
 import { projectOf } from './provider.ts';
 
-/**
- * Starts a build of a commit from the repository the project is linked to. Needs two requests: the link, then the build.
- *
- * @throws LockkeeperError PROVIDER_INVALID when the project is linked to no repository.
- */
+/** Starts a build of the commit from the project's linked repository. @throws LockkeeperError PROVIDER_INVALID if no repository is linked. */
 export async function startBuild(call: OpCall, target: string, sha: string = call.context.sha): Promise<Deployment> {
   const project = await findProject(call, projectOf(call));
   if (!project.link) {
@@ -21,7 +17,7 @@ export async function startBuild(call: OpCall, target: string, sha: string = cal
   }
   const gitSource = { ...sourceOf(project.link), ref: call.context.branch, sha };
   const custom = await requireCustomEnvironment(call, target);
-  // A preview is what Vercel builds when no target is named.
+  // Vercel builds a preview if no target is given.
   return createDeployment(call, {
     name: project.name,
     project: project.id,

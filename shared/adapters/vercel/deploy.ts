@@ -26,9 +26,8 @@ import { customEnvironment, targetOf, usualTarget } from './target.ts';
 type Live = { readonly newest?: Deployment };
 
 /**
- * `vercel.deploy`: the deployment of the run's commit. One that exists is watched, else one is started; nothing waits in place,
- * `apply` comes back until it is ready. A deployment still being built counts as "to be created": there is nothing to use yet.
- * Destroy does nothing: a deployment is a record of what was online, and Vercel keeps or expires it by its own rules.
+ * `vercel.deploy`: deploys the run's commit, reusing an existing deployment if there is one. The job is requeued until the build is ready, and
+ * an unfinished build is planned as a create. Destroy does nothing, leaving deployments to Vercel's retention policy.
  */
 export const deploy: Op<Live> = {
   adapter: 'vercel',
@@ -83,7 +82,7 @@ async function apply(target: string, { live, resources, outputs }: Reading<Live>
     const ours = isAskedFor(newest, call) && changes.some((change) => change.kind === 'create');
     return { done: true, resources, created: ours ? [keyOf(target, call.context.sha)] : [], outputs };
   }
-  // Vercel's own build that failed is tried once more; one that was asked for is not, or a broken commit would be built for ever.
+  // Retry a failed build only if Vercel started it. Retrying our own would rebuild a broken commit forever.
   if (newest !== undefined && isFailed(newest) && isAskedFor(newest, call)) throw deploymentFailed(newest);
   const watched = newest === undefined || isFailed(newest) ? await startBuild(call, target) : newest;
   return stillBuilding(watched, call.now());

@@ -9,7 +9,7 @@ import { projectOf, teamQuery, type VercelCall } from './provider.ts';
 /** The `meta` key on builds that Lockkeeper starts. Its value is the run's commit. */
 const startedForKey = 'lockkeeperCommit';
 
-/** A deployment, out of a list (`uid`, `created`) or asked for alone (`id`, `createdAt`). Its target is null for a preview. */
+/** Normalizes the list format (`uid`, `created`) and the single format (`id`, `createdAt`). A null target means preview. */
 const deploymentRecord = z
   .object({
     uid: z.string().optional(),
@@ -62,7 +62,6 @@ export const isCanceled = (deployment: Deployment): boolean => deployment.state 
 export const isSkipped = (deployment: Deployment): boolean => isCanceled(deployment) && /ignored build|affect/i.test(deployment.reason ?? '');
 export const isFailed = (deployment: Deployment): boolean => failedStates.has(deployment.state);
 
-/** Where a deployment answers, and its id. */
 export const outputsOf = (deployment: Deployment): Outputs => ({
   deployment_id: deployment.id,
   ...(deployment.url === undefined ? {} : { preview_url: `https://${deployment.url}` }),
@@ -71,10 +70,7 @@ export const outputsOf = (deployment: Deployment): Outputs => ({
 /** Whether Lockkeeper started the build for the run's commit. Vercel's `source` field is only a guess (V16). */
 export const isAskedFor = (deployment: Deployment, call: OpCall): boolean => deployment.startedFor === call.context.sha;
 
-/**
- * The outputs with the address Vercel gives the branch, which stays over its commits (V15). A list may leave it out: then the one deployment
- * is asked for. Where Vercel gives none, there is none.
- */
+/** Adds the branch's stable URL, if it has one (V15). Fetches the deployment when the list response omits the alias. */
 export async function withBranchUrl(outputs: Outputs, listed: Deployment, call: VercelCall): Promise<Outputs> {
   const alias = listed.branchAlias ?? (await findDeployment(call, listed.id))?.branchAlias;
   return alias === undefined ? outputs : { ...outputs, branch_url: `https://${alias}` };
@@ -87,10 +83,7 @@ export const deploymentFailed = (deployment: Deployment): LockkeeperError =>
     details: { adapter: 'vercel', deployment: deployment.id },
   });
 
-/**
- * Deployments of one commit for one target, newest first. Where an answer names commit and target they are judged again:
- * somebody else's deployment would be taken for ours if the filter were ignored.
- */
+/** Lists a commit's deployments for a target, newest first. Filters again locally in case Vercel ignores the query filter. */
 export async function deploymentsOf(call: VercelCall, sha: string, target: string): Promise<Deployment[]> {
   return (await listDeployments(call, target, { sha })).filter((found) => (found.sha ?? sha) === sha);
 }
@@ -117,7 +110,7 @@ export function findDeployment(call: Pick<OpCall, 'http' | 'provider'>, id: stri
   return orAbsent(call.http.send({ method: 'GET', path: path`/v13/deployments/${id}`, query: teamQuery(call), answer: deploymentRecord }));
 }
 
-/** Starts a build. Not sent twice by the client: every request is a deployment of its own. */
+/** Starts a build. Not safe to resend, because each request creates a deployment. */
 export function createDeployment(call: OpCall, body: Readonly<Record<string, unknown>>): Promise<Deployment> {
   return call.http.send({
     method: 'POST',
@@ -128,7 +121,7 @@ export function createDeployment(call: OpCall, body: Readonly<Record<string, unk
   });
 }
 
-/** Named among what Vercel tells of the commit; else the one alias that is made from the branch. */
+/** Prefers the alias in the deployment metadata, and falls back to the generated `-git-` alias. */
 function branchAliasOf(meta: Readonly<Record<string, unknown>>, project: string | undefined, aliases: readonly string[]): string | undefined {
   const named = meta['branchAlias'];
   return typeof named === 'string' && named !== '' ? named : aliases.find((alias) => alias.startsWith(`${project}-git-`));
@@ -138,7 +131,7 @@ function commitField(meta: Readonly<Record<string, unknown>> | null | undefined,
   return ['github', 'gitlab', 'bitbucket'].map((host) => meta?.[`${host}Commit${field}`]).find((text) => typeof text === 'string');
 }
 
-/** The answer of a line that polls a build: often while the build is young, then every 15 seconds. */
+/** Schedules the next poll. The interval grows from 2 to 15 seconds with the build's age. */
 export const stillBuilding = ({ id, state, createdAt }: Deployment, now: number): Applied => ({
   done: false,
   seconds: Math.min(Math.max(Math.round((now - createdAt) / 4_000), 2), 15),

@@ -12,12 +12,9 @@ import { createVariables, type RefusedVariable, updateVariable, type VariableWri
 type Written = { readonly write: VariableWrite; readonly record: VariableRecord };
 
 /**
- * Writes what a line's changes say. What is deployed takes the values with the redeploy that follows the run's last write (P8).
- *
- * New variables go into one POST *without* `upsert`: with it, a variable that somebody made since the read would be overwritten
- * in silence. A changed one is a PATCH of the very record that was read: `upsert` finds its record by name, so it would create
- * one, without an intent, where somebody deleted it since, and fail halfway where somebody widened it. The price is one request
- * for every changed value, which are few; the creates of a new preview, which are many, stay one.
+ * Writes the changed variables. They take effect with the redeploy after the run's last write (P8).
+ * Creates share one POST without `upsert`, which would silently overwrite a variable added since the read. Each update is a PATCH by id,
+ * because `upsert` would recreate a deleted variable without an intent, or fail partway if a variable had gained targets.
  */
 export async function applyVariables(
   values: readonly [string, Value][],
@@ -66,7 +63,7 @@ async function create(writes: readonly VariableWrite[], call: OpCall): Promise<W
   throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: 'vercel: some variables were neither created nor refused, says the answer.' });
 }
 
-/** Where one of several creates is refused for the whole request, the others may stand all the same: then "exists" is not certain for any. */
+/** A rejected batch may still have created some variables, so `details.exists` is set only for a batch of one. */
 async function sendCreates(writes: readonly VariableWrite[], call: OpCall): ReturnType<typeof createVariables> {
   try {
     return await createVariables(call, writes);
@@ -87,7 +84,7 @@ const refusesBranch = (text: string): boolean => /production branch|branch.*not.
 const needsSensitive = (text: string, writes: readonly VariableWrite[]): boolean => /\bsensitive\b/i.test(text) && writes.some((write) => !write.sensitive);
 const asSensitive = (write: VariableWrite): VariableWrite => ({ ...write, sensitive: true });
 
-/** Names variables and codes, not what Vercel says about them: its sentences can quote a value. */
+/** Reports variable names and error codes only, because Vercel's messages can quote values. */
 function refusal(refused: readonly RefusedVariable[], written: readonly Written[]): LockkeeperError {
   const taken = refused.every(({ error }) => mentionsExisting(`${error.code} ${error.message ?? ''}`));
   const named = refused.map(({ error }) => `${error.envVarKey ?? error.key ?? 'a variable'} (${/^\w{1,60}$/.test(error.code) ? error.code : 'refused'})`);
@@ -134,7 +131,7 @@ async function patched(record: VariableRecord, write: VariableWrite, call: OpCal
   }
 }
 
-/** The answer to a write may show ciphertext; what was sent is what the value is. A record that came out as `sensitive` stays unreadable. */
+/** Hashes the value that was sent, because the response may contain ciphertext. `sensitive` variables keep their metadata hash. */
 function resourceOf({ write, record }: Written): LiveResource {
   const resource = resourceAt(record, write.place);
   return record.type === 'encrypted' ? { ...resource, hash: sha256(write.value) } : resource;

@@ -5,9 +5,8 @@ import { invalid } from '../param.ts';
 import { isShared, keptHash, keyOf, type LiveVariables, labelOf, readable, sharedRecord, type VariablePlace, type VariableRecord } from './variable.ts';
 
 /**
- * What a line wants of its variables against what is live.
- *
- * @throws LockkeeperError PARAM_INVALID for `keep` on a variable that is not there, PROVIDER_CONFLICT for a record that covers other environments too.
+ * Compares desired and live variables.
+ * @throws LockkeeperError PARAM_INVALID for `keep` on a missing variable; PROVIDER_CONFLICT for a variable shared with other environments.
  */
 export function diffVariables(
   placeFor: (name: string) => VariablePlace,

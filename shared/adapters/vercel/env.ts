@@ -34,9 +34,8 @@ const variableName = z
   .regex(/^[A-Za-z_][A-Za-z0-9_]*$/, { error: 'a variable is named with letters, digits and underscores, and starts with no digit' });
 
 /**
- * `vercel.env`: environment variables of one target, for one branch or all.
- * After the last write of a run, this commit is built again where it was built before (P8). The outputs are those of the commit's
- * deployment, an outside event.
+ * `vercel.env`: environment variables of one target, for one branch or all. After the run's last write, an existing deployment of the commit
+ * is rebuilt (P8). Outputs become available when that deployment is ready.
  */
 export const env: Op<LiveVariables> = {
   adapter: 'vercel',
@@ -91,7 +90,7 @@ function defaults(params: Params, context: ReleaseContext): Params {
   return { values: {}, ...params, target, branch: branchDefault(params, target, context) };
 }
 
-/** Where each name of the line lies. */
+/** Returns a function that qualifies a variable name with the line's target and branch. */
 function placesOf(params: ResolvedParams): (name: string) => VariablePlace {
   const target = keyText(params, 'target');
   const branch = keyText(params, 'branch') || everyBranch;
@@ -101,7 +100,7 @@ function placesOf(params: ResolvedParams): (name: string) => VariablePlace {
 
 const parallelReads = 5;
 
-/** One list; a value that only came as ciphertext is asked for alone, unless it is kept whatever it is. */
+/** Lists the variables, then fetches each value that the list returned encrypted, except `keep` values. */
 async function read(params: ResolvedParams, call: VercelCall): Promise<Reading<LiveVariables>> {
   const values = manyValues(params, 'values');
   const placeFor = placesOf(params);
@@ -138,17 +137,16 @@ async function unsealed(record: VariableRecord, target: string, call: VercelCall
   return isSealed(record) ? alone(record.id, target, call) : record;
 }
 
-/** One record asked for alone: Vercel promises its value in clear there, and may leave the mark out. */
+/** The single-variable endpoint returns plaintext but may omit the `decrypted` flag. */
 async function alone(id: string, target: string, call: VercelCall): Promise<VariableRecord | undefined> {
   const record = await findVariable(call, id);
   return record && (await withCustomTarget(call, target, [{ ...record, decrypted: record.decrypted ?? true }]))[0];
 }
 
 /**
- * By id, or by place for an intent. A record that somebody gave another place is marked so, wherever it lies now: it may be live in
- * production. One that covers further environments beside its own is not handed out for deletion.
- *
- * @throws LockkeeperError PROVIDER_CONFLICT for such a record.
+ * Looks a variable up by id, or by key for an intent. A variable whose name, target or branch has changed is marked `moved`, because
+ * production may now use it.
+ * @throws LockkeeperError PROVIDER_CONFLICT if it is shared with other environments and so must not be deleted.
  */
 async function lookup(resource: Remembered, call: VercelCall): Promise<LiveResource | undefined> {
   const place = placeOf(resource.key);
@@ -162,7 +160,7 @@ async function lookup(resource: Remembered, call: VercelCall): Promise<LiveResou
   return resourceAt(record, place);
 }
 
-/** A variable's value where Vercel shows it, and its type: written by a line it has another. */
+/** Captures a readable value for rollback, along with its type, which a write may change. */
 function capture(key: string, { live }: Reading<LiveVariables>): Previous | undefined {
   const record = live[placeOf(key)?.name ?? ''];
   const secret = record && readable(record);
@@ -179,7 +177,7 @@ async function restore(resource: LiveResource, { secret, form }: Previous, call:
   if (record) await updateVariable(call, record, secret, form?.['type'] === 'plain' ? 'plain' : 'encrypted');
 }
 
-/** What lies in the line's target, for every branch or for its own; variables that Vercel sets by itself left out. */
+/** Lists the target's variables that apply to the line's branch, excluding system variables. */
 async function list(params: ResolvedParams, call: VercelCall): Promise<readonly LiveResource[]> {
   const { target, branch } = placesOf(params)('');
   return (await listVariables(call, target)).flatMap((record) => {
@@ -188,7 +186,7 @@ async function list(params: ResolvedParams, call: VercelCall): Promise<readonly 
   });
 }
 
-/** Nothing is deployed for target development. */
+/** Returns the redeploy group. The development target has no deployments. */
 function groupOf(params: Params, context: ReleaseContext): string | undefined {
   const target = targetOf(params, context);
   return target === 'development' ? undefined : target;

@@ -3,7 +3,7 @@ import type { Params } from '../../plan/types.ts';
 import { everyBranch, isTarget } from './target.ts';
 import { keyOf, placeOf, type VariablePlace } from './variable.ts';
 
-/** One line for each target and branch, which keeps every variable there as it is. The branch is written out: another one has other variables. */
+/** Builds one line per target and branch, with every value set to `keep`. The branch is explicit so that the line means the same variables on any branch. */
 export function keptLines(keys: readonly string[]): readonly AdoptedLine[] {
   const places = keys.flatMap((key) => placeOf(key) ?? []);
   const groups = Map.groupBy(places, ({ target, branch }) => JSON.stringify([target, branch]));

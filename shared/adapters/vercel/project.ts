@@ -3,7 +3,7 @@ import type { OpCall } from '../../engine/op.ts';
 import { path } from '../http/path.ts';
 import { teamQuery } from './provider.ts';
 
-/** The repository a project is built from, with the fields that start a build of it. */
+/** The project's linked repository, with the fields needed to start a build. */
 const repository = z.union([
   z.object({ type: z.enum(['github', 'github-limited']), repoId: z.union([z.number(), z.string()]) }),
   z.object({ type: z.literal('gitlab'), projectId: z.union([z.number(), z.string()]) }),
@@ -12,7 +12,7 @@ const repository = z.union([
 const gitLink = repository.and(z.object({ productionBranch: z.string().nullish() }));
 export type GitLink = z.infer<typeof gitLink>;
 
-/** `accountId` is the owner: a team's id, or the person's. A link of another kind is no link here. */
+/** `accountId` is the owning team or user. Unsupported link types are treated as no link. */
 const projectRecord = z.object({
   id: z.string().min(1),
   name: z.string().min(1),
@@ -29,7 +29,7 @@ export function findProject(call: Pick<OpCall, 'http' | 'provider'>, idOrName: s
   return call.http.send({ method: 'GET', path: path`/v9/projects/${idOrName}`, query: { ...teamQuery(call), ...query }, answer: projectRecord });
 }
 
-/** Project and owner by Vercel's ids: named by id or by name, with a default team or without, one project is one identity. */
+/** Resolves the project and owner ids, so that the identity is the same whether the plan uses names or ids. */
 export async function identity(call: Pick<OpCall, 'http' | 'provider'>): Promise<Record<string, string>> {
   const found = await findProject(call, String(call.provider['project'] ?? ''));
   return { project: found.id, team: found.accountId };

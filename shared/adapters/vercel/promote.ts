@@ -71,7 +71,7 @@ async function read(call: OpCall): Promise<Reading<Release>> {
   const found = await commitBuilds(call, target);
   // Read last: a promotion that the builds show as finished has changed the project's settings by now.
   const project = await findProject(call, projectOf(call), { rollbackInfo: true });
-  // Earlier code stands in only for a commit that Vercel skipped, never for a build that somebody canceled.
+  // Fall back to an earlier commit only if Vercel skipped this one, not if a user canceled its build.
   const builds = found.own.some(isSkipped) ? found.builds : found.own;
   const candidate = builds.find((one) => !isCanceled(one));
   const done = candidate !== undefined && wasPromoted(candidate, project) && !promotesAutomatically(project) && !call.redeployPlanned;

@@ -9,11 +9,10 @@ export const provider = z.strictObject({
   team: z.string().min(1).optional().describe("The team's id or slug; without it the token's default team."),
 });
 
-/** What requests below a project need of a call. */
 export type VercelCall = Pick<OpCall, 'http' | 'provider' | 'identity'>;
 export const projectOf = (call: VercelCall): string => call.identity['project'] ?? '';
 
-/** Vercel takes a team's id and its slug under different names. */
+/** Vercel uses different query parameters for a team id and a slug. */
 export function teamQuery(call: Pick<OpCall, 'provider'>): Record<string, string> {
   const team = call.provider['team'];
   if (team === undefined) return {};

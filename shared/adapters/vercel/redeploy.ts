@@ -1,6 +1,6 @@
 /**
- * A deployment keeps the variables it was built with, so a write needs a newer build. All times are Vercel's own: after a crash or a lost
- * answer, the next attempt finds the build that was started.
+ * A deployment keeps the variables it was built with, so a write needs a newer build. All timestamps come from Vercel, so a retry after a
+ * crash or lost response finds the build that was already started.
  */
 import type { OpCall, Outputs, RedeployStatus, Remembered } from '../../engine/op.ts';
 import { LockkeeperError } from '../../errors/error.ts';
@@ -10,7 +10,7 @@ import { type Deployment, deploymentFailed, deploymentsOfBranch, isAskedFor, isF
 import { isAt, placeOf } from './variable.ts';
 import { findVariable, listVariables } from './variable-requests.ts';
 
-/** Whether a build has taken the written values. Writes nothing. */
+/** Checks whether a deployment includes the written values. Read-only. */
 export async function redeployStatus(written: readonly Remembered[], target: string, call: OpCall): Promise<RedeployStatus> {
   const since = await lastWrite(written, call);
   if (since === undefined) return 'deployed';

@@ -7,16 +7,13 @@ export type Target = (typeof targets)[number];
 
 export const isTarget = (text: unknown): text is Target => targets.some((target) => target === text);
 
-/** Where a run writes when the line does not say: production under `production`, else preview. */
 export const usualTarget = (context: ReleaseContext): 'production' | 'preview' => (context.environment === 'production' ? 'production' : 'preview');
 
-/** The scope of a variable that holds for every branch. */
 export const everyBranch = '*';
 
 /**
- * The built-in target or custom environment that a line writes. It has to stand in the file: which environment a line writes is judged before any reference is resolved.
- *
- * @throws LockkeeperError PARAM_INVALID for a reference, or a name that is none of the three.
+ * Returns the line's target or custom environment. It must be a literal, because policy is checked before references are resolved.
+ * @throws LockkeeperError PARAM_INVALID for a reference or an unknown target.
  */
 export function targetOf(params: Params, context: ReleaseContext): string {
   if (params['custom_environment'] !== undefined) return customTarget(params);
@@ -27,11 +24,7 @@ export function targetOf(params: Params, context: ReleaseContext): string {
   );
 }
 
-/**
- * The branch default: the current one for previews. Only previews differ by branch.
- *
- * @throws LockkeeperError PARAM_INVALID for a branch with another target.
- */
+/** Returns the line's branch, which defaults to the current one for previews. @throws LockkeeperError PARAM_INVALID if a branch is set for another target. */
 export function branchDefault(params: Params, target: string, context: ReleaseContext): Params[string] {
   const written = params['branch'];
   if (target === 'preview') return written === '' ? everyBranch : (written ?? context.branch);

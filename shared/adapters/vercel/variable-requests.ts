@@ -14,7 +14,7 @@ const listing = z.object({
   pagination: z.object({ next: z.number().nullish() }).nullish(),
 });
 
-/** One entry of `failed`: which variable, and Vercel's code for why. */
+/** An entry in the response's `failed` list. */
 const refusedVariable = z.object({
   error: z.object({ code: z.string(), message: z.string().optional(), key: z.string().optional(), envVarKey: z.string().optional() }),
 });
@@ -70,12 +70,11 @@ export async function withCustomTarget(call: VercelCall, target: string, records
   );
 }
 
-/** One variable with its value; undefined when it is gone. */
 export function findVariable(call: VercelCall, id: string): Promise<VariableRecord | undefined> {
   return orAbsent(call.http.send({ method: 'GET', path: path`/v1/projects/${projectOf(call)}/env/${id}`, query: teamQuery(call), answer: variableRecord }));
 }
 
-/** Creates variables of one target in one request and overwrites none: a name that is taken by now comes back under `refused`. */
+/** Creates variables of one target in one request. Existing names are returned in `refused`, not overwritten. */
 export async function createVariables(call: VercelCall, writes: readonly VariableWrite[]): Promise<{ records: VariableRecord[]; refused: RefusedVariable[] }> {
   const target = writes[0]?.place.target ?? 'preview';
   const custom = await requireCustomEnvironment(call, target);
@@ -91,10 +90,7 @@ export async function createVariables(call: VercelCall, writes: readonly Variabl
   return { records: await withCustomTarget(call, target, [records].flat()), refused: answer.failed };
 }
 
-/**
- * Gives a record another value and type. A `sensitive` record stays sensitive, because Vercel allows no way back.
- * The same request twice does no harm.
- */
+/** Updates a variable's value and type. Vercel does not allow changing the type of a `sensitive` variable. */
 export function updateVariable(
   call: VercelCall,
   record: VariableRecord,
@@ -112,7 +108,7 @@ export function updateVariable(
   });
 }
 
-/** Absent is success. */
+/** Succeeds if the variable is already deleted. */
 export async function deleteVariable(call: VercelCall, id: string): Promise<void> {
   await orAbsent(call.http.send({ method: 'DELETE', path: path`/v9/projects/${projectOf(call)}/env/${id}`, query: teamQuery(call), answer: z.unknown() }));
 }

@@ -1,4 +1,4 @@
-/** Vercel's environment variables: what the API answers, and which record a name of the plan means. */
+/** An environment variable as the Vercel API returns it. */
 import { z } from 'zod';
 import type { LiveResource } from '../../engine/op.ts';
 import { LockkeeperError } from '../../errors/error.ts';
@@ -8,7 +8,7 @@ import { everyBranch } from './target.ts';
 export const variableRecord = z.object({
   id: z.string().min(1),
   key: z.string(),
-  /** Plain text only where `decrypted` says so, or for type `plain`; else ciphertext, or nothing. */
+  /** Plaintext if `decrypted` is true or the type is `plain`. Otherwise ciphertext or absent. */
   value: z.string().optional(),
   type: z.string(),
   target: z.union([z.string(), z.array(z.string())]).nullish(),
@@ -20,10 +20,10 @@ export const variableRecord = z.object({
 });
 export type VariableRecord = z.infer<typeof variableRecord>;
 
-/** Name in the plan → the record that is live under it. */
+/** Live variables by name. */
 export type LiveVariables = Readonly<Record<string, VariableRecord>>;
 
-/** Which record is meant: one name, for one target, for one branch or for all (`*`). */
+/** Identifies a variable. `branch` is `*` for all branches. */
 export interface VariablePlace {
   readonly target: string;
   readonly branch: string;
@@ -34,7 +34,7 @@ export const keyOf = ({ target, branch, name }: VariablePlace): string => `env:$
 export const labelOf = ({ target, branch, name }: VariablePlace): string =>
   `Vercel variable ${name} (${target}${branch === everyBranch ? '' : `, branch ${branch}`})`;
 
-/** The place a key names; undefined for a text that is no key. Neither branches nor names hold a colon. */
+/** Returns undefined for a malformed key. Branches and names cannot contain colons. */
 export function placeOf(key: string): VariablePlace | undefined {
   const [, target, branch, name] = /^env:([^:]+):([^:]+):([^:]+)$/.exec(key) ?? [];
   return target === undefined || branch === undefined || name === undefined ? undefined : { target, branch, name };
@@ -49,7 +49,6 @@ export const isShared = (record: VariableRecord): boolean => targetsOf(record).l
 export const targetsOf = ({ target }: VariableRecord): readonly string[] => (typeof target === 'string' ? [target] : (target ?? []));
 export const branchOf = (record: VariableRecord): string => record.gitBranch || everyBranch;
 
-/** What stands in the way of a line that would have to change a shared record. */
 export const sharedRecord = (place: VariablePlace): LockkeeperError =>
   new LockkeeperError({
     code: 'PROVIDER_CONFLICT',
@@ -57,18 +56,15 @@ export const sharedRecord = (place: VariablePlace): LockkeeperError =>
     details: { adapter: 'vercel', name: place.name },
   });
 
-/** The value in clear; undefined for one that this answer does not show, or that Vercel never shows (type `sensitive`). */
+/** Returns undefined if the value is encrypted in this response or has type `sensitive`. */
 export function readable(record: VariableRecord): string | undefined {
   return record.type === 'plain' || (record.decrypted === true && record.type === 'encrypted') ? record.value : undefined;
 }
 
-/** Only ciphertext came, and asking for the one record may give the value. */
+/** True if the variable must be fetched individually to get its plaintext. */
 export const isSealed = (record: VariableRecord): boolean => record.type === 'encrypted' && record.decrypted !== true;
 
-/**
- * The record as a resource at `place`. The hash is the value's; a record that moved away from its place has another one, and so
- * has a value nobody can read: its time of change stands in for it.
- */
+/** Converts a variable to a resource. The hash covers its value or, if it is unreadable or has moved, its metadata and update time. */
 export function resourceAt(record: VariableRecord, place: VariablePlace): LiveResource {
   const value = readable(record);
   const there = isAt(record, place);
@@ -85,11 +81,10 @@ export function resourceAt(record: VariableRecord, place: VariablePlace): LiveRe
   };
 }
 
-/** A record whose value is nobody's business here: its hash says that it is there, and stays when the value changes. */
+/** Converts a `keep` variable to a resource with a constant hash, so that value changes are not drift. */
 export function keptAt(record: VariableRecord, place: VariablePlace): LiveResource {
   const { changedAt: _whenever, ...resource } = resourceAt(record, place);
   return { ...resource, hash: keptHash, kept: true };
 }
 
-/** The hash of every kept value. */
 export const keptHash = stateDigest({ kept: 'true' });

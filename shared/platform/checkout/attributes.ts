@@ -12,7 +12,7 @@ interface Rule {
 
 export const isAttributesFile = ({ path }: { readonly path: string }): boolean => posix.basename(path) === '.gitattributes';
 
-/** Reads the `.gitattributes` among the files, where there is no git to ask. */
+/** Parses the `.gitattributes` files without running git. */
 export function attributesIn(files: readonly TarFile[]): (path: string) => Attributes {
   const macros = new Map<string, readonly string[]>([['binary', ['-text']]]);
   const rules: Rule[] = [];
@@ -25,7 +25,7 @@ export function attributesIn(files: readonly TarFile[]): (path: string) => Attri
     }
   }
   return (path) => {
-    // From the last setting to the first, as git does: the first decision about an attribute stands.
+    // Walk the settings backwards, as git does, so that the last one wins.
     const found = new Map<string, Attributes[string]>();
     const pending = rules.flatMap(({ matches, settings }) => (matches(path) ? settings : []));
     for (let setting = pending.pop(); setting !== undefined; setting = pending.pop()) {
@@ -40,7 +40,7 @@ export function attributesIn(files: readonly TarFile[]): (path: string) => Attri
 
 /** Patterns are those of `.gitignore`, but one that matches a folder does not match the files in it. */
 function matcher(folder: string, pattern: string): Rule['matches'] {
-  // Most rules are like these. The library caches every path for every rule, which a large repository cannot afford.
+  // Fast path for `*.ext` rules. The library caches every path per rule, which uses too much memory in a large repository.
   if (/^\*[\w.-]*$/.test(pattern)) return (path) => path.startsWith(folder) && path.endsWith(pattern.slice(1));
   const rule = ignore({ ignorecase: false, allowRelativePaths: true }).add([pattern, '!*/']);
   return (path) => path.startsWith(folder) && rule.ignores(path.slice(folder.length));

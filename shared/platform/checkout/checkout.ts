@@ -8,12 +8,12 @@ import { largestSourceBytes, sourceTooLarge } from '../../stacks/source-size.ts'
 import { maxEntries, packedFiles, readTar, type TarFile } from '../tar-file.ts';
 import { submodulesIn } from './gitmodules.ts';
 
-/** A path that a git checkout has and a job cannot be given. It blocks only the stacks that use it. */
+/** A path that exists in a git checkout but cannot be supplied to a tool job. It blocks only the stacks that use it. */
 export interface Gap {
   readonly path: string;
   /** Completes "<path> is …", and says what to do. */
   readonly reason: string;
-  /** It may have anything below it, as a submodule does. */
+  /** The gap also covers all paths under it, as for a submodule. */
   readonly folder?: boolean | undefined;
 }
 

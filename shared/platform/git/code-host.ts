@@ -6,9 +6,8 @@ import { type Git, gitIn } from './git.ts';
 import { isUnpushed } from './unpushed.ts';
 
 /**
- * Git in a folder as the code host of a person's machine: ancestry and branches; no accounts, pull requests, comments or checks.
- *
- * @throws LockkeeperError GIT_FAILED when git cannot tell what a run needs to know.
+ * Implements CodeHost with a local git repository. There are no accounts, pull requests, comments or checks.
+ * @throws LockkeeperError GIT_FAILED if a required git command fails.
  */
 export function gitCodeHost(folder: string): CodeHost {
   const git = gitIn(folder);
@@ -33,7 +32,7 @@ export function gitCodeHost(folder: string): CodeHost {
   };
 }
 
-/** Commits that git does not have, and a git that cannot be asked, tell nothing. */
+/** Returns `unknown` if a commit is missing or git fails. */
 async function ancestryOf(git: Git, commit: string, base: string): Promise<Ancestry> {
   if (commit === base) return 'same';
   const counted = await git.line('rev-list', '--left-right', '--count', `${commit}...${base}`).catch(() => undefined);

@@ -1,14 +1,11 @@
 import { type Git, gitFailed } from './git.ts';
 
 /**
- * The commit whose policy rules in a folder: the default branch as the remote had it when it was last fetched, before the branch of
- * that name on this machine. What everybody agreed on is at the remote: a commit that nobody else has seen cannot loosen it, and a
- * branch that was not pulled for weeks cannot hide what was added to it.
- *
- * Without a remote and a branch of that name, what is checked out rules, as nobody else has a say there. Undefined where nothing can
- * rule: no repository, or one without a commit and without a remote.
- *
- * @throws LockkeeperError GIT_FAILED when the branch must be somewhere and is not here.
+ * Returns the commit to read the policy from. Prefers the remote-tracking default branch over the local one, so that unpushed commits cannot
+ * weaken the policy and a stale local branch cannot hide new rules.
+ * Falls back to HEAD if there is neither a remote nor a default branch. Returns undefined outside a repository, or in one with no commits and
+ * no remote.
+ * @throws LockkeeperError GIT_FAILED if the default branch is needed but missing.
  */
 export async function defaultTip(git: Git, branch: string): Promise<string | undefined> {
   if (!git.inRepository()) return undefined;
@@ -23,7 +20,7 @@ export async function defaultTip(git: Git, branch: string): Promise<string | und
   return tipOf(git, 'HEAD');
 }
 
-/** The commit a ref points to; undefined where there is no such ref, or where nothing was committed on it yet. */
+/** Returns undefined if the ref does not exist or has no commits. */
 export const tipOf = (git: Git, ref: string): Promise<string | undefined> => git.line('rev-parse', '--verify', '--quiet', ref);
 
 const unread = (branch: string, remedy: string): Error =>

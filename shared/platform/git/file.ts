@@ -1,7 +1,7 @@
 import type { FileAnswer } from '../../ports/code-host.ts';
 import { type Git, gitFailed } from './git.ts';
 
-/** A file's bytes at a commit. The tree is asked first: git's error for a path that is not there is no other than for a broken repository. */
+/** Reads a file at a commit. Uses `ls-tree` first, because `cat-file` fails the same way for a missing path and a broken repository. */
 export async function fileAt(git: Git, path: string, commit: string): Promise<FileAnswer> {
   if (commit.startsWith('-')) throw gitFailed(`${commit} is no commit`);
   // Entries are `<mode> <type> <id>\t<path>`, ended by NUL; a link is a blob of mode 120000.

@@ -4,25 +4,25 @@ import { dirname, join, resolve } from 'node:path';
 import { LockkeeperError } from '../../errors/error.ts';
 import { withoutCredentials } from '../../redact/credentials.ts';
 
-/** What git answered. Exit 1 is a no, to the commands asked here; everything else that is not 0 is a failure. */
+/** `yes` is true for exit code 0 and false for 1. Other exit codes throw. */
 export interface GitAnswer {
   readonly yes: boolean;
   readonly bytes: Buffer;
 }
 
-/** Git in one folder. @throws LockkeeperError GIT_FAILED when it is missing, fails, or takes longer than ten seconds, a long answer than thirty. */
+/** Runs git in one directory. @throws LockkeeperError GIT_FAILED if git is missing, fails or times out (10 s, or 30 s for `runLarge`). */
 export interface Git {
   ask(...args: string[]): Promise<GitAnswer>;
-  /** As `ask`, for answers of up to so many bytes; more is `otherwise`. */
+  /** Like `run`, with a custom output limit and error. */
   askLong(most: number, otherwise: () => Error, ...args: string[]): Promise<GitAnswer>;
-  /** One line of text, or undefined where the answer is no. */
+  /** Returns trimmed stdout, or undefined for exit code 1. */
   line(...args: string[]): Promise<string | undefined>;
-  /** Whether the folder lies in a repository, be it one that git cannot read. */
+  /** Whether the directory is inside a repository, even a corrupt one. */
   readonly inRepository: () => boolean;
 }
 
 const TIMEOUT_MS = 10_000;
-/** As much as is read of a file at GitHub. */
+/** Matches the limit on files read from GitHub. */
 const LARGEST_BYTES = 16 * 1024 * 1024;
 
 /** What every command gets: variables (undefined removes one), `-c` arguments, and standard input. */

@@ -9,7 +9,7 @@ import { type Git, gitIn } from './git.ts';
 import { type IndexEntry, indexEntries, isSubmodule, records } from './index-entries.ts';
 import { type Budget, readFiles, statsOf } from './read-files.ts';
 
-/** Never taken as new files, even if not ignored: git's own, Lockkeeper's state with its keys, and what tools downloaded for this machine. */
+/** Directories whose untracked files are always excluded: git data, Lockkeeper's state and keys, and tool caches. */
 const notSource = new Set(['.git', '.lockkeeper', '.terraform', '.terragrunt-cache']);
 
 /** In a git hook these variables name the outer repository, which would then be listed in place of a submodule. */
@@ -49,12 +49,12 @@ async function workingSubmodule(parent: Clone, entry: IndexEntry, name: string |
     : undefined;
   if (head === undefined) return submoduleFiles(parent, entry, name, budget);
   if (head === entry.id) return mountedAt(entry.path, await workingFiles(folder, budget));
-  // Either `git pull` left it behind or somebody moved it on purpose. A wrong guess deletes resources.
+  // The submodule may be stale after `git pull` or changed on purpose. Guessing wrong could delete resources.
   const why = `checked out at ${head.slice(0, 7)}, while the repository records ${entry.id.slice(0, 7)}.`;
   return onlyGap(submoduleGap(entry.path, `${why} Run \`git submodule update --recursive\`, or \`git add\` it.`));
 }
 
-/** Where git is told that the file system keeps no links or modes, the index has them. */
+/** Takes links and file modes from the index if `core.symlinks` or `core.fileMode` is off. */
 async function withIndexModes(git: Git, index: readonly IndexEntry[], files: readonly TarFile[]): Promise<TarFile[]> {
   const [keepsLinks, keepsModes] = await Promise.all(
     ['core.symlinks', 'core.fileMode'].map(async (key) => (await git.line('config', '--bool', key)) !== 'false'),
@@ -68,12 +68,12 @@ async function withIndexModes(git: Git, index: readonly IndexEntry[], files: rea
   });
 }
 
-/** The files of a folder that is in no repository. */
+/** Reads a directory that is not in a git repository. */
 export const folderFiles = async (folder: string, budget: Budget): Promise<Checkout> => readFiles(folder, await filesBelow(folder), budget);
 
 async function filesBelow(folder: string, path = ''): Promise<string[]> {
   const entries = (await readdir(join(folder, path), { withFileTypes: true })).sort((a, b) => (a.name < b.name ? -1 : 1));
-  // A state folder of another name says so itself.
+  // A state directory with a custom name is recognized by its `.gitignore`.
   if (path !== '' && (await readFile(join(folder, path, '.gitignore'), 'utf8').catch(() => '')) === '*\n') return [];
   const found: string[] = [];
   for (const entry of entries) {

@@ -5,22 +5,22 @@ import type { GithubIdentity } from './identity.ts';
 import { parsed } from './parsed.ts';
 import type { GithubAnswer, GithubCall, GithubSend } from './send.ts';
 
-/** A request below a repository: `GET /pulls/{number}`; `GET ` alone asks for itself. One about its organization begins with `/orgs/`, one in GraphQL is `/graphql`. */
+/** A request relative to a repository, such as `GET /pulls/{number}`. `GET ` reads the repository itself. `/orgs/…` and `/graphql` are absolute. */
 export interface RepositoryCall {
   readonly route: `${'GET' | 'POST' | 'PATCH'} /${string}` | 'GET ';
   readonly parameters?: Readonly<Record<string, unknown>>;
   readonly accept?: string;
-  /** Of a POST that only asks: it may be sent twice. */
+  /** Marks a read-only POST as safe to retry. */
   readonly repeatable?: true;
-  /** A redirect is the answer, and is not followed. */
+  /** Returns a redirect instead of following it. */
   readonly staysHere?: true;
 }
 
-/** GitHub as one repository sees it, with the credential taken care of. Errors as of `githubSend`. */
+/** An authenticated GitHub client for one repository. Throws the same errors as `githubSend`. */
 export interface RepositoryApi {
   send(call: RepositoryCall): Promise<GithubAnswer>;
   ask<T>(call: RepositoryCall, shape: z.ZodType<T>): Promise<T>;
-  /** Items of a list, page after page, a hundred a page; it ends after a hundred pages whatever GitHub says. */
+  /** Yields the items of a paginated list, up to 100 pages of 100. */
   list<P, T>(call: RepositoryCall, shape: z.ZodType<P>, items: (page: P) => readonly T[]): AsyncGenerator<T>;
 }
 
@@ -43,7 +43,7 @@ export function repositoryApi(repository: Repository, send: GithubSend, identity
     return send(call);
   };
 
-  /** A kept token may have been revoked: refused once, a new one is asked for. A refused request has done nothing. */
+  /** Retries once with a new token after a 401, in case the cached one was revoked. The rejected request had no effect. */
   const sendCall = async (call: RepositoryCall): Promise<GithubAnswer> => {
     try {
       return await sendAs(call, false);

@@ -1,32 +1,32 @@
-/** What the GitHub App needs, and why: the manifest in docs/deploy.md and `lockkeeper doctor` are held to this one list. */
+/** The GitHub App's required permissions and events. The manifest in docs/deploy.md and `lockkeeper doctor` must match them. */
 
 export type Access = 'read' | 'write';
 
-/** Permissions on repositories, and one on the organization. Names are GitHub's, as in an App manifest. */
+/** Permission names as they appear in a GitHub App manifest. */
 export const appPermissions: Readonly<Record<string, Access>> = {
-  /** Everything about a repository begins with it; also who may maintain it, which decides who may approve. */
+  /** Reads repository details and collaborator roles, which determine who may approve. */
   metadata: 'read',
-  /** Plan files and lockkeeper.yaml at a commit, how commits follow each other, and who wrote one; the event `push`. */
+  /** Reads plan files, lockkeeper.yaml, commit history and authors. Needed for `push` events. */
   contents: 'read',
-  /** The state of a pull request, and the one comment on it. */
+  /** Reads pull requests and writes the plan comment. */
   pull_requests: 'write',
-  /** The check run of a commit, and the events that ask for it again. */
+  /** Writes check runs and receives re-run requests. */
   checks: 'write',
-  /** The event that a deployment has finished. */
+  /** Needed for `deployment_status` events. */
   deployments: 'read',
-  /** The dashboard issue and what people do to it; that somebody commented, and whether they did, where the comment approves something. */
+  /** Maintains the dashboard issue, and receives and verifies comment commands. */
   issues: 'write',
-  /** Of the organization: who is in a team that policy lists as approvers. */
+  /** Checks membership of approver teams. */
   members: 'read',
-  /** The event `merge_group`. */
+  /** Needed for `merge_group` events. */
   merge_queues: 'read',
 };
 
-/** Those of them that a person's own account cannot grant: it has no teams. */
+/** Permissions that a personal account cannot grant. */
 export const organizationPermissions: readonly string[] = ['members'];
 
 /** Webhook events the App subscribes to. */
 export const appEvents = ['pull_request', 'push', 'deployment_status', 'check_run', 'check_suite', 'issue_comment', 'issues', 'merge_group'] as const;
 
-/** A permission of `write` holds `read`. */
+/** `write` implies `read`. */
 export const covers = (granted: string | undefined, needed: Access): boolean => granted === needed || granted === 'write' || granted === 'admin';

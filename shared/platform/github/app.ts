@@ -4,9 +4,9 @@ import { type AppKey, asApp } from './as-app.ts';
 import { appDeliveries } from './deliveries.ts';
 import type { GithubSend } from './send.ts';
 
-/** The app as GitHub knows it. docs.github.com/rest/apps/apps#get-the-authenticated-app */
+/** https://docs.github.com/rest/apps/apps#get-the-authenticated-app */
 const appAnswer = z.object({ slug: z.string(), permissions: z.record(z.string(), z.string()), events: z.array(z.string()) });
-/** docs.github.com/rest/apps/webhooks#get-a-webhook-configuration-for-an-app: the secret is there as asterisks, or not at all. */
+/** The secret is masked or absent. https://docs.github.com/rest/apps/webhooks#get-a-webhook-configuration-for-an-app */
 const hookAnswer = z.object({
   url: z.string().optional(),
   content_type: z.string().optional(),
@@ -26,13 +26,13 @@ export type AppDescription = z.infer<typeof appAnswer>;
 export type HookDescription = z.infer<typeof hookAnswer>;
 export type Installation = z.infer<typeof installationsAnswer>[number];
 
-/** What the App can be asked about itself. Each call throws as `asApp` does. */
+/** Reads the GitHub App's own configuration. Throws the same errors as `asApp`. */
 export interface GithubApp {
   describe(): Promise<AppDescription>;
   hook(): Promise<HookDescription>;
-  /** The first hundred. */
+  /** Returns the first 100 installations. */
   installations(): Promise<readonly Installation[]>;
-  /** What was sent to the webhook since an instant (epoch ms), newest first. */
+  /** Lists webhook deliveries since a time in epoch ms, newest first. */
   deliveriesSince(moment: number): Promise<readonly Delivery[]>;
 }
 

@@ -76,7 +76,7 @@ async function submoduleOf(fetching: Fetching, parent: Repository, { path, sha }
   try {
     return mountedAt(path, await checkoutOf(fetching, repository, sha));
   } catch (error) {
-    // The rate limit is the parent's too: the whole step waits for it.
+    // The rate limit also applies to the parent repository, so the whole step must wait.
     if (!(error instanceof LockkeeperError) || error.code === 'PROVIDER_AGAIN') throw error;
     if (error.code === 'SOURCE_TOO_LARGE') return gap(`that exceeds the size limit. ${instead}`);
     if (error.code === 'PROVIDER_TRANSIENT' || error.code === 'PROVIDER_TIMEOUT') return gap('that GitHub failed to deliver. Start a new run.');
@@ -86,7 +86,7 @@ async function submoduleOf(fetching: Fetching, parent: Repository, { path, sha }
   }
 }
 
-/** The repository of a relative, HTTPS, SSH or scp-style URL, if it is on the GitHub that is asked. */
+/** Parses a relative, HTTPS, SSH or scp-style URL. Returns undefined unless it points to the configured GitHub host. */
 function repositoryNamed(url: string, parent: Repository, baseUrl: string): Repository | undefined {
   const api = new URL(baseUrl);
   const absolute = /^\.\.?\//.test(url) ? `${api.origin}${posix.join('/', parent.owner, parent.name, url)}` : url.replace(/^([^/:]+):(?!\/\/)\/?/, 'ssh://$1/');

@@ -4,15 +4,15 @@ import { LockkeeperError } from '../../errors/error.ts';
 import { parsed } from './parsed.ts';
 import type { GithubAnswer, GithubCall, GithubSend } from './send.ts';
 
-/** An app by its id or client id, and its PEM key. */
+/** A GitHub App's id (or client id) and PEM private key. */
 export interface AppKey {
   readonly appId: string | number;
   readonly privateKey: string;
 }
 
-/** Sends something to GitHub as the app itself rather than as one of its installations. */
+/** Sends a request authenticated as the App rather than an installation. */
 export type SendAsApp = (route: GithubCall['route'], parameters: Readonly<Record<string, unknown>>) => Promise<GithubAnswer>;
-/** The same, with the answer read. */
+/** Like SendAsApp, but parses the response. */
 export type AsApp = <T>(route: GithubCall['route'], parameters: Readonly<Record<string, unknown>>, shape: z.ZodType<T>) => Promise<T>;
 
 /** @throws LockkeeperError from every call: CODE_HOST when the key cannot be used, PROVIDER_* when GitHub refuses. */
@@ -25,12 +25,12 @@ export function sendAsApp({ appId, privateKey }: AppKey, send: GithubSend): Send
         { cause },
       );
     });
-    // Each of these calls may be sent twice: one more token, or one more delivery of an event, harms nobody.
+    // Safe to retry: an extra token or webhook redelivery is harmless.
     return send({ route, parameters, authorization: `bearer ${token}`, idempotent: true });
   };
 }
 
-/** Errors as of `sendAsApp`. */
+/** Throws the same errors as `sendAsApp`. */
 export function asApp(key: AppKey, send: GithubSend): AsApp {
   const sendCall = sendAsApp(key, send);
   return async (route, parameters, shape) => parsed(await sendCall(route, parameters), shape, route);

@@ -42,21 +42,17 @@ async function newestCheck(api: RepositoryApi, { commit, name, externalId }: Che
 }
 
 /**
- * https://docs.github.com/en/rest/checks/runs#create-a-check-run; a conclusion is what completes a run. Buttons are said every time: whether
- * an update without them leaves the old ones standing is not documented.
+ * Always sends `actions`, because GitHub does not document whether omitting them keeps the old buttons.
+ * https://docs.github.com/en/rest/checks/runs#create-a-check-run
  */
 function contentOf({ name, externalId, status, conclusion, title, summary, text, actions = [] }: CheckRun): Record<string, unknown> {
   const output = { title, summary, ...(text === undefined ? {} : { text }) };
   return { name, external_id: externalId, status, ...(status === 'completed' ? { conclusion: conclusion ?? 'neutral' } : {}), output, actions };
 }
 
-/**
- * The page of a check run. GitHub's own API has a host of its own; an Enterprise Server has its API below `/api/v3` of the site.
- * https://docs.github.com/en/enterprise-server/rest/using-the-rest-api/getting-started-with-the-rest-api
- */
 export const checkUrl = (apiUrl: string, repository: Repository, id: number): string => `${repositoryUrl(apiUrl, repository)}/runs/${id}`;
 
-/** The page of a repository. */
+/** Returns the repository's web URL. github.com has a separate API host, while Enterprise Server uses one host for both. */
 export function repositoryUrl(apiUrl: string, { owner, name }: Repository): string {
   const { origin, hostname } = new URL(apiUrl);
   const site = hostname === 'api.github.com' ? 'https://github.com' : origin;

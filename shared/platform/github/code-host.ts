@@ -17,14 +17,13 @@ export interface GithubCodeHostOptions extends GithubTransport {
   readonly credentials: GithubCredentials;
 }
 
-/** GitHub's own address; GITHUB_API_URL names another one. */
+/** Default API URL. The environment variable of the same name overrides it. */
 export const GITHUB_API_URL = 'https://api.github.com';
 
 /**
- * GitHub as the code host. Installation and tokens are kept as long as the object: make one per process.
- *
- * @throws LockkeeperError from every call: PROVIDER_* when GitHub cannot be asked (PROVIDER_AGAIN with `details.at`), CODE_HOST when
- * the app is not installed or the answer makes no sense.
+ * Implements CodeHost with GitHub. It caches installations and tokens, so create one per process.
+ * @throws LockkeeperError from every method: PROVIDER_* if a request fails (PROVIDER_AGAIN has `details.at`); CODE_HOST if the App is not
+ * installed or a response is invalid.
  */
 export function githubCodeHost(options: GithubCodeHostOptions): CodeHost {
   const send = githubSend(options);

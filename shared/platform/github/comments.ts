@@ -20,12 +20,7 @@ export interface CommentText {
   readonly body: string;
 }
 
-/**
- * Writes the one comment that carries the marker: the known one, else the one found, else a new one. Only comments that we
- * wrote are looked at: somebody may quote ours, marker and all.
- *
- * @returns its id.
- */
+/** Updates or creates the comment with this marker and returns its id. Ignores comments by other authors, who may have quoted the marker. */
 export async function upsertComment(
   api: RepositoryApi,
   wrote: (author: Author | null) => Promise<boolean>,

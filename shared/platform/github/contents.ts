@@ -3,11 +3,9 @@ import type { FileAnswer } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
 
 /**
- * A file's bytes at a commit, up to 16 MiB, by the raw media type, which GitHub gives for files up to 100 MB.
+ * Reads a file of up to 16 MiB at a commit. An unknown commit throws, because treating it as a missing file would end a new run.
  * https://docs.github.com/en/rest/repos/contents#get-repository-content
- *
- * @returns `not-a-file` for what GitHub has no bytes of (a folder, a submodule, a link to nowhere), undefined where the commit has nothing
- * there. A commit that GitHub does not know is an error: taken for a commit without the file, it would end a run that has just begun.
+ * @returns `not-a-file` for a directory, submodule or broken link; undefined if the path does not exist.
  */
 export async function fileAt(api: RepositoryApi, path: string, commit: string): Promise<FileAnswer> {
   const encoded = path.split('/').map(encodeURIComponent).join('/');

@@ -14,7 +14,7 @@ const page = z.array(
   }),
 );
 
-/** The App's deliveries. Pages are followed by their cursor; a caller who has seen enough stops. */
+/** Lists and redelivers the App's webhooks. Pages are fetched lazily. */
 export function appDeliveries(key: AppKey, send: GithubSend): HostDeliveries {
   const call = sendAsApp(key, send);
   return {
@@ -32,7 +32,7 @@ export function appDeliveries(key: AppKey, send: GithubSend): HostDeliveries {
   };
 }
 
-/** Ids are 64 bits wide, which a number of JSON's would round: long ones are read as text. */
+/** Quotes 64-bit ids, which JSON.parse would round. */
 function withWideIds(answer: GithubAnswer): GithubAnswer {
   const text = Buffer.from(answer.bytes).toString('utf8');
   return { ...answer, bytes: Buffer.from(text.replace(/("id"\s*:\s*)(\d{16,})/g, '$1"$2"')) };

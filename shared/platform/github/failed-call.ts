@@ -1,21 +1,20 @@
 import type { Code } from '../../errors/codes.ts';
 import { AnswerTooLarge } from './read-bytes.ts';
 
-/** Why one attempt gave no answer that can be used. */
 export interface FailedCall {
   readonly failed: 'timed-out' | 'unreadable' | 'broken' | 'limited' | 'refused';
   readonly status?: number;
-  /** What GitHub said, unmasked. */
+  /** The response body, not redacted. */
   readonly text?: string;
-  /** The status and wait that the retry policy judges: a rate limit is 429 to it, whatever status GitHub gives. */
+  /** Input for the retry policy. All rate limits are normalized to 429. */
   readonly step: { readonly status?: number; readonly retryAfter?: string };
   readonly cause: unknown;
 }
 
-/** GitHub asks for a minute at least where it names no time. */
+/** GitHub recommends waiting at least a minute if it gives no retry time. */
 const SECONDS_WITHOUT_A_TIME = 60;
 
-/** What octokit threw, as facts. `now` in epoch ms, for limits that name the instant they end. */
+/** Classifies an Octokit error. `now` is in epoch ms. */
 export function failedCall(cause: unknown, timedOut: boolean, now: number): FailedCall {
   if (timedOut) return { failed: 'timed-out', step: {}, cause };
   if (cause instanceof AnswerTooLarge) return { failed: 'unreadable', step: {}, cause };
@@ -29,7 +28,7 @@ export function failedCall(cause: unknown, timedOut: boolean, now: number): Fail
   return { failed: 'refused', status, text, step: { status, ...(retryAfter === undefined ? {} : { retryAfter }) }, cause };
 }
 
-/** Code and sentence of a failure. `at`: the instant to come back, where there is one. */
+/** Returns the error code and message fragment. `at` is the retry time, if any. */
 export function refusalOf({ failed, status = 0 }: FailedCall, timeoutMs: number, at: number | undefined): { readonly code: Code; readonly said: string } {
   if (at !== undefined) return { code: 'PROVIDER_AGAIN', said: `asks to come back at ${new Date(at).toISOString()}` };
   if (failed === 'timed-out') return { code: 'PROVIDER_TIMEOUT', said: `did not answer within ${timeoutMs} ms` };
@@ -47,8 +46,8 @@ function codeOf(status: number): Code {
 }
 
 /**
- * Seconds to wait when the answer is a rate limit, as `Retry-After` has them; undefined when it is none. 403 is a limit only with
- * one of the documented signs: https://docs.github.com/en/rest/using-the-rest-api/rate-limits-for-the-rest-api.
+ * Returns a `Retry-After` value if the response is a rate limit. A 403 counts only with the documented headers or message.
+ * https://docs.github.com/en/rest/using-the-rest-api/rate-limits-for-the-rest-api
  */
 function limitOf(status: number, headers: Headers, text: string, now: number): string | undefined {
   if (status !== 403 && status !== 429) return undefined;
@@ -62,7 +61,7 @@ function limitOf(status: number, headers: Headers, text: string, now: number): s
 
 type Headers = Readonly<Record<string, string | undefined>>;
 
-/** The answer inside octokit's RequestError, told by its shape: several versions of the class may be in one process. */
+/** Extracts the response from a RequestError. Avoids `instanceof`, because several Octokit versions may be loaded. */
 function responseOf(thrown: unknown): { readonly status: number; readonly headers: Headers; readonly data: unknown } | undefined {
   if (!(thrown instanceof Error) || !('response' in thrown)) return undefined;
   const { response } = thrown;

@@ -8,7 +8,7 @@ import { repositoryAt } from './repository.ts';
 const refAnswer = z.object({ object: z.object({ sha: z.string().min(1) }) });
 const compareAnswer = z.object({ status: z.enum(['identical', 'ahead', 'behind', 'diverged']), merge_base_commit: z.object({ sha: z.string().min(1) }) });
 
-/** The commit at a branch's tip, by its ref: the branches endpoint would follow a renamed branch to another name. */
+/** Uses the refs endpoint, because the branches endpoint follows renames. */
 export async function branchTip(api: RepositoryApi, branch: string): Promise<string | undefined> {
   const encoded = branch.split('/').map(encodeURIComponent).join('/');
   const answer = await orAbsent(api.ask({ route: `GET /git/ref/heads/${encoded}` }, refAnswer));
@@ -16,10 +16,8 @@ export async function branchTip(api: RepositoryApi, branch: string): Promise<str
 }
 
 /**
- * The commit at the tip of the default branch. Where the branch is gone, GitHub is asked what the default is now: it may have been
- * renamed since the event.
- *
- * @throws LockkeeperError CODE_HOST where there is none all the same: it is tried again, since no policy stands in for one nobody can read.
+ * Returns the tip of the default branch, which may have been renamed since the event.
+ * @throws LockkeeperError CODE_HOST if it cannot be found. The step is then retried, because an unreadable policy has no safe default.
  */
 export async function defaultTip(api: RepositoryApi, { owner, name, defaultBranch }: Repository): Promise<string> {
   const tip = await branchTip(api, defaultBranch);
@@ -31,7 +29,7 @@ export async function defaultTip(api: RepositoryApi, { owner, name, defaultBranc
   throw new LockkeeperError({ code: 'CODE_HOST', message });
 }
 
-/** How `commit` stands to `base`, by GitHub's compare; 404 when one is unknown or they share nothing. */
+/** Compares `commit` with `base`. Returns `unknown` if either is missing or they share no history. */
 export async function ancestryOf(api: RepositoryApi, commit: string, base: string): Promise<Ancestry> {
   if (commit === base) return 'same';
   const answer = await compared(api, commit, base);
@@ -39,11 +37,10 @@ export async function ancestryOf(api: RepositoryApi, commit: string, base: strin
   return answer.status === 'identical' ? 'same' : answer.status;
 }
 
-/** Where `commit` left the history of `base`. */
 export async function mergeBaseOf(api: RepositoryApi, commit: string, base: string): Promise<string | undefined> {
   return (await compared(api, commit, base))?.merge_base_commit.sha;
 }
 
-/** One commit a page: how the two stand to each other is all that is looked at. */
+/** The commit list is unused, so request the smallest page. */
 const compared = (api: RepositoryApi, commit: string, base: string) =>
   orAbsent(api.ask({ route: 'GET /compare/{base}...{commit}', parameters: { base, commit, per_page: 1 } }, compareAnswer));

@@ -6,14 +6,13 @@ import { type AppKey, asApp } from './as-app.ts';
 import { parsed } from './parsed.ts';
 import type { GithubSend } from './send.ts';
 
-/** Who we are at GitHub: an app, or the holder of a token. */
 export type GithubCredentials = AppKey | { readonly token: string };
 
-/** The account behind the requests to one repository. */
+/** The GitHub account that Lockkeeper acts as. */
 export interface GithubIdentity {
-  /** The Authorization header; `renew` asks for a new token even where a kept one has time left. */
+  /** Returns the Authorization header. `renew` bypasses the token cache. */
   authorization(repository: Repository, renew?: boolean): Promise<string>;
-  /** Whether a comment's author is us. */
+  /** Whether the author is Lockkeeper's own account. */
   wrote(repository: Repository, author: Author | null): Promise<boolean>;
 }
 
@@ -26,10 +25,9 @@ const installationAnswer = z.object({ id: z.int(), app_slug: z.string().min(1) }
 const tokenAnswer = z.object({ token: z.string().min(1), expires_at: z.string().refine((text) => !Number.isNaN(Date.parse(text))) });
 const userAnswer = z.object({ login: z.string().min(1) });
 
-/** A token is not used in its last minute. */
+/** Tokens are renewed this long before they expire. */
 const MARGIN_MS = 60_000;
 
-/** What is kept of one repository's installation. */
 interface Installed {
   readonly installation: number;
   readonly slug: string;
@@ -40,7 +38,7 @@ export function githubIdentity(credentials: GithubCredentials, send: GithubSend,
   return 'token' in credentials ? tokenIdentity(credentials.token, send) : appIdentity(credentials, send, clock);
 }
 
-/** The installation is looked up once per repository and process; its token is kept until a minute before it runs out. */
+/** Authenticates as an App installation, caching the installation and token per repository. */
 function appIdentity(key: AppKey, send: GithubSend, clock: Pick<Clock, 'now'>): GithubIdentity {
   const ask = asApp(key, send);
   const kept = new Map<string, Installed>();
@@ -63,7 +61,7 @@ function appIdentity(key: AppKey, send: GithubSend, clock: Pick<Clock, 'now'>): 
     return fresh.token;
   };
 
-  /** Removed and installed again, the app has another installation: what was kept is forgotten, the next request looks afresh. */
+  /** Clears the cache on 404, because reinstalling the App changes its installation id. */
   const orNotInstalled = async <T>(repository: Repository, asked: Promise<T>): Promise<T> => {
     try {
       return await asked;
@@ -80,7 +78,7 @@ function appIdentity(key: AppKey, send: GithubSend, clock: Pick<Clock, 'now'>): 
   };
 }
 
-/** A person's token, or the one of a workflow: the latter may not ask who it is, and writes as a bot. */
+/** Authenticates with a personal or workflow token. A workflow token cannot read `/user` and writes as a bot. */
 function tokenIdentity(token: string, send: GithubSend): GithubIdentity {
   const authorization = `token ${token}`;
   let self: Promise<string | undefined> | undefined;

@@ -6,9 +6,8 @@ import type { RepositoryApi } from './api.ts';
 import type { Author } from './identity.ts';
 
 /**
- * What an issue's body was, by GraphQL: REST has no history. The first entry is the newest; `diff` is the whole body as it was then, and null
- * where somebody deleted that entry. An issue that nobody has edited has none.
- * https://docs.github.com/en/graphql/reference/objects#usercontentedit
+ * Edit history is available only in GraphQL, newest first. Despite its name, `diff` is the full body, or null for a deleted revision. An
+ * unedited issue has no entries. https://docs.github.com/en/graphql/reference/objects#usercontentedit
  */
 const query = `query ($owner: String!, $name: String!, $number: Int!, $after: String) {
   repository(owner: $owner, name: $name) {
@@ -45,7 +44,7 @@ const answer = z.object({
   errors: z.array(z.object({ message: z.string(), type: z.string().optional() })).optional(),
 });
 
-/** Pages that are read at most: a hundred entries are all that GitHub keeps. */
+/** GitHub keeps at most 100 revisions. */
 const mostPages = 5;
 
 export interface Asked {
@@ -55,7 +54,7 @@ export interface Asked {
   readonly wrote: (author: Author) => Promise<boolean>;
 }
 
-/** Newest first, back to the first that is older than `since`. @throws LockkeeperError CODE_HOST where GitHub does not tell. */
+/** Lists edits newest first, including the first one older than `since`. @throws LockkeeperError CODE_HOST on a GraphQL error. */
 export async function issueEdits(api: RepositoryApi, { repository, number, apiUrl, wrote }: Asked, since?: string): Promise<IssueEdit[]> {
   const found: IssueEdit[] = [];
   let after: string | null = null;
@@ -85,13 +84,13 @@ async function editOf({ editedAt, diff, editor }: z.infer<typeof editNode>, wrot
   return { at: editedAt, by: { ...author, ours: await wrote(author) }, body };
 }
 
-/** GraphQL names an App without the `[bot]` that REST puts behind it. */
+/** Adds the `[bot]` suffix, which REST includes and GraphQL omits. */
 function authorOf({ __typename, login }: { readonly __typename: string; readonly login: string }): Author {
   const isBot = __typename === 'Bot';
   return { login: isBot && !login.endsWith('[bot]') ? `${login}[bot]` : login, type: __typename };
 }
 
-/** Below `/api/v3` an Enterprise Server has REST alone. */
+/** Enterprise Server serves GraphQL under `/api`, not `/api/v3`. */
 const graphqlBase = (apiUrl: string): string => apiUrl.replace(/\/api\/v3\/?$/, '/api').replace(/\/+$/, '');
 
 const unanswered = (number: number, message = 'it said nothing'): LockkeeperError =>

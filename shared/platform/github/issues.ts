@@ -8,7 +8,7 @@ import type { Author } from './identity.ts';
 import { issueEdits } from './issue-edits.ts';
 import { orFound } from './or-found.ts';
 
-/** https://docs.github.com/en/rest/issues/issues#get-an-issue; a pull request is listed among the issues, and says so. */
+/** Issue lists include pull requests, marked by `pull_request`. https://docs.github.com/en/rest/issues/issues#get-an-issue */
 const issueAnswer = z.object({
   number: z.int(),
   state: z.enum(['open', 'closed']),
@@ -23,12 +23,11 @@ type IssueAnswer = z.infer<typeof issueAnswer>;
 
 export interface IssuesOptions {
   readonly of: (repository: Repository) => RepositoryApi;
-  /** Whether an author is us. */
+  /** Whether the author is Lockkeeper's own account. */
   readonly wrote: (repository: Repository, author: Author | null) => Promise<boolean>;
   readonly apiUrl: string;
 }
 
-/** Issues of repositories, as this App may read and write them. */
 export function githubIssues({ of, wrote, apiUrl }: IssuesOptions): HostIssues {
   const ours = async (repository: Repository, label: string, marker: RegExp): Promise<Issue[]> => {
     const parameters = { labels: label, state: 'all', sort: 'created', direction: 'asc' };
@@ -65,7 +64,7 @@ export function githubIssues({ of, wrote, apiUrl }: IssuesOptions): HostIssues {
   };
 }
 
-/** An issue that was moved leads to where it is now, which is another repository's. */
+/** GitHub redirects a transferred issue to its new repository. */
 const isHere = ({ number, repository_url }: IssueAnswer, { owner, name }: Repository, asked: number): boolean =>
   number === asked && repository_url.toLowerCase().endsWith(`/repos/${owner}/${name}`.toLowerCase());
 
@@ -77,7 +76,7 @@ const issueOf = ({ number, state, title, body, updated_at }: IssueAnswer): Issue
   updatedAt: updated_at,
 });
 
-/** GitHub answers 410 where a repository has no issues, and for one that was deleted: its sentence tells which. 403: the App may not. */
+/** Throws ISSUES_OFF if issues are disabled (410) or the App lacks permission (403). A deleted issue also returns 410, so the message is checked. */
 async function orOff<T>({ owner, name }: Repository, answer: Promise<T>): Promise<T> {
   try {
     return await answer;

@@ -19,7 +19,7 @@ interface Merge {
   readonly at: number;
 }
 
-/** Logins of whoever opened, queued or merged the pull request that brought a commit to `branch`, or one that a merge queue merged with it. */
+/** Returns the users who opened, queued or merged the commit's pull request, or any other in the same merge queue group. */
 export async function mergeParticipants(api: RepositoryApi, commit: string, branch: string): Promise<readonly string[]> {
   const number = await pullRequestMergedAs(api, commit, branch);
   if (number === undefined) return [];

@@ -3,7 +3,7 @@ import { LockkeeperError } from '../../errors/error.ts';
 
 const unsure: readonly Code[] = ['PROVIDER_TIMEOUT', 'PROVIDER_TRANSIENT', 'CODE_HOST'];
 
-/** A create whose answer was lost or unreadable may have happened: then what it made is looked for, and never made twice. */
+/** If a create's response is lost or unreadable, looks for the created object instead of risking a duplicate. */
 export async function orFound(create: Promise<{ id: number }>, find: () => Promise<number | undefined>): Promise<{ id: number }> {
   try {
     return await create;

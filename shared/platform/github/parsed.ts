@@ -3,7 +3,7 @@ import { parseAnswer } from '../../adapters/http/answer.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { GithubAnswer } from './send.ts';
 
-/** @throws LockkeeperError CODE_HOST when the answer is not of the shape that GitHub documents. */
+/** @throws LockkeeperError CODE_HOST if the response does not match the schema. */
 export function parsed<T>(answer: GithubAnswer, shape: z.ZodType<T>, route: string): T {
   const read = parseAnswer(Buffer.from(answer.bytes).toString('utf8'), shape);
   if (read.ok) return read.value;

@@ -8,17 +8,16 @@ import { mergeParticipants } from './merge-participants.ts';
 const permission = z.enum(['admin', 'maintain', 'write', 'triage', 'read', 'none']);
 
 /**
- * `role_name` tells `maintain` and `triage`, which `permission` has as `write` and `read`; of an organization's own role it holds the name,
- * and then `permission` says what that is worth at least.
+ * Only `role_name` distinguishes `maintain` and `triage`. For a custom role, `permission` gives the base level.
  * https://docs.github.com/en/rest/collaborators/collaborators#get-repository-permissions-for-a-user
  */
 const permissionAnswer = z.object({ permission, role_name: z.string(), user: z.object({ type: z.string() }).nullish() });
 
-/** 404 is an account that GitHub does not know. */
+/** Returns undefined for an unknown account. */
 const account = (api: RepositoryApi, login: string) =>
   orAbsent(api.ask({ route: 'GET /collaborators/{username}/permission', parameters: { username: login } }, permissionAnswer));
 
-/** The same answer tells what kind of account it is: `User`, `Bot`, `Organization`. */
+/** False for bots and organizations. */
 export const isPerson = async (api: RepositoryApi, login: string): Promise<boolean> => (await account(api, login))?.user?.type === 'User';
 
 export async function permissionOf(api: RepositoryApi, login: string): Promise<Permission> {
@@ -31,8 +30,7 @@ export async function permissionOf(api: RepositoryApi, login: string): Promise<P
 const membershipAnswer = z.object({ state: z.string() });
 
 /**
- * Members of a team below it are its members; whoever was invited and has not accepted is `pending`. 404 is no member, or no such team;
- * 403 is an app that may not see members.
+ * Child team members count; pending invitations do not. Returns false for an unknown team, and `hidden` if the App cannot read members.
  * https://docs.github.com/en/rest/teams/members#get-team-membership-for-a-user
  */
 export async function inTeam(api: RepositoryApi, team: string, login: string): Promise<boolean | 'hidden'> {
@@ -47,11 +45,11 @@ export async function inTeam(api: RepositoryApi, team: string, login: string): P
   }
 }
 
-/** Null, or an empty object, where the commit's address belongs to no account. */
+/** Null or empty if the commit's email address matches no account. */
 const byline = z.object({ login: z.string().min(1).optional() }).nullable();
 const commitAnswer = z.object({ author: byline, committer: byline });
 
-/** Commits whatever is done in GitHub's pages, for whoever did it. */
+/** The account that GitHub uses for commits made in its web UI. */
 const forEverybody = 'web-flow';
 
 export async function authorsOf(api: RepositoryApi, commit: string, defaultBranch: string): Promise<readonly string[]> {

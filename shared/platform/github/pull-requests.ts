@@ -23,12 +23,11 @@ export async function pullRequestAt(api: RepositoryApi, number: number): Promise
   return answer && pullRequestOf(answer);
 }
 
-/** As the list has them. */
 const listedAnswer = pullAnswer.extend({
   updated_at: z.string().refine((text) => !Number.isNaN(Date.parse(text))),
 });
 
-/** Open pull requests of that repository, by its id, that changed since a moment; the latest first. */
+/** Lists the repository's open pull requests updated since `since` (epoch ms), newest first. */
 export async function openPullRequests(api: RepositoryApi, { id }: Repository, since: number): Promise<OpenPullRequest[]> {
   const found: OpenPullRequest[] = [];
   const parameters = { state: 'open', sort: 'updated', direction: 'desc' };
@@ -47,8 +46,8 @@ export async function pullRequestsWithHead(api: RepositoryApi, commit: string): 
 }
 
 /**
- * The pull request that was merged into `branch` as this commit. GitHub names its merge commit, be it a merge, a squash or the last
- * commit of a rebase; else the one merged last is taken.
+ * Finds the pull request that merged this commit into `branch`. Prefers a matching `merge_commit_sha` (merge, squash or rebase), then the most
+ * recent merge.
  */
 export async function pullRequestMergedAs(api: RepositoryApi, commit: string, branch: string): Promise<number | undefined> {
   const merged = (await pullRequestsBringing(api, commit)).filter(({ merged_at, base }) => merged_at && base.ref === branch);
@@ -56,7 +55,6 @@ export async function pullRequestMergedAs(api: RepositoryApi, commit: string, br
   return (exact ?? merged.toSorted((a, b) => String(a.merged_at).localeCompare(String(b.merged_at))).at(-1))?.number;
 }
 
-/** Every pull request that brings the commit, open or merged. */
 async function pullRequestsBringing(api: RepositoryApi, commit: string): Promise<z.infer<typeof pullAnswer>[]> {
   const found: z.infer<typeof pullAnswer>[] = [];
   try {
@@ -78,7 +76,7 @@ function pullRequestOf({ number, state, head, base, user }: z.infer<typeof pullA
   };
 }
 
-/** 422 for a commit that is not in the repository (any more): no pull request brings it. */
+/** GitHub returns 422 for a commit that is not in the repository. */
 const isUnknownCommit = (thrown: unknown): boolean =>
   thrown instanceof LockkeeperError &&
   (thrown.code === 'PROVIDER_NOT_FOUND' || (thrown.code === 'PROVIDER_INVALID' && /no commit found/i.test(thrown.problem.message)));

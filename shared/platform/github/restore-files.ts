@@ -5,7 +5,7 @@ import type { TarFile } from '../tar-file.ts';
 import type { RepositoryApi } from './api.ts';
 import { blobOf, type TreeEntry } from './tree.ts';
 
-/** What fetching one checkout may still use, shared by a repository and its submodules. */
+/** Remaining limits for fetching a checkout, shared by a repository and its submodules. */
 export interface Budget {
   bytes: number;
   files: number;
@@ -14,7 +14,7 @@ export interface Budget {
   readonly hasTime: () => boolean;
 }
 
-/** In base64 it has to fit the largest API response that is read. */
+/** A blob must fit the response size limit after base64 encoding. */
 const maxBlobBytes = 10 * 1024 * 1024;
 /** Blobs fetched outside the folders of stacks and modules: `export-ignore` often covers thousands of tests. */
 const maxUnrelated = 50;

@@ -6,32 +6,32 @@ import type { Clock } from '../../ports/clock.ts';
 import { type FailedCall, failedCall, refusalOf } from './failed-call.ts';
 import { AnswerTooLarge, readBytes } from './read-bytes.ts';
 
-/** One request to GitHub. `route` is octokit's: method and path template; parameters outside the path are query or body. */
+/** A GitHub request in Octokit's format. Parameters not used in the route go into the query or body. */
 export interface GithubCall {
-  /** An address of its own only where GitHub has sent us there. */
+  /** Absolute URLs are only for following GitHub's redirects. */
   readonly route: `${'GET' | 'POST' | 'PATCH'} /${string}` | `GET http${string}`;
   readonly parameters?: Readonly<Record<string, unknown>>;
-  /** Absent: nobody's. */
+  /** Omit for an unauthenticated request. */
   readonly authorization?: string;
   readonly accept?: string;
-  /** What errors call it, where the address itself is a secret. */
+  /** Replaces the route in errors if the URL contains a secret. */
   readonly called?: string;
-  /** A redirect is the answer, and is not followed. */
+  /** Returns a redirect instead of following it. */
   readonly staysHere?: true;
-  /** Longest answer, bytes; 16 MiB where absent. */
+  /** Response size limit in bytes. Defaults to 16 MiB. */
   readonly most?: number;
-  /** For this request and its answer, ms, where it may take longer than others. */
+  /** Overrides the transport's timeout. */
   readonly timeoutMs?: number;
-  /** May it be performed twice? A GET may; a PATCH that sets what it always sets may; a POST may not. */
+  /** Whether the request is safe to retry after a lost response. */
   readonly idempotent: boolean;
 }
 
 export interface GithubAnswer {
   readonly bytes: Uint8Array;
   readonly contentType: string;
-  /** Address of the list's next page; absent after the last. */
+  /** URL of the next page, if any. */
   readonly next?: string;
-  /** Where a redirect that was not followed leads. */
+  /** Target of a redirect that was not followed. */
   readonly location?: string;
 }
 
@@ -42,33 +42,31 @@ export interface GithubTransport {
   readonly baseUrl: string;
   readonly clock: Clock;
   readonly fetch?: typeof fetch | undefined;
-  /** Masks secrets in what GitHub says. */
+  /** Masks secrets in GitHub's error messages. */
   readonly redact?: ((text: string) => string) | undefined;
-  /** For one request and its answer, in milliseconds. */
+  /** Timeout per attempt, including reading the response. */
   readonly timeoutMs?: number | undefined;
-  /** Aborts after so many milliseconds; tests supply one they fire themselves. */
+  /** Creates the timeout signal. Tests replace it to trigger timeouts. */
   readonly deadline?: ((ms: number) => AbortSignal) | undefined;
 }
 
 const DEFAULT_TIMEOUT_MS = 10_000;
 const retries: RetryPolicy = { retries: 3, baseMs: 250, random: () => 1 };
 
-/** What octokit throws holds the whole request: of an address that is a secret, nothing is kept. */
+/** Octokit errors include the request, so the cause is dropped if the URL is secret. */
 const causeOf = ({ called }: GithubCall, { cause }: FailedCall): ErrorOptions => (called === undefined || cause instanceof AnswerTooLarge ? { cause } : {});
 
-/** A client that says nothing to the console, and knows no credential: each call brings its own. */
+/** Creates a client without logging or credentials. Each call supplies its own authorization. */
 function octokitOf({ baseUrl, fetch: send = fetch }: GithubTransport): Octokit {
   const silent = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
   return new Octokit({ baseUrl: baseUrl.replace(/\/+$/, ''), userAgent: 'lockkeeper', log: silent, request: { fetch: send } });
 }
 
 /**
- * Sends calls with the retry policy of the provider client. A rate limit, GitHub's secondary one included, was refused
- * before anything was done: up to two seconds are waited in place, a longer one is handed back as PROVIDER_AGAIN with
+ * Sends requests with the adapters' retry policy. Waits out rate limits of up to two seconds; longer ones throw PROVIDER_AGAIN with
  * `details.at` (epoch ms).
- *
- * @throws LockkeeperError PROVIDER_AGAIN, _AUTH, _NOT_FOUND, _CONFLICT, _INVALID, _TRANSIENT, _TIMEOUT, with `details`
- * { host: 'github', route, status?, at? }.
+ * @throws LockkeeperError PROVIDER_AGAIN, _AUTH, _NOT_FOUND, _CONFLICT, _INVALID, _TRANSIENT or _TIMEOUT, with `details` { host: 'github',
+ * route, status?, at? }.
  */
 export function githubSend(transport: GithubTransport): GithubSend {
   const octokit = octokitOf(transport);

@@ -6,18 +6,17 @@ import { AnswerTooLarge } from './read-bytes.ts';
 import { repositoryAt } from './repository.ts';
 import type { GithubSend } from './send.ts';
 
-/** 64 MB from a host that packs them while it sends. */
+/** Allows for 64 MB, which GitHub compresses while sending. */
 const DOWNLOAD_MS = 25_000;
 
 /**
- * The files of a commit, as GitHub packs them. It leads to another host, with a token of that download in the address: there the App's own
- * token is not shown, and the address is not told in an error.
- * https://docs.github.com/en/rest/repos/contents#download-a-repository-archive-tar
+ * Downloads a commit's tarball. GitHub redirects to another host with a token in the URL, so the download omits the App's token and errors
+ * omit the URL. https://docs.github.com/en/rest/repos/contents#download-a-repository-archive-tar
  */
 export async function tarballOf(of: (repository: Repository) => RepositoryApi, send: GithubSend, repository: Repository, commit: string): Promise<Uint8Array> {
   const { owner, name } = repository;
   const first = await leadsTo(of(repository), commit);
-  // A name that the repository went by leads to the API once more, and not to the files.
+  // A renamed repository redirects to the API instead of the download.
   const renamed = first && /\/repositories\/\d+\//.test(first.pathname) ? await repositoryAt(of(repository)) : undefined;
   const to = renamed ? await leadsTo(of(renamed), commit) : first;
   if (to?.protocol !== 'https:' && !isLoopback(to))
@@ -37,8 +36,8 @@ async function leadsTo(api: RepositoryApi, commit: string): Promise<URL | undefi
   return location === undefined || !URL.canParse(location) ? undefined : new URL(location);
 }
 
-/** The fake's address: nothing that leaves the machine goes unencrypted. */
+/** Plain HTTP is allowed only on loopback, for the fake GitHub. */
 const isLoopback = (to: URL | undefined): boolean => to?.protocol === 'http:' && ['localhost', '127.0.0.1', '[::1]'].includes(to.hostname);
 
-/** Braces would be read as a template. */
+/** Octokit would treat braces as a URL template. */
 const literal = (to: URL): `http${string}` => to.href.replaceAll('{', '%7B').replaceAll('}', '%7D') as `http${string}`;

@@ -10,39 +10,38 @@ export interface SlackTransport {
   readonly baseUrl: string;
   readonly botToken: string;
   readonly clock: Clock;
-  /** Masks secrets in what Slack says; must know the token as well. */
+  /** Masks secrets, including the bot token, in Slack's error messages. */
   readonly redact: (text: string) => string;
-  /** For one request and its answer, ms. */
+  /** Timeout per attempt, including reading the response. */
   readonly timeoutMs?: number;
   readonly fetch?: typeof fetch;
-  /** Aborts after so many milliseconds; tests supply one they fire themselves. */
+  /** Creates the timeout signal. Tests replace it to trigger timeouts. */
   readonly deadline?: (ms: number) => AbortSignal;
 }
 
 /** One method of Slack's Web API. */
 export interface SlackCall<T> {
   readonly method: string;
-  /** JSON is read by methods that write; those that read take forms alone. */
+  /** Slack's write methods accept JSON, but read methods accept only forms. */
   readonly as: 'json' | 'form';
   readonly parameters: Readonly<Record<string, unknown>>;
-  /** Performed twice it does no harm. */
+  /** Whether the call is safe to retry. */
   readonly repeatable: boolean;
   readonly answer: z.ZodType<T>;
 }
 
 export type SlackApi = <T>(call: SlackCall<T>) => Promise<T>;
 
-/** People wait for the step this is part of. */
+/** Kept short because Slack calls delay the run. */
 const TIMEOUT_MS = 8_000;
 
 const envelope = z.looseObject({ ok: z.boolean(), error: z.string().optional() });
 
 /**
- * Calls Slack with the house's HTTP client and its retry policy. Slack refuses with status 200 and a word: that word decides the code.
- * docs.slack.dev/apis/web-api, "Evaluating responses" and "Rate limits".
- *
- * @throws LockkeeperError PROVIDER_AGAIN (`details.at`), _AUTH, _NOT_FOUND, _INVALID, _TRANSIENT, _TIMEOUT, _RESPONSE, with `details`
- * { host: 'slack', method, error? }.
+ * Calls Slack through the shared HTTP client. Slack reports errors with status 200, so the `error` field determines the code
+ * (docs.slack.dev/apis/web-api).
+ * @throws LockkeeperError PROVIDER_AGAIN (`details.at`), _AUTH, _NOT_FOUND, _INVALID, _TRANSIENT, _TIMEOUT or _RESPONSE, with `details` {
+ * host: 'slack', method, error? }.
  */
 export function slackApi(transport: SlackTransport): SlackApi {
   const { baseUrl, botToken, clock, redact } = transport;
@@ -71,7 +70,7 @@ export function slackApi(transport: SlackTransport): SlackApi {
 function refused(method: string, word: string, now: number): LockkeeperError {
   const error = /^[a-z0-9_]{1,60}$/.test(word) ? word : 'an unknown reason';
   const code = codeOf(error);
-  // Slack names no time here; where it does, it answers 429.
+  // Only 429 responses include a retry time, so use a fixed delay.
   const at = code === 'PROVIDER_AGAIN' ? { at: now + 15 * longestWaitMs } : {};
   return new LockkeeperError({ code, message: `slack: ${method} was refused: ${error}.`, details: { host: 'slack', method, error, ...at } });
 }

@@ -3,7 +3,7 @@ import { LockkeeperError, problemOf } from '../../errors/error.ts';
 import type { Chat, ChatMessage } from '../../ports/chat.ts';
 import { type SlackTransport, slackApi } from './api.ts';
 
-/** Slack's own address; SLACK_API_URL names another one. */
+/** Default API URL. The environment variable of the same name overrides it. */
 export const SLACK_API_URL = 'https://slack.com/api';
 
 const done = z.looseObject({});
@@ -15,15 +15,15 @@ const messages = z.looseObject({
   response_metadata: z.looseObject({ next_cursor: z.string().optional() }).optional(),
 });
 
-/** More pages than any channel fills in the minutes in which a message is looked for: whoever tells of so many has lost count. */
+/** Guards against endless pagination. Searches cover only minutes of channel history. */
 const mostPages = 200;
 
-/** Texts are ours, links and mentions written out: nothing in them is to be read as either, and nothing unfolds. */
+/** Disables automatic links, mentions and previews. Messages format their own. */
 const asWritten = { parse: 'none', link_names: false, unfurl_links: false, unfurl_media: false } as const;
 
 const content = ({ text, blocks }: ChatMessage) => ({ text, ...(blocks ? { blocks } : {}) });
 
-/** Slack as the chat. The team is asked for once: make one per process. */
+/** Implements Chat with Slack. It caches the team id, so create one per process. */
 export function slackChat(transport: SlackTransport): Chat {
   const call = slackApi(transport);
   let team: Promise<string> | undefined;

@@ -1,25 +1,21 @@
 import { LockkeeperError } from '../../errors/error.ts';
 
-/** What Slack gives an app, and Lockkeeper keeps in one secret of its own. */
+/** The Slack app's credentials, stored as one JSON secret. */
 export interface SlackSecret {
-  /** `xoxb-…`: what the app does in the workspace it does with this. */
+  /** The `xoxb-…` token for API calls. */
   readonly botToken: string;
-  /** What Slack signs interactions with. */
+  /** Verifies incoming interactions. */
   readonly signingSecret: string;
 }
 
-/**
- * Reads the secret's text.
- *
- * @throws LockkeeperError SECRET_UNRESOLVED, which says nothing of what stands there.
- */
+/** Parses the secret. @throws LockkeeperError SECRET_UNRESOLVED, without revealing its content. */
 export function slackSecretOf(id: string, text: string): SlackSecret {
   try {
     const { botToken, signingSecret } = JSON.parse(text) as Record<string, unknown>;
     if (typeof botToken === 'string' && botToken.length >= 20 && typeof signingSecret === 'string' && signingSecret.length >= 20)
       return { botToken, signingSecret };
   } catch {
-    // Said below: whatever it is, it is not the app's secret.
+    // Invalid JSON gets the same error as missing fields.
   }
   throw new LockkeeperError({ code: 'SECRET_UNRESOLVED', message: `The secret ${id} must be JSON: {"botToken": "xoxb-…", "signingSecret": "…"}.` });
 }

@@ -18,8 +18,8 @@ import { judged, params } from './params.ts';
 type Method = 'POST' | 'PUT' | 'PATCH' | 'DELETE';
 
 /**
- * `http.action`: one request that is sent when its trigger changes, and not because anything at the API differs: nothing is ever read.
- * At least once: where the API takes an idempotency key, once.
+ * `http.action`: sends a request whenever its trigger changes, without reading live state. Delivery is at least once, or effectively once if
+ * the API supports idempotency keys.
  */
 export const action: Op<undefined> = {
   ...noResource,
@@ -42,7 +42,7 @@ export const action: Op<undefined> = {
 
 const methodOf = (given: ResolvedParams, ...at: readonly string[]): Method => (textAt(given, ...at, 'method') ?? 'POST') as Method;
 
-/** One change: the request as the file has it. Its hash is that of the trigger, once everything of it is known. */
+/** Describes the request as one change. Its hash is the trigger's hash, set once all values are known. */
 function diff(given: ResolvedParams): readonly ResourceChange[] {
   const method = methodOf(given);
   const path = named(textAt(given, 'path') ?? '', variablesOf(given));
@@ -96,7 +96,7 @@ function undo(given: ResolvedParams): StoredRequest | undefined {
   };
 }
 
-/** What is gone already has been taken back. */
+/** Treats 404 and 410 as already undone. */
 async function sendUndo({ method, path, body, keyHeader: header }: StoredRequest, call: OpCall, key: string): Promise<void> {
   await deliver({ method: method as Method, path, body: body === undefined ? undefined : (JSON.parse(body) as unknown) }, call, key, header, [404, 410]);
 }
@@ -122,7 +122,7 @@ async function deliver(
   } catch (thrown) {
     if (!(thrown instanceof LockkeeperError)) throw thrown;
     const status = Number(thrown.problem.details?.['status']);
-    // It was done, whatever the answer says of it: nobody reads that.
+    // The response body is unused, so a 2xx status is a success even if the body cannot be parsed.
     if ((status >= 200 && status <= 299) || done.includes(status)) return;
     throw thrown;
   }

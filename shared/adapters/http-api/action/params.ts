@@ -5,8 +5,6 @@ import { isKeep, type Params, type PlanValue } from '../../../plan/types.ts';
 import { apiName, contentType, path, undeclared, variables } from '../resource/params.ts';
 import { valueTree } from '../value-tree.ts';
 
-/** The line's own keys of `http.action`: one request, when it is due, and what takes it back. */
-
 const method = z.enum(['POST', 'PUT', 'PATCH', 'DELETE']);
 
 const undo = z.strictObject({
@@ -41,7 +39,7 @@ export const params = z
     for (const message of undeclared(back?.path ?? '', declared, false)) context.addIssue({ code: 'custom', path: ['undo', 'path'], message });
   });
 
-/** @throws LockkeeperError PARAM_INVALID for `keep` anywhere, since nothing is live, and for a secret in what is stored. */
+/** @throws LockkeeperError PARAM_INVALID if any value is `keep`, or `undo` contains a secret. */
 export function judged(given: Params): Params {
   const back = given['undo'];
   if (back !== undefined && secretsIn({ undo: back }).length > 0) throw invalid('`undo` is kept until it is sent, so nothing of it may be a secret.');

@@ -5,8 +5,6 @@ import { scalar, value } from '../../../plan/value-forms.ts';
 import { apiName, contentType, field, path, undeclared, variables } from '../resource/params.ts';
 import { valueTree } from '../value-tree.ts';
 
-/** The line's own keys of `http.list_item`: one item of a collection that is a part of another object. */
-
 const parent = z.strictObject({
   path: path.meta({ description: 'Where the object that has the collection is written.' }),
   read_path: path.optional().meta({ description: 'Where it is read. Left out: `path`.' }),
@@ -79,7 +77,7 @@ function itemMistakes({ item, key_field: key, value: held, separator = ',' }: Li
   return found;
 }
 
-/** A map that is no value form. */
+/** True for a map other than a `from`, `secret` or `keep` value. */
 const isFields = (item: unknown): item is Record<string, unknown> =>
   isPlainMap(item) && typeof item['from'] !== 'string' && typeof item['secret'] !== 'string' && item['keep'] !== true;
 const isOne = (held: unknown): boolean => held !== undefined && !Array.isArray(held) && !isFields(held) && !isKeep(held);

@@ -7,8 +7,8 @@ import { type Found, pathWith } from './locate.ts';
 import type { ResourceSpec } from './spec.ts';
 
 /**
- * What an object holds in the fields that the line says, as the body of the line's own update: what names it as well where that request is
- * the whole state. A field that is not there is `null` in a request that changes some, and left out of one that is all.
+ * Captures the managed fields as an update body that restores them. A PUT body includes the identifying fields and omits missing ones. Other
+ * methods send missing fields as `null`.
  */
 export function fieldsBefore({ update, match, fields }: ResourceSpec, { item }: Found): Previous | undefined {
   if (update === undefined) return undefined;
@@ -22,7 +22,7 @@ export function fieldsBefore({ update, match, fields }: ResourceSpec, { item }: 
 
 const form = z.object({ method: z.enum(['PATCH', 'PUT', 'POST']), path: z.string(), contentType: z.string().optional() });
 
-/** Sends that body. @throws LockkeeperError SEAL_UNREADABLE for one of another version. */
+/** Sends the captured body. @throws LockkeeperError SEAL_UNREADABLE if its format is unknown. */
 export async function putBack({ id }: LiveResource, previous: Previous, call: OpCall): Promise<void> {
   const { data } = form.safeParse(previous.form);
   if (!data) throw new LockkeeperError({ code: 'SEAL_UNREADABLE', message: 'What an object held before was sealed by another version.' });

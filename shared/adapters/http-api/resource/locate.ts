@@ -8,7 +8,7 @@ import { filled } from '../placeholders.ts';
 import { valueAt } from '../pointer.ts';
 import { isMatch, type ResourceRecall } from './recall.ts';
 
-/** An object as the API has it. `id` is undefined where the answer has none at its usual place, and the line names no other. */
+/** An object returned by the API. `id` is undefined if it has no `/id` and the line sets no `id_path`. */
 export interface Found {
   readonly item: unknown;
   readonly id: string | undefined;
@@ -16,11 +16,7 @@ export interface Found {
 
 type Call = Pick<OpCall, 'http'>;
 
-/**
- * The object that a line names, or undefined.
- *
- * @throws LockkeeperError PARAM_INVALID when several objects match; PROVIDER_NOT_FOUND when the list itself is not there.
- */
+/** Finds the line's object. @throws LockkeeperError PARAM_INVALID if several objects match; PROVIDER_NOT_FOUND if the list endpoint does not exist. */
 export async function locate(recall: ResourceRecall, call: Call): Promise<Found | undefined> {
   if (recall.find === undefined) return readAt(recall, recall.read ?? '', call);
   const hits = (await listed(recall.find, call)).filter((item) => isMatch(recall, item));
@@ -34,7 +30,7 @@ export async function locate(recall: ResourceRecall, call: Call): Promise<Found 
   return recall.read === undefined ? found : readAt(recall, pathWith(recall.read, found.id), call);
 }
 
-/** The object with this id, whatever its fields say by now; undefined when it is not there any more. */
+/** Finds the object even if its identifying fields have changed. */
 export async function locateById(recall: ResourceRecall, id: string, call: Call): Promise<Found | undefined> {
   if (recall.read !== undefined) {
     const found = await readAt(recall, pathWith(recall.read, id), call);
@@ -49,11 +45,7 @@ async function readAt(recall: ResourceRecall, path: string, call: Call): Promise
   return answer === undefined ? undefined : foundIn(recall, itemIn(recall, answer, path));
 }
 
-/**
- * The object in an answer.
- *
- * @throws LockkeeperError PROVIDER_RESPONSE when there is none at `item_path`.
- */
+/** Extracts the object from a response. @throws LockkeeperError PROVIDER_RESPONSE if there is none at `item_path`. */
 export function itemIn(recall: Pick<ResourceRecall, 'item_path'>, answer: unknown, path: string): unknown {
   const item = valueAt(answer, recall.item_path);
   if (typeof item === 'object' && item !== null) return item;

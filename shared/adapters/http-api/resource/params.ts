@@ -7,8 +7,6 @@ import { placeholdersIn } from '../placeholders.ts';
 import { isField } from '../pointer.ts';
 import { valueTree } from '../value-tree.ts';
 
-/** The line's own keys of `http.resource`: requests, and which of the answers' fields mean what. */
-
 export const path = z.string().regex(/^\/(?!\/)[^\s#]*$/, 'a path starts with `/`, below the address of its API, and has no blank and no `#`');
 export const field = z.string().refine(isField, 'a field is a name, or a pointer such as `/data/id` (RFC 6901)');
 const fieldName = z.string().min(1).refine(isField, 'a field is a name, or a pointer such as `/data/id` (RFC 6901)');
@@ -101,7 +99,7 @@ export const params = z
 type Line = Omit<z.infer<typeof params>, never>;
 type Mistake = readonly [at: readonly string[], message: string];
 
-/** What no single key shows: what stands in two places that do not go together. */
+/** Validates constraints that involve several parameters. */
 function mistakesIn(line: Line): readonly Mistake[] {
   return [...sourceMistakes(line), ...placeholderMistakes(line), ...outputMistakes(line), ...fieldMistakes(line)];
 }
@@ -132,7 +130,7 @@ function placeholderMistakes(line: Line): readonly Mistake[] {
   return [...own, ...paths.flatMap(([key, text, takesId]) => undeclared(text ?? '', declared, takesId).map((message): Mistake => [[key, 'path'], message]))];
 }
 
-/** What is wrong with the placeholders of a path. */
+/** Returns an error message for each placeholder that has no value. */
 export function undeclared(text: string, declared: readonly string[], takesId: boolean): readonly string[] {
   return placeholdersIn(text).flatMap((name) => {
     if (name === 'id') return takesId ? [] : ['`{id}` is not known here yet'];
@@ -160,7 +158,7 @@ function fieldMistakes({ find, fields = {} }: Line): readonly Mistake[] {
   ];
 }
 
-/** The outputs that a line's `outputs` declares (facts for `from`, before anything is read). */
+/** Returns the line's declared outputs, so that `from` references can be validated without calling the API. */
 export function outputsFor(line: Params): Record<string, OutputSpec> {
   const judged = z.record(z.string(), output).safeParse(line['outputs'] ?? {});
   if (!judged.success) return {};

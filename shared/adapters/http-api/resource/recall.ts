@@ -8,8 +8,8 @@ import { valueAt } from '../pointer.ts';
 import { sameJson } from '../value-tree.ts';
 
 /**
- * How an object is found, compared and removed, without the plan: what the ledger keeps of an `http.resource`. Paths are filled in but for
- * `{id}`; of the fields there are names alone.
+ * Stored in the ledger so that the object can be found, compared and deleted without the plan. Paths are expanded except for `{id}`. `fields`
+ * has names only, no values.
  */
 const recalled = z.strictObject({
   find: z
@@ -25,26 +25,22 @@ const recalled = z.strictObject({
 
 export type ResourceRecall = z.infer<typeof recalled>;
 
-/**
- * What the ledger kept, as it was written.
- *
- * @throws LockkeeperError INTENT_UNRESOLVED where an entry has none, or one of another version: nothing is guessed about what to delete.
- */
+/** Parses the stored lookup data. @throws LockkeeperError INTENT_UNRESOLVED if it is missing or in an unknown format, rather than guessing what to delete. */
 export function recallOf(kept: Recall | undefined, key: string): ResourceRecall {
   const judged = recalled.safeParse(kept);
   if (judged.success) return judged.data;
   throw new LockkeeperError({ code: 'INTENT_UNRESOLVED', message: `The ledger does not say how ${key} is found.`, details: { key } });
 }
 
-/** As the ledger keeps it: without what is not there. */
+/** Drops undefined properties for storage. */
 export const asRecall = (recall: ResourceRecall): Recall => JSON.parse(JSON.stringify(recall)) as Recall;
 
-/** The hash of an object: of the fields that the plan says, whatever else it holds. */
+/** Hashes the managed fields only. */
 export const hashOf = (fields: readonly string[], valueIn: (field: string) => unknown): string =>
   sha256(canonicalJson([...fields].sort().map((field) => [field, valueIn(field) ?? null])));
 
 export const hashOfItem = (recall: ResourceRecall, item: unknown): string => hashOf(recall.fields, (field) => valueAt(item, field));
 
-/** Whether an object is the one that `match` names. */
+/** Whether the object satisfies `find.match`. */
 export const isMatch = (recall: ResourceRecall, item: unknown): boolean =>
   Object.entries(recall.find?.match ?? {}).every(([field, wanted]) => sameJson(valueAt(item, field), wanted));
