@@ -13,17 +13,16 @@ export function acknowledgeControllerNames(role: IConstruct, { bucket }: Lockkee
   for (const folder of foldersInUse) {
     Validations.of(role).acknowledge({
       id: `AwsSolutions-IAM5[Resource::<${logicalId}.Arn>/${folder}/*]`,
-      reason: `Objects in ${folder}/ are named by scope, run and digest, which exist only once something runs. The controller may put them, and get those it reads again, in this folder of this bucket; it may delete nothing.`,
+      reason: `Keys in ${folder}/ contain scopes, run ids and digests, which are only known at run time. The controller can write objects and read those it needs, but cannot delete any.`,
     });
   }
   Validations.of(role).acknowledge({
     id: `AwsSolutions-IAM5[Resource::arn:<AWS::Partition>:secretsmanager:<AWS::Region>:<AWS::AccountId>:secret:${secretsPrefix}/*/*]`,
-    reason:
-      'Plans refer to secrets by environment and name, which the adopter chooses after this is deployed. The two levels keep the webhook secret, one level up, out of reach; the action is GetSecretValue alone.',
+    reason: 'Secret names are chosen after deployment. The two-level pattern excludes the webhook secret, and only GetSecretValue is allowed.',
   });
   Validations.of(role).acknowledge({
     id: `AwsSolutions-IAM5[Resource::arn:<AWS::Partition>:ssm:<AWS::Region>:<AWS::AccountId>:parameter/${secretsPrefix}/*/*]`,
-    reason: 'The same of parameters: named by environment and name, which the adopter chooses after this is deployed; the action is GetParameter alone.',
+    reason: 'Parameter names and their environments are chosen after deployment. Only GetParameter is allowed.',
   });
 }
 
@@ -32,13 +31,12 @@ export function acknowledgeWorkerNames(role: IConstruct, { bucket }: LockkeeperB
   for (const folder of lineFoldersInUse) {
     Validations.of(role).acknowledge({
       id: `AwsSolutions-IAM5[Resource::<${logicalId}.Arn>/${folder}/*]`,
-      reason: `Objects in ${folder}/ are named by token, digest and run, which exist only once a tool runs. The worker may put them, and get those of its mailboxes; it may delete nothing.`,
+      reason: `Keys in ${folder}/ contain tokens, digests and run ids, which are only known at run time. The worker can write objects and read those of tool jobs, but cannot delete any.`,
     });
   }
   Validations.of(role).acknowledge({
     id: `AwsSolutions-IAM5[Resource::${stackRoles.replace(/\$\{Token\[AWS\.Partition[^}]*\}/, '<AWS::Partition>')}]`,
-    reason:
-      'Roles of stacks are made by the adopter, in whichever account a stack belongs to, after this is deployed. Their name begins with the prefix, and each says in its own trust policy that this role may take it; without that the grant is nothing.',
+    reason: 'Stack roles are created after deployment, in any account. Each must have this name prefix and trust the line worker in its own trust policy.',
   });
 }
 
@@ -55,7 +53,6 @@ export function acknowledgeStoredPolicies(role: IConstruct, { bucket }: Lockkeep
 export function acknowledgeMachineWildcard(role: IConstruct): void {
   Validations.of(role).acknowledge({
     id: 'AwsSolutions-IAM5[Resource::*]',
-    reason:
-      'Setting up the delivery of logs, and sending traces, are calls of CloudWatch Logs and X-Ray that name no resource. What the machine does otherwise is SendMessage to one queue.',
+    reason: 'Log delivery and X-Ray actions do not support resource-level permissions. The only other permission is SendMessage on one queue.',
   });
 }

@@ -46,20 +46,26 @@ export class LockkeeperAlarms extends Construct {
     super(scope, id);
     this.topic = new Topic(this, 'Topic', { displayName: 'Lockkeeper alarms', enforceSSL: true });
     this.#action = new SnsAction(this.topic);
-    this.#alarm('dead-control-steps', 'A control step failed until its message died', deadLetters(queues.controlDead), 0);
-    this.#alarm('dead-lines', 'The work on a line failed until its message died', deadLetters(queues.linesDead), 0);
-    this.#alarm('unread-control-steps', 'Dead control steps are read by nobody', unread(queues.controlDead), 0);
-    this.#alarm('unread-lines', 'Dead lines are read by nobody', unread(queues.linesDead), 0);
-    this.#alarm('broken-glass', 'A run went on while GitHub was silent', this.#brokenGlass(controllerLog), 0);
-    this.#alarm('failed-runs', 'A run ended failed', this.#failedRuns(controllerLog), 0);
-    this.#alarm('failed-clicks', 'A click in Slack could not be taken', this.#failedClicks(interactionLog), 0);
+    this.#alarm('dead-control-steps', 'A control step failed repeatedly and was dead-lettered', deadLetters(queues.controlDead), 0);
+    this.#alarm('dead-lines', 'A line job failed repeatedly and was dead-lettered', deadLetters(queues.linesDead), 0);
+    this.#alarm('unread-control-steps', 'The control dead-letter queue is not being processed', unread(queues.controlDead), 0);
+    this.#alarm('unread-lines', 'The lines dead-letter queue is not being processed', unread(queues.linesDead), 0);
+    this.#alarm('broken-glass', 'A run used break-glass approval while GitHub was unavailable', this.#brokenGlass(controllerLog), 0);
+    this.#alarm('failed-runs', 'A run failed', this.#failedRuns(controllerLog), 0);
+    this.#alarm('failed-clicks', 'A Slack interaction could not be recorded', this.#failedClicks(interactionLog), 0);
     const stuck = (timeoutSeconds: number) => ATTEMPTS * visibilityOf(timeoutSeconds);
-    this.#alarm('oldest-control-step', 'A control step is not getting done', oldest(queues.control), stuck(controlTimeoutOf(timing)));
-    this.#alarm('oldest-line', 'The work on a line is not getting done', oldest(queues.lines), stuck(timing.lineTimeoutSeconds));
+    this.#alarm('oldest-control-step', 'A control step has been queued for too long', oldest(queues.control), stuck(controlTimeoutOf(timing)));
+    this.#alarm('oldest-line', 'A line job has been queued for too long', oldest(queues.lines), stuck(timing.lineTimeoutSeconds));
     const looks = this.#oldestQuestion(scheduleLog);
-    this.#alarm('oldest-question', `A question has been open for ${QUESTION_HOURS} hours`, looks, QUESTION_HOURS * 3600);
-    this.#alarm('overdue-scans', 'No scan of an environment has ended for three intervals', this.#overdueScans(scheduleLog), 0);
-    this.#alarm('stopped-schedule', 'The schedule has not looked for an hour', looks.with({ statistic: 'SampleCount', period: Duration.hours(1) }), 1, silent);
+    this.#alarm('oldest-question', `An approval request has been open for ${QUESTION_HOURS} hours`, looks, QUESTION_HOURS * 3600);
+    this.#alarm('overdue-scans', 'An environment has had no completed drift scan for three intervals', this.#overdueScans(scheduleLog), 0);
+    this.#alarm(
+      'stopped-schedule',
+      'The scheduled sweep has not run for an hour',
+      looks.with({ statistic: 'SampleCount', period: Duration.hours(1) }),
+      1,
+      silent,
+    );
     this.#alarm('runaway-control-steps', 'The controller has been invoked unusually often for an hour', invocations(controller), RUNAWAY.control, forAnHour);
     this.#alarm('runaway-lines', 'The line worker has been invoked unusually often for an hour', invocations(worker), RUNAWAY.lines, forAnHour);
     this.topic.addToResourcePolicy(this.#tellsFromHere());

@@ -20,7 +20,7 @@ export class LockkeeperApi extends Construct {
 
   constructor(scope: Construct, id: string, { webhook, interaction, cliApi }: Readonly<Record<'webhook' | 'interaction' | 'cliApi', IFunction>>) {
     super(scope, id);
-    const api = new HttpApi(this, 'Api', { description: 'Webhooks and interactions in', createDefaultStage: false });
+    const api = new HttpApi(this, 'Api', { description: 'GitHub webhooks, Slack interactions and CLI requests', createDefaultStage: false });
     const post = (path: string, id: string, target: IFunction) =>
       api.addRoutes({ path, methods: [HttpMethod.POST], integration: new HttpLambdaIntegration(id, target) });
     const signed = [

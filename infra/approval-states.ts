@@ -17,7 +17,7 @@ export interface ApprovalPlace {
 export function approvalStates(place: ApprovalPlace): object {
   const asked = { TimeoutSecondsPath: '$.expiresSeconds', Catch: [{ ErrorEquals: ['States.Timeout'], Next: 'TellExpired' }] };
   return {
-    Comment: 'Asks for a decision, guards it, plans again when the world moved, and asks again',
+    Comment: 'Requests approval, checks it, and plans again if the plan is out of date',
     // mutation-point: state-machine.start
     StartAt: 'Enter',
     States: {
@@ -33,7 +33,7 @@ export function approvalStates(place: ApprovalPlace): object {
       },
       // mutation-point: state-machine.done
       Done: { Type: 'Succeed' },
-      Unknown: { Type: 'Fail', Error: 'UnknownStep', Cause: 'The input or an answer names no step of the approval flow' },
+      Unknown: { Type: 'Fail', Error: 'UnknownStep', Cause: 'The input or a task result names an unknown approval step' },
     },
   };
 }

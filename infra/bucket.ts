@@ -33,7 +33,7 @@ export class LockkeeperBucket extends Construct {
     Validations.of(this.bucket).acknowledge({
       id: 'AwsSolutions-S1',
       reason:
-        'One principal reads and writes this bucket, every object is versioned, and each receipt names the digest of the one before it, so a change behind its back shows. Server access logs would need a second bucket with the same question; an account that wants a read trail turns on CloudTrail data events.',
+        'Objects are versioned and receipts are hash-chained, so tampering is detectable. Server access logs would need a second bucket with the same finding. Enable CloudTrail data events to audit reads.',
     });
   }
 }

@@ -48,7 +48,7 @@ function putInPlace(made: string, dist: string): void {
 export function sizeTable({ bundles, missing }: Bundled): string {
   const width = Math.max(0, ...bundles.map(({ name }) => name.length));
   const lines = bundles.map(({ name, bytes }) => `${name.padEnd(width)}  ${(bytes / 1024).toFixed(0).padStart(6)} KiB`);
-  return [...lines, ...missing.map((file) => `${file} does not exist yet: skipped`)].join('\n');
+  return [...lines, ...missing.map((file) => `Skipped ${file}: file not found`)].join('\n');
 }
 
 /** Prints the error without a stack trace and sets exit code 1. */

@@ -7,6 +7,6 @@ export class LockkeeperBus extends Construct {
 
   constructor(scope: Construct, id: string) {
     super(scope, id);
-    this.bus = new EventBus(this, 'Bus', { description: 'What Lockkeeper runs did' });
+    this.bus = new EventBus(this, 'Bus', { description: 'Lockkeeper run events' });
   }
 }

@@ -22,7 +22,7 @@ export interface EntryFunctionProps {
   readonly memoryMiB: number;
   readonly environment: Readonly<Record<string, string>>;
   /** IAM permissions, in addition to writing the function's own log. */
-  readonly may: readonly PolicyStatement[];
+  readonly permissions: readonly PolicyStatement[];
   readonly code: CodeSource;
   /** Set if the function queues messages for itself. Lambda otherwise stops such a chain after about 16 invocations. */
   readonly recursive?: true;
@@ -44,7 +44,7 @@ export class EntryFunction extends Construct {
     // The policy is inline because creating an event source mapping fails if the role cannot read the queue yet.
     this.role = new Role(this, 'Role', {
       assumedBy: new ServicePrincipal('lambda.amazonaws.com'),
-      inlinePolicies: { work: new PolicyDocument({ statements: [log, ...props.may] }) },
+      inlinePolicies: { work: new PolicyDocument({ statements: [log, ...props.permissions] }) },
     });
     this.function = new LambdaFunction(this, 'Function', {
       description: props.description,

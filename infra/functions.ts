@@ -99,7 +99,7 @@ export class LockkeeperFunctions extends Construct {
 function webhook(scope: Construct, { table, queues, secrets, repositories, code }: FunctionsProps): EntryFunction {
   return new EntryFunction(scope, 'GithubWebhook', {
     entry: 'github-webhook',
-    description: 'Verifies a webhook, records it, queues it, answers',
+    description: 'Verifies, records and queues GitHub webhooks',
     timeoutSeconds: WEBHOOK_TIMEOUT_SECONDS,
     memoryMiB: 512,
     environment: {
@@ -108,7 +108,7 @@ function webhook(scope: Construct, { table, queues, secrets, repositories, code 
       WEBHOOK_SECRET_ID: secrets.webhook.ref,
       REPOSITORIES: repositories,
     },
-    may: [putRunItems(table.table), send(queues.control), readSecrets(secrets.webhook)],
+    permissions: [putRunItems(table.table), send(queues.control), readSecrets(secrets.webhook)],
     code,
   });
 }
@@ -117,7 +117,7 @@ function webhook(scope: Construct, { table, queues, secrets, repositories, code 
 function interaction(scope: Construct, { table, queues, secrets, code }: FunctionsProps): EntryFunction {
   return new EntryFunction(scope, 'SlackInteraction', {
     entry: 'slack-interaction',
-    description: 'Verifies a click in Slack, records it, queues it, answers',
+    description: 'Verifies, records and queues Slack interactions',
     timeoutSeconds: INTERACTION_TIMEOUT_SECONDS,
     memoryMiB: 1024,
     environment: {
@@ -125,7 +125,7 @@ function interaction(scope: Construct, { table, queues, secrets, code }: Functio
       CONTROL_QUEUE_URL: queues.control.queueUrl,
       SLACK_SECRET_ID: secrets.slack.ref,
     },
-    may: [putClicks(table.table), send(queues.control), readSecrets(secrets.slack)],
+    permissions: [putClicks(table.table), send(queues.control), readSecrets(secrets.slack)],
     code,
   });
 }
@@ -142,7 +142,7 @@ function cliApi(scope: Construct, { table, bucket, queues, secrets, code }: Func
       CONTROL_QUEUE_URL: queues.control.queueUrl,
       GITHUB_APP_SECRET_ID: secrets.githubApp.ref,
     },
-    may: [...recordCliRequests(table.table), readStoredPolicies(bucket.bucket), send(queues.control), readSecrets(secrets.githubApp)],
+    permissions: [...recordCliRequests(table.table), readStoredPolicies(bucket.bucket), send(queues.control), readSecrets(secrets.githubApp)],
     code,
   });
   acknowledgeStoredPolicies(made.role, bucket);
@@ -152,7 +152,7 @@ function cliApi(scope: Construct, { table, bucket, queues, secrets, code }: Func
 function schedule(scope: Construct, { table, queues, timing, code }: FunctionsProps): EntryFunction {
   return new EntryFunction(scope, 'Schedule', {
     entry: 'schedule',
-    description: 'Asks the table what is due and queues it again',
+    description: 'Finds and queues work that is due',
     timeoutSeconds: SCHEDULE_TIMEOUT_SECONDS,
     memoryMiB: 512,
     environment: {
@@ -161,7 +161,7 @@ function schedule(scope: Construct, { table, queues, timing, code }: FunctionsPr
       CLOCK_SKEW_SECONDS: String(timing.skewSeconds),
       FUNCTION_TIMEOUT_SECONDS: String(SCHEDULE_TIMEOUT_SECONDS),
     },
-    may: [queryIndex(table.table, 'due'), send(queues.control)],
+    permissions: [queryIndex(table.table, 'due'), send(queues.control)],
     code,
   });
 }
@@ -171,7 +171,7 @@ function controller(scope: Construct, props: FunctionsProps): EntryFunction {
   const made = new EntryFunction(scope, 'RunController', {
     entry: 'run-controller',
     recursive: true,
-    description: 'One control step of a run',
+    description: 'Executes one control step of a run',
     timeoutSeconds: controlTimeoutOf(timing),
     memoryMiB: 1024,
     environment: {
@@ -189,7 +189,7 @@ function controller(scope: Construct, props: FunctionsProps): EntryFunction {
       SECRETS_SOURCE: 'secrets-manager',
       REPOSITORIES: repositories,
     },
-    may: [
+    permissions: [
       useItems(table.table),
       queryIndex(table.table, 'repo'),
       ...useObjects(bucket.bucket),
@@ -214,7 +214,7 @@ function worker(scope: Construct, props: FunctionsProps): EntryFunction {
   const made = new EntryFunction(scope, 'LineWorker', {
     entry: 'line-worker',
     recursive: true,
-    description: 'One line of one run',
+    description: 'Executes one line of a run',
     timeoutSeconds: timing.lineTimeoutSeconds,
     memoryMiB: 512,
     environment: {
@@ -224,7 +224,7 @@ function worker(scope: Construct, props: FunctionsProps): EntryFunction {
       FINGERPRINT_KEY_SECRET_ID: secrets.fingerprintKey.ref,
       SEALING_KEY_SECRET_ID: secrets.sealingKey.ref,
     },
-    may: [
+    permissions: [
       useItems(table.table),
       consume(queues.lines),
       send(queues.control, queues.lines),
@@ -244,11 +244,11 @@ function deadLetter(scope: Construct, props: FunctionsProps): EntryFunction {
   return new EntryFunction(scope, 'DeadLetter', {
     entry: 'dead-letter',
     recursive: true,
-    description: 'Fails the line or the run whose message died',
+    description: 'Fails the line or run of a dead-lettered message',
     timeoutSeconds: controlTimeoutOf(timing),
     memoryMiB: 512,
     environment: jobVariables(props, controlTimeoutOf(timing)),
-    may: [useItems(table.table), consume(queues.controlDead, queues.linesDead), send(queues.control, queues.lines)],
+    permissions: [useItems(table.table), consume(queues.controlDead, queues.linesDead), send(queues.control, queues.lines)],
     code,
   });
 }

@@ -80,7 +80,7 @@ function allowList(stack: Stack, byDefault: string): string {
   const parameter = new CfnParameter(stack, 'Repositories', {
     type: 'String',
     default: byDefault,
-    description: 'Repositories that may use this stack: owner/name, owner/*, a numeric id, or * for all; comma-separated. Empty: none.',
+    description: 'Comma-separated repositories that may use this installation: owner/name, owner/*, a numeric id, or * for all. Empty allows none.',
     allowedPattern: `^$|^${entry}(\\s*,\\s*${entry})*$`,
     constraintDescription: 'owner/name, owner/*, a numeric id or *, comma-separated',
   });
@@ -102,7 +102,8 @@ export interface Chosen {
 export function chosenFor(scope: Construct): Chosen {
   const choice = (name: keyof Chosen, byDefault: string, pattern: RegExp): string => {
     const value: unknown = scope.node.tryGetContext(name) ?? byDefault;
-    if (typeof value !== 'string' || !pattern.test(value)) throw new Error(`-c ${name}=${String(value)}: it must match ${pattern.source}`);
+    if (typeof value !== 'string' || !pattern.test(value))
+      throw new Error(`Invalid option -c ${name}=${String(value)}: the value must match ${pattern.source}`);
     return value;
   };
   return {

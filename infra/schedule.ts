@@ -29,7 +29,7 @@ export class LockkeeperSchedule extends Construct {
     const retryPolicy = { maximumEventAgeInSeconds: maxAge.toSeconds(), maximumRetryAttempts: 3 };
     const invoked = { arn: target.functionArn, roleArn: role.roleArn, retryPolicy };
     const schedule = new CfnSchedule(this, 'Schedule', {
-      description: 'Asks the table what is due',
+      description: 'Sweeps for work that is due',
       scheduleExpression: `rate(${MINUTES} minutes)`,
       flexibleTimeWindow: { mode: 'OFF' },
       // The scheduled time identifies duplicate and late events.
@@ -37,7 +37,7 @@ export class LockkeeperSchedule extends Construct {
     });
     this.name = schedule.ref;
     new CfnSchedule(this, 'Nightly', {
-      description: 'Asks for the clean-up of what closed pull requests and deleted branches left',
+      description: 'Cleans up resources of closed pull requests and deleted branches',
       scheduleExpression: NIGHTLY,
       flexibleTimeWindow: { mode: 'OFF' },
       target: { ...invoked, input: JSON.stringify({ tick: 'clean-up' }) },

@@ -11,9 +11,8 @@ const hexKey: CfnSecret.GenerateSecretStringProperty = {
   requireEachIncludedType: false,
 };
 
-const byHand = 'A person rotates it: the other side of this secret is a setting at GitHub or Slack, which no rotation function can change.';
-const keyed =
-  'Replaced by a person who knows what it costs, never on a timer: fingerprints made under another key cannot be compared any more, and values sealed under it cannot be opened.';
+const byHand = 'Rotated manually: the secret must match a setting in GitHub or Slack, which a rotation function cannot change.';
+const keyed = 'Rotated manually: replacing the key makes existing fingerprints incomparable and encrypted values unreadable.';
 
 /**
  * Lockkeeper's own five secrets. Their values are generated in the account or set by an operator, so they never appear in the template.

@@ -38,14 +38,16 @@ export function checkTiming(timing: Timing): void {
     ['control', control],
   ] as const) {
     if (!Number.isInteger(seconds) || seconds < 1 || seconds > LAMBDA_MAX_SECONDS)
-      broken.push(`the ${name} time-out is ${seconds} s; Lambda takes whole seconds from 1 to ${LAMBDA_MAX_SECONDS}`);
+      broken.push(`the ${name} timeout is ${seconds} s; Lambda requires whole seconds from 1 to ${LAMBDA_MAX_SECONDS}`);
     const claim = seconds + CLAIM_MARGIN_SECONDS + 2 * skew;
     if (visibilityOf(seconds) < claim)
-      broken.push(`a ${name} message is hidden for ${visibilityOf(seconds)} s but its claim stands for ${claim} s: every redelivery would meet a live claim`);
+      broken.push(
+        `the ${name} visibility timeout of ${visibilityOf(seconds)} s is shorter than a claim (${claim} s): every redelivery would find an active claim`,
+      );
   }
-  if (!(skew >= 0)) broken.push(`the clock skew is ${skew} s`);
-  if (ttl < TTL_FACTOR * line) broken.push(`the lease TTL of ${ttl} s is below ${TTL_FACTOR} × the line time-out of ${line} s = ${TTL_FACTOR * line} s (P3)`);
+  if (!(skew >= 0)) broken.push(`the clock skew is ${skew} s; it must be 0 or more`);
+  if (ttl < TTL_FACTOR * line) broken.push(`the lease TTL of ${ttl} s is below ${TTL_FACTOR} × the line timeout of ${line} s = ${TTL_FACTOR * line} s (P3)`);
   if (ttl < 3 * control + 2 * skew)
-    broken.push(`the lease TTL of ${ttl} s is below 3 × the control time-out of ${control} s + 2 × the skew of ${skew} s: a step could outlive its lease`);
-  if (broken.length > 0) throw new Error(`The stack's times do not fit together:\n${broken.map((line) => `- ${line}`).join('\n')}`);
+    broken.push(`the lease TTL of ${ttl} s is below 3 × the control timeout of ${control} s + 2 × the skew of ${skew} s: a step could outlive its lease`);
+  if (broken.length > 0) throw new Error(`Invalid timing settings:\n${broken.map((line) => `- ${line}`).join('\n')}`);
 }

@@ -84,7 +84,7 @@ function project(scope: Construct, purpose: Purpose, { bucket: { bucket } }: Too
   });
   acknowledgeFolders(role, stack.getLogicalId(bucket.node.defaultChild as CfnBucket), [`tools/${purpose}`, ...foldersOf[purpose]]);
   const made = new CfnProject(scope, id, {
-    description: purpose === 'plan' ? 'Plans of infrastructure stacks' : 'Applies of infrastructure stacks',
+    description: purpose === 'plan' ? 'Plans infrastructure stacks' : 'Applies infrastructure stacks',
     serviceRole: role.roleArn,
     source: program ? { type: 'S3', location: `${program.s3BucketName}/${program.s3ObjectKey}`, buildSpec } : { type: 'NO_SOURCE', buildSpec },
     artifacts: { type: 'NO_ARTIFACTS' },
@@ -107,7 +107,7 @@ function project(scope: Construct, purpose: Purpose, { bucket: { bucket } }: Too
   Validations.of(made).acknowledge({
     id: 'AwsSolutions-CB4',
     reason:
-      'The key would encrypt what a build puts out, and these put out nothing: no artifacts, no logs, no cache. What a job answers is sealed to the worker that asked, and lies encrypted in the bucket besides.',
+      'These builds produce no artifacts, logs or cache for a KMS key to protect. Job results are encrypted for the requesting worker, and again at rest in the bucket.',
   });
   return made;
 }
@@ -115,7 +115,7 @@ function project(scope: Construct, purpose: Purpose, { bucket: { bucket } }: Too
 /** Forwards build completion events to the control queue, to resume the waiting line. */
 function ends(scope: Construct, control: Queue, projects: readonly CfnProject[]): void {
   new Rule(scope, 'Ended', {
-    description: 'A tool job has ended: its line is looked at at once',
+    description: 'Resumes a line when its tool job finishes',
     eventPattern: {
       source: ['aws.codebuild'],
       detailType: ['CodeBuild Build State Change'],
@@ -138,7 +138,7 @@ function acknowledgeFolders(role: Role, bucket: string, folders: readonly string
   for (const folder of folders) {
     Validations.of(role).acknowledge({
       id: `AwsSolutions-IAM5[Resource::<${bucket}.Arn>/${folder}/*]`,
-      reason: `Objects in ${folder}/ are named by tokens, runs and digests, which exist only once something runs. A job may not list them, and each is encrypted under a key that only whoever it is meant for has.`,
+      reason: `Keys in ${folder}/ contain tokens, run ids and digests, which are only known at run time. Jobs cannot list the objects, and each is encrypted for its recipient.`,
     });
   }
 }

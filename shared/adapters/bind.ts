@@ -94,7 +94,7 @@ function baseUrlOf(baseUrl: NonNullable<Op['baseUrl']>, { baseUrls, simulatedApi
   if ((url?.protocol === 'http:' || url?.protocol === 'https:') && url.username === '' && url.search === '' && url.hash === '') return override;
   throw new LockkeeperError({
     code: 'PROVIDER_INVALID',
-    message: `${baseUrl.variable} must be an http or https address without a user, a query or a fragment, such as ${baseUrl.default}.`,
+    message: `${baseUrl.variable} must be an http or https URL without a user, query or fragment, such as ${baseUrl.default}.`,
     details: { variable: baseUrl.variable },
   });
 }

@@ -2,7 +2,7 @@ import type { Op } from '../engine/op.ts';
 import { LockkeeperError } from '../errors/error.ts';
 
 const never = (): never => {
-  throw new LockkeeperError({ code: 'INTERNAL', message: 'This op keeps no resource: there is nothing to apply or look up.' });
+  throw new LockkeeperError({ code: 'INTERNAL', message: 'This op manages no resources, so it cannot be applied directly.' });
 };
 
 /** Default implementations for ops that manage no resources. */

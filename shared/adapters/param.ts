@@ -7,16 +7,16 @@ export function oneValue(params: ResolvedParams, name: string): Value | undefine
   const node = Object.hasOwn(params, name) ? params[name] : undefined;
   if (node === undefined) return undefined;
   if (isValue(node)) return node;
-  throw invalid(`\`${name}\` takes one value.`);
+  throw invalid(`\`${name}\` must be a single value.`);
 }
 
 /** Returns a map parameter's entries in file order. Empty if it is omitted. */
 export function manyValues(params: ResolvedParams, name: string): [string, Value][] {
   const node = Object.hasOwn(params, name) ? params[name] : undefined;
   if (node === undefined) return [];
-  if (Array.isArray(node) || isValue(node)) throw invalid(`\`${name}\` takes a map of names to values.`);
+  if (Array.isArray(node) || isValue(node)) throw invalid(`\`${name}\` must be a map of names to values.`);
   return Object.entries(node).map(([key, entry]) => {
-    if (!isValue(entry)) throw invalid(`\`${name}.${key}\` takes one value.`);
+    if (!isValue(entry)) throw invalid(`\`${name}.${key}\` must be a single value.`);
     return [key, entry];
   });
 }
@@ -28,11 +28,11 @@ export function manyValues(params: ResolvedParams, name: string): [string, Value
 export function keyText(params: ResolvedParams, name: string): string {
   const value = oneValue(params, name);
   if (value === undefined) throw invalid(`\`${name}\` is missing.`);
-  if (value.kind === 'keep') throw invalid(`\`${name}\` names the resource, so it cannot be \`keep\`.`);
+  if (value.kind === 'keep') throw invalid(`\`${name}\` identifies the resource, so it cannot be \`keep\`.`);
   if (value.kind === 'unresolved' || value.sensitive) {
     throw new LockkeeperError({
       code: 'SECRET_IN_IDENTITY',
-      message: `\`${name}\` names the resource, so it cannot come from a secret.`,
+      message: `\`${name}\` identifies the resource, so it cannot come from a secret.`,
       details: { param: name },
     });
   }

@@ -17,7 +17,7 @@ export function createRegistry(ops: readonly Op[]): OpRegistry {
   const byAdapter = new Map<string, Map<string, Op>>();
   for (const op of ops) {
     const named = byAdapter.get(op.adapter) ?? new Map<string, Op>();
-    if (named.has(op.name)) throw new Error(`two ops are called ${op.adapter}.${op.name}`);
+    if (named.has(op.name)) throw new Error(`The op ${op.adapter}.${op.name} is registered twice. Check adapters.ts.`);
     byAdapter.set(op.adapter, named.set(op.name, op));
   }
   return {

@@ -13,17 +13,17 @@ import { invalid } from './param.ts';
 const below = /^(?:\.|(?!.*(?:^|\/)\.{0,2}(?:\/|$))[^/\\\p{Cc}][^\\\p{Cc}]*(?<!\/))$/u;
 
 /** A relative path that cannot escape the repository. */
-export const pathBelow = z.string().regex(below, 'this takes a path below it, as in `infra/network`: no `..`, no `//`, no `/` at either end');
+export const pathBelow = z.string().regex(below, 'expected a relative path such as `infra/network`, without `..`, `//` or a leading or trailing `/`');
 
 /** A file relative to the stack's folder. It may lie in a parent folder; the job refuses one outside the repository. */
-export const relativeFile = z.string().regex(/^[^/\\\p{Cc}][^\\\p{Cc}]*(?<!\/)$/u, 'this takes a file relative to `path`, as in `../envs/production.tfvars`');
+export const relativeFile = z.string().regex(/^[^/\\\p{Cc}][^\\\p{Cc}]*(?<!\/)$/u, 'expected a file relative to `path`, such as `../envs/production.tfvars`');
 
 /** The error for a workspace or stack name. It quotes the value, because the plan file may show only a template. */
 export const invalidName = (rule: string): { error(issue: { readonly input: unknown }): string } => ({
   error: ({ input }) => `${quoted(String(input))} is not valid: ${rule}. For one per branch or pull request, use \`\${ctx.slug}\``,
 });
 
-export const exactVersion = (example: string) => z.string().regex(/^\d+\.\d+\.\d+$/, `write the whole version, as in \`${example}\``);
+export const exactVersion = (example: string) => z.string().regex(/^\d+\.\d+\.\d+$/, `expected an exact version, such as \`${example}\``);
 
 /** Returns the outputs that the line exposes. Their sensitivity is unknown until the tool runs. */
 export function outputsNamed(line: Params, name: z.ZodType<string>, about: string): Record<string, OutputSpec> {
@@ -34,7 +34,7 @@ export function outputsNamed(line: Params, name: z.ZodType<string>, about: strin
 /** Collects the tool's input values and marks the secret ones. Omits pending values. @throws LockkeeperError PARAM_INVALID for `keep`. */
 export function valuesGiven(given: ResolvedParams, param: string, instead: string): Pick<StackLine, 'variables' | 'secretVariables' | 'structured'> {
   const all = given[param] ?? {};
-  if (Array.isArray(all) || isValue(all)) throw invalid(`\`${param}\` takes a map of names to values.`);
+  if (Array.isArray(all) || isValue(all)) throw invalid(`\`${param}\` must be a map of names to values.`);
   const kept = leaves({ [param]: all }).find(({ value }) => value.kind === 'keep');
   if (kept) throw invalid(`\`${kept.path}\` cannot be \`keep\`: ${instead}`);
   const known = entriesAt(given, param).filter(([, node]) => leaves({ node }).every(({ value }) => value.kind === 'known'));

@@ -13,7 +13,7 @@ export function assumedRoles(client: STSClient): Roles {
       try {
         const asked = { RoleArn: role, RoleSessionName: session.replace(/[^\w=,.@-]/g, '-').slice(0, 64), DurationSeconds: HOUR };
         const { Credentials: found } = await client.send(new AssumeRoleCommand(asked));
-        if (!found?.AccessKeyId || !found.SecretAccessKey || !found.SessionToken) throw new Error('the answer has no credentials');
+        if (!found?.AccessKeyId || !found.SecretAccessKey || !found.SessionToken) throw new Error('the response has no credentials');
         return { AWS_ACCESS_KEY_ID: found.AccessKeyId, AWS_SECRET_ACCESS_KEY: found.SecretAccessKey, AWS_SESSION_TOKEN: found.SessionToken };
       } catch (error) {
         if (failureOf(error) !== 'refused' || isThrottled(error)) throw unreachable(`assuming the role ${role}`, error);
@@ -28,8 +28,8 @@ export const noRolesHere: Roles = {
   async assume(role) {
     throw new LockkeeperError({
       code: 'ROLE_REFUSED',
-      message: `The role ${role} is assumed by a deployed stack alone: on this machine a tool is given what \`stacks.env\` and \`stacks.secrets\` say.`,
-      hint: 'Run it there, with `--stack <name>`; or in an environment whose `stacks` names no role.',
+      message: `The role ${role} can only be assumed by a deployed installation. Local runs use \`stacks.env\` and \`stacks.secrets\`.`,
+      hint: 'Run with `--stack <name>`, or use an environment whose `stacks` policy has no role.',
     });
   },
 };

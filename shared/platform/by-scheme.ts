@@ -12,4 +12,4 @@ export function byScheme(sources: Readonly<Record<Scheme, SecretSource | string>
 }
 
 export const terminalOnly = (scheme: Scheme, prefix: string): string =>
-  `${scheme}:// is read by a command on a person's machine and works on a terminal alone; in a deployed stack write env://NAME (the secret ${prefix}/<environment>/NAME), aws-sm:// or ssm://`;
+  `${scheme}:// works only in local runs; in a deployed installation use env://NAME (the secret ${prefix}/<environment>/NAME), aws-sm:// or ssm://`;

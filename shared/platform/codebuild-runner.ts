@@ -36,7 +36,7 @@ export function codebuildRunner({ client, projects, clock }: CodebuildRunnerOpti
       try {
         const { build } = await client.send(command());
         if (build?.id) return build.id;
-        throw new Error('the answer names no build');
+        throw new Error('the response has no build id');
       } catch (error) {
         const refusal = refusalOf(project, error);
         if (refusal) throw refusal;
@@ -52,7 +52,7 @@ export function codebuildRunner({ client, projects, clock }: CodebuildRunnerOpti
       return builds.find(({ id }) => id === job);
     } catch (error) {
       if (exceptionOf(error) === 'InvalidInputException') return undefined;
-      throw unreachable(`asking for the build ${job}`, error);
+      throw unreachable(`reading the build ${job}`, error);
     }
   }
 

@@ -52,35 +52,35 @@ export function commandSource(scheme: 'doppler' | 'op', options: CommandSourceOp
       case 'missing':
         return `the command ${program} is not installed, or not on the PATH: ${install}`;
       case 'not-executable':
-        return `the command ${program} was found and cannot be executed: look at its permissions`;
+        return `the command ${program} cannot be executed: check its permissions`;
       case 'timed-out':
-        return `the command ${program} did not answer within ${options.timeoutMs / 1000} s and was stopped: sign in to it first`;
+        return `the command ${program} timed out after ${options.timeoutMs / 1000} s: sign in to it first`;
       case 'too-large':
-        return `the command ${program} gave more than 1 MiB and was stopped`;
+        return `the command ${program} printed more than 1 MiB and was stopped`;
       case 'failed':
         return `the command ${program} failed (${ended.exit})${said(ended)}`;
       case 'output':
-        return `the command ${program} gave nothing`;
+        return `the command ${program} returned an empty value`;
     }
   }
 
   /** Treats stdout and the CLI's session variables as secrets before masking stderr. */
   function said({ bytes, stderr }: Extract<CommandEnd, { end: 'failed' }>): string {
     for (const [name, value] of seen) if (/^(OP|DOPPLER)_\w*(SESSION|TOKEN|SECRET|KEY|PASS)/.test(name)) options.redactor.register(value ?? '', name);
-    options.redactor.register(bytes.toString('utf8').trim(), `what ${program} wrote`);
+    options.redactor.register(bytes.toString('utf8').trim(), `output of ${program}`);
     const flat = options.redactor.mask(stderr).replace(/\s+/g, ' ').trim();
     return flat === '' ? '' : `: ${flat.slice(0, 300)}`;
   }
 
   async function resolve(_environment: string, reference: SecretReference): Promise<Resolution> {
     const given = args(reference);
-    if (given === undefined) return { found: false, why: `${reference.scheme}:// is not asked of ${program}` };
+    if (given === undefined) return { found: false, why: `${program} cannot resolve ${reference.scheme}:// references` };
     if (hung) return { found: false, why: wordsOf({ end: 'timed-out' }) };
     const ended = await runCommand({ program, args: given, environment: Object.fromEntries(seen), timeoutMs: options.timeoutMs });
     if (ended.end === 'timed-out') hung = true;
     if (ended.end !== 'output') return { found: false, why: wordsOf(ended) };
     const value = textOf(ended.bytes);
-    if (value === undefined) return { found: false, why: `what ${program} gave is no text` };
+    if (value === undefined) return { found: false, why: `the output of ${program} is not UTF-8 text` };
     return value === '' ? { found: false, why: wordsOf(ended) } : { found: true, value };
   }
 

@@ -83,7 +83,7 @@ export function dynamoTable({ name, writes, reads, writeTimeout, clock = systemC
       return answer.Attributes ? { applied: true, before: answer.Attributes as Item } : { applied: true };
     } catch (error) {
       if (exceptionOf(error) === 'ConditionalCheckFailedException') return { applied: false };
-      if (failureOf(error) === 'unknown') throw new AnswerLost(`no answer to the write of ${key.pk} / ${key.sk}`, { cause: error });
+      if (failureOf(error) === 'unknown') throw new AnswerLost(`no response to the write of ${key.pk} / ${key.sk}`, { cause: error });
       throw unreachable(`writing ${key.pk} / ${key.sk}`, error);
     }
   }

@@ -5,7 +5,7 @@ import type { Environment } from './clients.ts';
 export function environmentSource(environment: Environment): SecretSource {
   return {
     async resolve(_environment, reference) {
-      if (reference.scheme !== 'env') return { found: false, why: `${reference.scheme}:// is no variable` };
+      if (reference.scheme !== 'env') return { found: false, why: `${reference.scheme}:// is not an environment variable reference` };
       const { name } = reference;
       const value = environment[name];
       if (value === undefined) return { found: false, why: `the variable ${name} is not set` };

@@ -12,7 +12,7 @@ export function eventBus(client: EventBridgeClient, name: string): Bus {
         const failed = Entries.find((one) => one.ErrorCode !== undefined);
         if (failed) throw new Error(`${failed.ErrorCode}: ${failed.ErrorMessage ?? ''}`);
       } catch (error) {
-        throw unreachable(`announcing ${detailType}`, error);
+        throw unreachable(`publishing ${detailType}`, error);
       }
     },
   };

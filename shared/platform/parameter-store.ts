@@ -8,16 +8,16 @@ import { notOfThePlan } from './secrets-manager.ts';
 const reasons: Readonly<Record<string, string>> = {
   ParameterNotFound: 'does not exist',
   ParameterVersionNotFound: 'has no such version',
-  AccessDeniedException: 'may not be read by this function',
+  AccessDeniedException: 'cannot be read: access denied',
   InvalidKeyId: 'cannot be decrypted with its KMS key',
-  ValidationException: 'has a name that the parameter store does not take',
+  ValidationException: 'has an invalid name',
 };
 
 /** Resolves `ssm://name` with decryption. Under Lockkeeper's prefix, only the run's own environment is readable. */
 export function parameterSource(client: SSMClient, prefix: string): SecretSource {
   return {
     async resolve(environment, reference) {
-      if (reference.scheme !== 'ssm') return { found: false, why: `${reference.scheme}:// is no parameter` };
+      if (reference.scheme !== 'ssm') return { found: false, why: `${reference.scheme}:// is not a Parameter Store reference` };
       const { name } = reference;
       if (standingOf(name, prefix, environment) === 'forbidden') return { found: false, why: notOfThePlan(name, prefix, environment) };
       try {

@@ -10,7 +10,7 @@ export function secretsManagerSource(client: SecretsManagerClient, prefix: strin
     resolve: async (environment, reference) =>
       reference.scheme === 'env'
         ? secretText(client, `${prefix}/${environment}/${reference.name}`)
-        : { found: false, why: `${reference.scheme}:// does not lie under ${prefix}/${environment}/` },
+        : { found: false, why: `${reference.scheme}:// cannot be resolved from ${prefix}/${environment}/` },
   };
 }
 
@@ -21,7 +21,7 @@ export function secretsManagerSource(client: SecretsManagerClient, prefix: strin
 export function anySecretSource(client: SecretsManagerClient, prefix: string): SecretSource {
   return {
     async resolve(environment, reference) {
-      if (reference.scheme !== 'aws-sm') return { found: false, why: `${reference.scheme}:// is not read here` };
+      if (reference.scheme !== 'aws-sm') return { found: false, why: `${reference.scheme}:// is not a Secrets Manager reference` };
       if (standingOf(reference.id, prefix, environment) === 'forbidden') return { found: false, why: notOfThePlan(reference.id, prefix, environment) };
       const answer = await secretText(client, reference.id);
       return answer.found && reference.key !== undefined ? memberOf(answer.value, reference.id, reference.key) : answer;
@@ -30,7 +30,7 @@ export function anySecretSource(client: SecretsManagerClient, prefix: string): S
 }
 
 export const notOfThePlan = (id: string, prefix: string, environment: string): string =>
-  `${id} lies under ${prefix}/ and not under ${prefix}/${environment}/, where a plan may look`;
+  `${id} is not allowed: under ${prefix}/, this run can read only ${prefix}/${environment}/`;
 
 /** Extracts a scalar property. Parse errors are discarded because they could quote the secret. */
 function memberOf(text: string, id: string, key: string): Resolution {
@@ -38,12 +38,12 @@ function memberOf(text: string, id: string, key: string): Resolution {
   try {
     parsed = JSON.parse(text);
   } catch {
-    return { found: false, why: `the secret ${id} is no JSON object, so it has no key ${key}` };
+    return { found: false, why: `the secret ${id} is not a JSON object, so it has no key ${key}` };
   }
   const member = typeof parsed === 'object' && parsed !== null && Object.hasOwn(parsed, key) ? (parsed as Record<string, unknown>)[key] : undefined;
   if (member === undefined) return { found: false, why: `the secret ${id} has no key ${key}` };
   if (typeof member !== 'string' && typeof member !== 'number' && typeof member !== 'boolean')
-    return { found: false, why: `the key ${key} of the secret ${id} is no text, number or boolean` };
+    return { found: false, why: `the key ${key} of the secret ${id} is not a string, number or boolean` };
   return member === '' ? { found: false, why: `the key ${key} of the secret ${id} is empty` } : { found: true, value: String(member) };
 }
 
@@ -57,18 +57,18 @@ export async function readSecret(client: SecretsManagerClient, id: string): Prom
 /** Messages for Secrets Manager errors that leave a reference unresolved. */
 const reasons: Readonly<Record<string, string>> = {
   ResourceNotFoundException: 'does not exist, or has no value',
-  AccessDeniedException: 'may not be read by this function',
+  AccessDeniedException: 'cannot be read: access denied',
   DecryptionFailure: 'cannot be decrypted with its KMS key',
   InvalidRequestException: 'is marked for deletion',
-  InvalidParameterException: 'has a name that Secrets Manager does not take',
-  ValidationException: 'has a name that Secrets Manager does not take',
+  InvalidParameterException: 'has an invalid name',
+  ValidationException: 'has an invalid name',
 };
 
 /** Reads a secret string by name or ARN. @throws LockkeeperError STORE_UNREACHABLE */
 export async function secretText(client: SecretsManagerClient, id: string): Promise<Resolution> {
   try {
     const { SecretString } = await client.send(new GetSecretValueCommand({ SecretId: id }));
-    if (SecretString === undefined) return { found: false, why: `the secret ${id} holds bytes, not text` };
+    if (SecretString === undefined) return { found: false, why: `the secret ${id} is binary, not text` };
     if (SecretString === '') return { found: false, why: `the secret ${id} is empty` };
     return { found: true, value: SecretString };
   } catch (error) {

@@ -14,6 +14,6 @@ export async function handBack(client: SQSClient, queueUrl: string, receiptHandl
     await client.send(new ChangeMessageVisibilityCommand({ QueueUrl: queueUrl, ReceiptHandle: receiptHandle, VisibilityTimeout }));
   } catch (error) {
     if (['MessageNotInflight', 'ReceiptHandleIsInvalid', 'InvalidParameterValue'].includes(exceptionOf(error))) return;
-    throw unreachable('handing a message back', error);
+    throw unreachable('deferring a message', error);
   }
 }

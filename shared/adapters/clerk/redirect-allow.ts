@@ -22,7 +22,7 @@ export const redirectAllow: Op<Live> = {
   baseUrl,
   provider,
   params: z.strictObject({ url: value(z.string().min(1)).describe('The URL to allow, exactly as the application sends it.') }),
-  outputs: { id: { available: 'immediate', about: "The entry's id." } },
+  outputs: { id: { available: 'immediate', about: 'ID of the redirect URL.' } },
   keyParams: ['url'],
   nothingLive: {},
   defaults: (params) => params,

@@ -6,25 +6,22 @@ import type { Params, ProviderBlock } from '../../plan/types.ts';
 
 const written = (pattern: RegExp, error: string) => z.string().regex(pattern, { error, abort: true });
 
-const variable = written(/^[A-Za-z_][A-Za-z0-9_]*$/, 'this takes the name of a variable, as in `UNLEASH_TOKEN`');
-const credentialVariable = written(
-  /^[A-Za-z_][A-Za-z0-9_]*$/,
-  'this takes the name of the variable that holds the credential, never the credential, as in `UNLEASH_TOKEN`',
-).refine(
+const variable = written(/^[A-Za-z_][A-Za-z0-9_]*$/, 'expected a variable name, such as `UNLEASH_TOKEN`');
+const credentialVariable = written(/^[A-Za-z_][A-Za-z0-9_]*$/, 'expected a variable name such as `UNLEASH_TOKEN`, not the credential itself').refine(
   (name) => /(TOKEN|SECRET|PASSWORD|PASSWD|_KEY|APIKEY)$/i.test(name),
-  'a credential’s variable ends with `TOKEN`, `SECRET`, `PASSWORD`, `PASSWD`, `_KEY` or `APIKEY`, so that it is told from others',
+  'a credential variable name must end with `TOKEN`, `SECRET`, `PASSWORD`, `PASSWD`, `_KEY` or `APIKEY`',
 );
 
 /** Headers that the HTTP client sets or that control the connection. */
 const ownHeaders =
   /^(accept|accept-encoding|connection|content-length|content-type|cookie|expect|host|keep-alive|te|trailer|transfer-encoding|upgrade|user-agent)$/i;
-const headerName = written(/^[A-Za-z0-9!#$%&'*+.^_|~-]+$/, 'this takes the name of a header, as in `X-Api-Key`').refine(
+const headerName = written(/^[A-Za-z0-9!#$%&'*+.^_|~-]+$/, 'expected a header name, such as `X-Api-Key`').refine(
   (name) => !ownHeaders.test(name) && !/^proxy-/i.test(name),
-  'this header is written by Lockkeeper itself: remove it',
+  'this header is reserved by Lockkeeper: remove it',
 );
 const plainHeader = headerName.refine(
   (name) => !/(authorization|token|secret|password|api-?key)$/i.test(name),
-  'a header with this name carries a credential: name its variable in `auth` instead',
+  'this header carries a credential: configure it under `auth` instead',
 );
 
 const auth = z
@@ -35,10 +32,10 @@ const auth = z
   ])
   .meta({
     description:
-      'How requests prove who sends them, by the names of variables: `{ bearer_env }`, `{ header, value_env }` or `{ basic: { user_env, password_env } }`. Left out: they do not.',
+      'Authentication, given as variable names: `{ bearer_env }`, `{ header, value_env }` or `{ basic: { user_env, password_env } }`. Default: none.',
   });
 
-const address = z.string().refine(isAddress, 'write an http or https address without a user, a query or a fragment, as in `https://api.example.com/v1`');
+const address = z.string().refine(isAddress, 'expected an http or https URL without a user, query or fragment, such as `https://api.example.com/v1`');
 
 function isAddress(text: string): boolean {
   const url = URL.canParse(text) ? new URL(text) : undefined;
@@ -47,29 +44,28 @@ function isAddress(text: string): boolean {
 
 export const apiBlock = z
   .strictObject({
-    base_url: address.meta({ description: 'Where the API is. Every path of a line goes below it.' }),
-    base_url_env: written(/^[A-Za-z_][A-Za-z0-9_]*_URL$/, 'this takes the name of a variable that ends with `_URL`')
+    base_url: address.meta({ description: 'Base URL for all request paths.' }),
+    base_url_env: written(/^[A-Za-z_][A-Za-z0-9_]*_URL$/, 'expected a variable name ending in `_URL`')
       .optional()
-      .meta({ description: 'A variable that replaces `base_url` where it is set beside Lockkeeper. What it says is held to policy in the same way.' }),
-    account: z
-      .string()
-      .min(1)
-      .optional()
-      .meta({ description: 'Which account or project of the API this is, where one address serves several: part of what its resources are.' }),
+      .meta({ description: 'Environment variable that overrides `base_url` when set. The same policy checks apply.' }),
+    account: z.string().min(1).optional().meta({ description: 'Account or project, if one URL serves several. Part of each resource’s identity.' }),
     auth: auth.optional(),
-    headers: z.record(plainHeader, z.string()).optional().meta({ description: 'Further headers of every request. Nothing secret.' }),
-    encoding: z.enum(['json', 'form']).optional().meta({ description: 'How bodies are written. Answers are always JSON. Left out: `json`.' }),
-    production: z.boolean().optional().meta({ description: 'Whether every line through this block writes `production`, whatever the environment of its run.' }),
+    headers: z.record(plainHeader, z.string()).optional().meta({ description: 'Extra headers for every request. Must not contain secrets.' }),
+    encoding: z.enum(['json', 'form']).optional().meta({ description: 'Request body encoding. Responses must be JSON. Default: `json`.' }),
+    production: z.boolean().optional().meta({ description: 'Treats every line that uses this API as writing to `production`, in any environment.' }),
   })
   .refine((block) => block.auth === undefined || !/^http:/i.test(block.base_url), {
     path: ['base_url'],
-    error: 'a credential would go over the network in clear: write `https://`',
+    error: 'credentials would be sent unencrypted: use `https://`',
   });
 
 export type ApiBlock = z.infer<typeof apiBlock>;
 
 /** Schema of `providers.http`: one block per API. Blocks refer to credentials by variable name only. */
-export const provider = z.record(written(/^[a-z][a-z0-9_-]*$/, 'an API is named with lower-case letters, digits, `_` and `-`, a letter first'), apiBlock);
+export const provider = z.record(
+  written(/^[a-z][a-z0-9_-]*$/, 'an API name must start with a letter and contain only lowercase letters, digits, `_` and `-`'),
+  apiBlock,
+);
 
 /**
  * Narrows the provider block to the line's API and resolves its base URL.
@@ -87,7 +83,7 @@ export function providerFor(
   const replaced = typeof name === 'string' ? variableOf(name) : undefined;
   if (replaced === undefined || replaced === '') return { [api]: block };
   if (apiBlock.safeParse({ ...block, base_url: replaced }).success) return { [api]: { ...block, base_url: replaced } };
-  const message = `provider block ${quoted(`${adapter}.${api}`)}: ${quoted(String(name))} is set, and is no address that \`base_url\` takes`;
+  const message = `provider block ${quoted(`${adapter}.${api}`)}: the value of ${quoted(String(name))} is not a valid \`base_url\``;
   throw new LockkeeperError({ code: 'PLAN_INVALID', message, details: { api } });
 }
 
@@ -102,7 +98,7 @@ export function apiOf(narrowed: ProviderBlock): ApiBlock {
   const [found, ...others] = Object.values(narrowed);
   const judged = apiBlock.safeParse(found);
   if (judged.success && others.length === 0) return judged.data;
-  throw new LockkeeperError({ code: 'PLAN_INVALID', message: 'The line’s part of `providers.http` is not one API’s block.' });
+  throw new LockkeeperError({ code: 'PLAN_INVALID', message: 'The line must refer to exactly one valid API in `providers.http`.' });
 }
 
 /** Returns the normalized base URL, without a trailing slash. */

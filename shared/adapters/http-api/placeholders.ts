@@ -15,8 +15,8 @@ export function filled(path: string, values: Readonly<Record<string, string>>): 
   const steps = below.split('/').slice(1);
   const empty = Object.entries(values).find(([name, value]) => value === '' && path.includes(`{${name}}`));
   if (empty) throw invalid(path, `\`${empty[0]}\` is empty`);
-  if (!path.startsWith('/')) throw invalid(path, 'a path starts with `/`');
-  if (whole.includes('#') || steps.some((step) => /^(\.|%2e){1,2}$/i.test(step))) throw invalid(path, 'a step of it is `.` or `..`, or it has a `#`');
+  if (!path.startsWith('/')) throw invalid(path, 'it must start with `/`');
+  if (whole.includes('#') || steps.some((step) => /^(\.|%2e){1,2}$/i.test(step))) throw invalid(path, 'it must not contain `#` or a `.` or `..` segment');
   return whole;
 }
 
@@ -27,4 +27,4 @@ export function named(path: string, values: Readonly<Record<string, string>>): s
 }
 
 const invalid = (path: string, why: string): LockkeeperError =>
-  new LockkeeperError({ code: 'PARAM_INVALID', message: `The path \`${path}\` cannot be asked for: ${why}.`, details: { path } });
+  new LockkeeperError({ code: 'PARAM_INVALID', message: `Invalid request path \`${path}\`: ${why}.`, details: { path } });

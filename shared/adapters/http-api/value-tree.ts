@@ -14,7 +14,7 @@ export const valueTree: z.ZodType = z
       z.lazy(() => valueTree),
     ),
   ])
-  .meta({ id: 'tree', description: 'A value, or lists and maps of values.' });
+  .meta({ id: 'tree', description: 'A value, or nested lists and maps of values.' });
 
 /** Returns the nested parameter, or undefined if the line omits it. */
 export function partAt(params: ResolvedParams, ...names: readonly string[]): Resolved | undefined {
@@ -51,7 +51,7 @@ export function entriesAt(params: ResolvedParams, ...names: readonly string[]): 
 export function plain(tree: Resolved, name: string): unknown {
   if (Array.isArray(tree)) return tree.map((item: Resolved) => plain(item, name));
   if (!isValue(tree)) return Object.fromEntries(Object.entries(tree).map(([key, inside]) => [key, plain(inside as Resolved, name)]));
-  if (tree.kind === 'keep') throw invalid(`\`${name}\` cannot be \`keep\` in a part of it: only a whole field can.`);
+  if (tree.kind === 'keep') throw invalid(`\`${name}\` contains a nested \`keep\`. Only a whole field can be \`keep\`.`);
   if (tree.kind !== 'known') known(tree, name);
   return tree.kind === 'known' ? tree.value : undefined;
 }

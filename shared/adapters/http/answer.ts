@@ -9,10 +9,10 @@ const issuesNamed = 3;
 export function parseAnswer<T>(text: string, shape: z.ZodType<T>): ParsedAnswer<T> {
   const empty = text.trim() === '';
   const json = empty ? { value: undefined } : jsonOf(text);
-  if (json === undefined) return { ok: false, wrong: 'the answer is not JSON' };
+  if (json === undefined) return { ok: false, wrong: 'the response is not JSON' };
   const judged = shape.safeParse(json.value);
   if (judged.success) return { ok: true, value: judged.data };
-  return { ok: false, wrong: empty ? 'the answer is empty' : judged.error.issues.slice(0, issuesNamed).map(nameIssue).join('; ') };
+  return { ok: false, wrong: empty ? 'the response is empty' : judged.error.issues.slice(0, issuesNamed).map(nameIssue).join('; ') };
 }
 
 function jsonOf(text: string): { value: unknown } | undefined {
@@ -24,6 +24,6 @@ function jsonOf(text: string): { value: unknown } | undefined {
 }
 
 function nameIssue(issue: z.core.$ZodIssue): string {
-  const where = issue.path.length === 0 ? 'the answer' : issue.path.map(String).join('.');
+  const where = issue.path.length === 0 ? 'the response' : issue.path.map(String).join('.');
   return issue.code === 'invalid_type' ? `${where} should be ${issue.expected}` : `${where} has an unexpected value (${issue.code})`;
 }

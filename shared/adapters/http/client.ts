@@ -78,7 +78,7 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
     const text = sentence(errorText(body, redact));
     const credential = code === 'PROVIDER_AUTH' && options.credential ? ` Check ${options.credential.variable}. ${whereFrom(options.credential)}` : '';
     const redirected = status < 400 ? ' (redirects are not followed)' : '';
-    return failure(request, code, `was answered with ${status}${redirected}${text === '' ? '.' : `: ${text}`}${credential}`, {
+    return failure(request, code, `returned ${status}${redirected}${text === '' ? '.' : `: ${text}`}${credential}`, {
       status,
       ...(exists ? { exists } : {}),
     });
@@ -87,17 +87,17 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
   const stillBusy = (request: ProviderRequest<unknown>, status: number, body: string): LockkeeperError => {
     const at = clock.now() + Math.round(busyPauseMs * (1 - policy.random() / 2));
     const text = sentence(errorText(body, redact));
-    return failure(request, 'PROVIDER_AGAIN', `was answered with ${status} (busy)${text === '' ? '.' : `: ${text}`}`, { status, at, busy: true });
+    return failure(request, 'PROVIDER_AGAIN', `returned ${status} (busy)${text === '' ? '.' : `: ${text}`}`, { status, at, busy: true });
   };
 
   const errorOf = (request: ProviderRequest<unknown>, attempt: Exclude<Attempt, { kind: 'answered' }>): LockkeeperError => {
     switch (attempt.kind) {
       case 'timed-out':
-        return failure(request, 'PROVIDER_TIMEOUT', `was not answered within ${timeoutMs} ms.`);
+        return failure(request, 'PROVIDER_TIMEOUT', `timed out after ${timeoutMs} ms.`);
       case 'too-large':
-        return failure(request, 'PROVIDER_RESPONSE', 'was answered with more than can be read.');
+        return failure(request, 'PROVIDER_RESPONSE', 'returned a response that is too large.');
       case 'broken':
-        return failure(request, 'PROVIDER_TRANSIENT', `broke off before the answer was complete (${attempt.why}).`);
+        return failure(request, 'PROVIDER_TRANSIENT', `failed with a network error (${attempt.why}).`);
     }
   };
 
@@ -108,7 +108,7 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
     if (attempt.status < 200 || attempt.status > 299) throw refusal(request, attempt.status, attempt.text);
     const answer = parseAnswer(attempt.text, request.answer);
     if (answer.ok) return answer.value;
-    throw failure(request, 'PROVIDER_RESPONSE', `was answered with nonsense: ${errorText(answer.wrong, redact)}.`, { status: attempt.status });
+    throw failure(request, 'PROVIDER_RESPONSE', `returned an invalid response: ${errorText(answer.wrong, redact)}.`, { status: attempt.status });
   };
 
   return {
@@ -123,7 +123,7 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
         const next = nextStep({ ...(status === undefined ? {} : { status }), busy, retryAfter, idempotent, attempt: count }, policy, clock.now());
         if (next.step === 'give-up') return settle(request, attempt);
         if (next.step === 'again') {
-          throw failure(request, 'PROVIDER_AGAIN', `is to be sent again at ${new Date(next.at).toISOString()}.`, { at: next.at, status });
+          throw failure(request, 'PROVIDER_AGAIN', `can be retried at ${new Date(next.at).toISOString()}.`, { at: next.at, status });
         }
         await clock.sleep(next.ms);
       }

@@ -6,12 +6,12 @@ export function requireCredential(spec: CredentialSpec, values: Readonly<Record<
   const value = Object.hasOwn(values, spec.variable) ? values[spec.variable] : undefined;
   if (value === undefined || value.trim() === '') throw unusable(spec, line, 'is not set');
   // Usually a newline pasted with the token. Caught here because fetch's own error would quote the header.
-  if (!/^[\x21-\x7e]+$/.test(value)) throw unusable(spec, line, 'holds blanks, line breaks or other characters that no token has');
+  if (!/^[\x21-\x7e]+$/.test(value)) throw unusable(spec, line, 'contains whitespace or other invalid characters');
   return value;
 }
 
 export const whereFrom = ({ variable, createAt }: CredentialSpec): string =>
-  createAt === undefined ? `Store it as ${variable} where the secrets of this environment lie.` : `Create one at ${createAt}.`;
+  createAt === undefined ? `Store it as ${variable} in this environment's secrets.` : `Create one at ${createAt}.`;
 
 function unusable(spec: CredentialSpec, line: string, what: string): LockkeeperError {
   return new LockkeeperError({

@@ -25,5 +25,5 @@ export async function everyPage<T>(list: string, idOf: (item: T) => string, fetc
     cursors.add(page.next);
     cursor = page.next;
   }
-  throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `The list of ${list} does not end after ${mostPages} pages.` });
+  throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `The list of ${list} exceeds the limit of ${mostPages} pages.` });
 }

@@ -13,7 +13,7 @@ function segment(part: string): string {
   if (part === '' || part === '.' || part === '..') {
     throw new LockkeeperError({
       code: 'PROVIDER_INVALID',
-      message: `A request path cannot be built: an id in it is ${part === '' ? 'empty' : `\`${part}\``}.`,
+      message: `Cannot build the request path: an id is ${part === '' ? 'empty' : `\`${part}\``}.`,
     });
   }
   return encodeURIComponent(part);

@@ -80,6 +80,6 @@ function judged(resolve: Resolve, judge: typeof notPublic): LookupFunction {
 
 function denied(host: string, kind: string, address?: string): LockkeeperError {
   const which = address === undefined || address === host ? `is ${kind}` : `resolves to ${address}, which is ${kind}`;
-  const message = `The host \`${host}\` ${which}: only public addresses are reached, whatever the policy says.`;
+  const message = `The host \`${host}\` ${which}. Lockkeeper connects only to public addresses, regardless of policy.`;
   return new LockkeeperError({ code: 'POLICY_DENIED', message, details: { host, kind } });
 }

@@ -14,6 +14,6 @@ export const filled = (text: string, lookUp: (name: string) => string): string =
 export function judgePlaceholders(param: string, text: string, vars: readonly string[]): void {
   const unknown = namesIn(text).find((name) => !vars.includes(name));
   if (unknown === undefined) return;
-  const what = `\`${param}\` names ${quoted(`{${unknown}}`)}, which \`vars\` does not have${didYouMean(unknown, vars)}`;
-  throw invalid(`${what}: add it there, or write it with spaces (\`{ ${unknown} }\`) where it is only text.`);
+  const what = `\`${param}\` uses ${quoted(`{${unknown}}`)}, which is not defined in \`vars\`${didYouMean(unknown, vars)}`;
+  throw invalid(`${what}: define it, or add spaces (\`{ ${unknown} }\`) to use it as plain text.`);
 }

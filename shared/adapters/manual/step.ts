@@ -25,16 +25,16 @@ const params = z.strictObject({
         .string()
         .min(1)
         .max(200)
-        .regex(/^[^\r\n]+$/, 'a title is one line'),
+        .regex(/^[^\r\n]+$/, 'the title must be a single line'),
       templateText,
     ])
-    .describe('What is to be done, on one line. It is the identity of the step: another title is another step.'),
-  instructions: open(markdown).describe('How it is done, in Markdown. When they change, the step is asked for again.'),
-  undo: open(markdown).optional().describe('How it is undone, in Markdown. A destroy waits until somebody confirms it; without it the step is forgotten.'),
+    .describe('One-line summary that identifies the step. Changing it creates a new step.'),
+  instructions: open(markdown).describe('Instructions in Markdown. Changing them requires a new confirmation.'),
+  undo: open(markdown).optional().describe('Undo instructions in Markdown. If set, a destroy waits until the undo is confirmed.'),
   vars: z
-    .record(z.string().regex(/^[a-z][a-z0-9_]*$/, 'a variable is named with lower-case letters, digits and `_`, a letter first'), open(scalar))
+    .record(z.string().regex(/^[a-z][a-z0-9_]*$/, 'a variable name must start with a letter and contain only lowercase letters, digits and `_`'), open(scalar))
     .optional()
-    .describe('Values for `{name}` in title, instructions, undo and `verify.path`.'),
+    .describe('Values for `{name}` placeholders in `title`, `instructions`, `undo` and `verify.path`.'),
   verify: verify.optional(),
 });
 
@@ -90,7 +90,7 @@ const isKnown = (given: ResolvedParams): boolean => leaves(given).every(({ value
 function stepOf(given: ResolvedParams): Step {
   for (const { path, value } of leaves(given)) {
     if (value.kind === 'keep' || value.kind === 'unresolved' || value.sensitive)
-      throw invalid(`\`${path}\` of a manual step cannot be secret: people are shown all of it.`);
+      throw invalid(`\`${path}\` cannot be secret, because manual steps are displayed in full.`);
   }
   const undo = rendered(given, 'undo');
   return { title: rendered(given, 'title') ?? '', instructions: rendered(given, 'instructions') ?? '', ...(undo === undefined ? {} : { undo }) };

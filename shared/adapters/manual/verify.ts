@@ -12,17 +12,17 @@ import { filled } from '../http-api/placeholders.ts';
 import { isField, valueAt } from '../http-api/pointer.ts';
 import { known } from '../param.ts';
 
-const field = z.string().min(1).refine(isField, 'a field is a name, or a pointer such as `/data/id` (RFC 6901)');
+const field = z.string().min(1).refine(isField, 'expected a field name or a JSON Pointer such as `/data/id`');
 
 export const verify = z
   .strictObject({
-    api: z.string().min(1).describe('The API, by its name under `providers.manual`.'),
-    path: z.string().regex(/^\/(?!\/)[^\s#]*$/, 'a path starts with `/`, below the address of its API, and has no blank and no `#`'),
+    api: z.string().min(1).describe('Name of an API under `providers.manual`.'),
+    path: z.string().regex(/^\/(?!\/)[^\s#]*$/, 'a path must start with a single `/` and contain no whitespace or `#`'),
     match: z.record(field, z.union([scalar, templateText, fromForm])).optional(),
     absent_status: z.array(z.int().min(400).max(599)).optional(),
   })
   .describe(
-    'Where it can be seen: `{ api, path, match, absent_status }`. The step counts as done when a GET succeeds and every field of `match` has its value; 404, or a status of `absent_status`, means not yet. It is looked at again with every run.',
+    'GET request that checks the step on every run: `{ api, path, match, absent_status }`. The step is done if it succeeds and all `match` fields match. 404 or an `absent_status` means not done.',
   );
 
 /** Narrows the provider block to the `verify` API. Empty if the line has no `verify`. */

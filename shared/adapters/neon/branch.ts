@@ -39,20 +39,20 @@ export const branch: Op<LiveBranch> = {
   baseUrl,
   provider,
   params: z.strictObject({
-    name: value(z.string().min(1).max(256)).optional().describe('The branch; default `lockkeeper/<environment>/<scope>`.'),
+    name: value(z.string().min(1).max(256)).optional().describe('Branch name. Default: `lockkeeper/<environment>/<scope>`.'),
     parent: value(z.string().min(1))
       .optional()
-      .describe('Name or id of the branch it grows from; default `main`, else the default branch. Used at the create only.'),
-    database: value(z.string().min(1)).optional().describe('An existing database for the connection strings; default `neondb`, else the first one.'),
-    role: value(z.string().min(1)).optional().describe("An existing role for the connection strings; default the database's owner."),
+      .describe('Name or ID of the parent branch, used only on creation. Default: `main`, or else the default branch.'),
+    database: value(z.string().min(1)).optional().describe('Existing database for the connection strings. Default: `neondb`, or else the first database.'),
+    role: value(z.string().min(1)).optional().describe('Existing role for the connection strings. Default: the database owner.'),
   }),
   outputs: {
-    branch_id: { available: 'immediate', about: "The branch's id." },
+    branch_id: { available: 'immediate', about: 'ID of the branch.' },
     connection_string: { available: 'immediate', sensitive: true, about: "Neon's default connection URI for the database and role." },
     pooled_connection_string: { available: 'immediate', sensitive: true, about: 'The URI through the connection pooler, for serverless functions.' },
     direct_connection_string: { available: 'immediate', sensitive: true, about: 'The URI without the pooler, for migrations.' },
-    host: { available: 'immediate', about: 'Host of the endpoint that takes writes.' },
-    pooled_host: { available: 'immediate', about: 'Host of its connection pooler.' },
+    host: { available: 'immediate', about: 'Host of the read-write endpoint.' },
+    pooled_host: { available: 'immediate', about: 'Host of the connection pooler.' },
     database: { available: 'immediate', about: 'The database in the connection strings.' },
     role: { available: 'immediate', about: 'The role in the connection strings.' },
   },
@@ -142,7 +142,7 @@ async function apply(
 }
 
 function create(name: string, parent: BranchRecord | undefined, call: NeonCall): Promise<BranchRecord> {
-  if (parent === undefined) throw new LockkeeperError({ code: 'INTERNAL', message: `The branch \`${name}\` was to be created before its parent was known.` });
+  if (parent === undefined) throw new LockkeeperError({ code: 'INTERNAL', message: `Cannot create branch \`${name}\`: its parent is not known yet.` });
   return refusedAsExisting(createBranch(call, name, parent.id));
 }
 
@@ -154,7 +154,7 @@ async function destroy(resource: LiveResource, call: NeonCall): Promise<void> {
   if (why === undefined) return deleteBranch(call, found.id);
   throw new LockkeeperError({
     code: 'PROVIDER_CONFLICT',
-    message: `Neon branch \`${found.name}\` is ${why} of project \`${projectOf(call)}\`: Lockkeeper never deletes such a branch.`,
+    message: `Lockkeeper will not delete Neon branch \`${found.name}\` in project \`${projectOf(call)}\`, because it is ${why}.`,
     details: { adapter: 'neon', key: resource.key, id: found.id },
   });
 }
@@ -174,6 +174,6 @@ const hashOf = (name: string, parentId: string | undefined): string => stateDige
 const labelOf = (name: string): string => `Neon branch ${name}`;
 
 function isOpen(wanted: Value): boolean {
-  if (wanted.kind === 'keep') throw invalid('`parent` cannot be `keep`: leave it out to grow from the default branch.');
+  if (wanted.kind === 'keep') throw invalid('`parent` cannot be `keep`: omit it to use the default.');
   return wanted.kind !== 'known';
 }

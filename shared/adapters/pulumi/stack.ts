@@ -11,27 +11,23 @@ const stackName = z
   .string()
   .regex(
     /^(?:[A-Za-z0-9_][A-Za-z0-9_.-]{0,99}\/){0,2}[A-Za-z0-9_][A-Za-z0-9_.-]{0,99}$/,
-    invalidName('a stack is named as in `dev`, `acme/dev` or `acme/shop/dev`: letters, digits, `.`, `_` and `-`'),
+    invalidName('a stack name must look like `dev`, `acme/dev` or `acme/shop/dev` and use only letters, digits, `.`, `_` and `-`'),
   );
 /** Pulumi would parse a leading dash as an option. Keys without a colon belong to the project's namespace. */
 const configName = z
   .string()
-  .regex(/^[A-Za-z0-9_][A-Za-z0-9_.-]{0,199}(?::[A-Za-z0-9_][A-Za-z0-9_.-]{0,199})?$/, 'a name is written as in `size` or `aws:region`');
-const outputName = z.string().regex(/^[^\s\p{Cc}]{1,200}$/u, 'an output is named as the program exports it');
+  .regex(/^[A-Za-z0-9_][A-Za-z0-9_.-]{0,199}(?::[A-Za-z0-9_][A-Za-z0-9_.-]{0,199})?$/, 'expected a config key such as `size` or `aws:region`');
+const outputName = z.string().regex(/^[^\s\p{Cc}]{1,200}$/u, 'an output name must be 1 to 200 characters without whitespace');
 
 const params = z.strictObject({
-  path: pathBelow.describe('The folder with the project’s `Pulumi.yaml`, from the top of the repository; `.` is the top itself.'),
-  stack: templated(stackName).describe('The stack, as Pulumi names it. It has to be there: Lockkeeper makes none. Part of the identity.'),
+  path: pathBelow.describe('Directory containing `Pulumi.yaml`, relative to the repository root. Use `.` for the root.'),
+  stack: templated(stackName).describe('Name of an existing Pulumi stack. Part of the stack’s identity.'),
   config: z
     .record(configName, valueTree)
     .optional()
-    .describe(
-      'Values of the configuration; lists and maps are set as JSON, which `getObject` reads. They win over those of the stack’s settings file, of which a private copy is changed; secret ones are encrypted in it.',
-    ),
-  version: exactVersion('3.259.0')
-    .optional()
-    .describe('The exact version of Pulumi. Left out: the one that is there, or where none is, the one this version of Lockkeeper was tested with.'),
-  outputs: z.array(outputName).optional().describe('The outputs of the stack that other lines may use. Each is as sensitive as the program makes it.'),
+    .describe('Config values, set in a private copy of the stack’s settings file. Lists and maps are set as JSON for `getObject`. Secrets are encrypted.'),
+  version: exactVersion('3.259.0').optional().describe('Exact Pulumi version. Default: the installed version, or else the one Lockkeeper was tested with.'),
+  outputs: z.array(outputName).optional().describe('Stack outputs that other lines may use. Secret outputs stay sensitive.'),
 });
 
 /**
@@ -61,6 +57,6 @@ function of(given: ResolvedParams): StackLine {
     tool: 'pulumi',
     ...(version === undefined ? {} : { version }),
     root: { path: keyText(given, 'path'), stack: keyText(given, 'stack'), varFiles: [] },
-    ...valuesGiven(given, 'config', 'leave it out, and what stands in the stack’s settings counts.'),
+    ...valuesGiven(given, 'config', 'omit it to use the value in the stack’s settings file.'),
   };
 }

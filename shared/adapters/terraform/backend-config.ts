@@ -8,7 +8,7 @@ import { valueTree } from '../http-api/value-tree.ts';
 import { invalid } from '../param.ts';
 import { mapLeaves, relativeFile, secretsIn } from '../stack-params.ts';
 
-const settings = z.record(z.string().regex(/^[a-z][a-z0-9_]*$/, 'write the name of a backend setting, as in `bucket`'), valueTree);
+const settings = z.record(z.string().regex(/^[a-z][a-z0-9_]*$/, 'expected a backend setting name, such as `bucket`'), valueTree);
 
 export const backendConfigParam = z.union([relativeFile, settings, z.array(z.union([relativeFile, settings]))]);
 

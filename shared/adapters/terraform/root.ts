@@ -7,36 +7,35 @@ import { noResource } from '../no-resource.ts';
 import { exactVersion, invalidName, outputsNamed, pathBelow, relativeFile, textGiven, valuesGiven } from '../stack-params.ts';
 import { backendConfigParam, backendGiven } from './backend-config.ts';
 
-const outputName = z.string().regex(/^[A-Za-z_][A-Za-z0-9_-]*$/, 'an output is named as the root declares it: letters, digits, `_` and `-`');
+const outputName = z
+  .string()
+  .regex(/^[A-Za-z_][A-Za-z0-9_-]*$/, 'an output name must start with a letter or `_` and contain only letters, digits, `_` and `-`');
 
 const params = z.strictObject({
-  path: pathBelow.meta({ description: 'The folder of the root module, from the top of the repository; `.` is the top itself.' }),
-  tool: z
-    .enum(['terraform', 'tofu', 'terragrunt'])
-    .optional()
-    .meta({ description: 'Terraform, OpenTofu, or Terragrunt for a single unit. Left out: `terraform`.' }),
+  path: pathBelow.meta({ description: 'Root module directory, relative to the repository root. Use `.` for the root.' }),
+  tool: z.enum(['terraform', 'tofu', 'terragrunt']).optional().meta({ description: 'Tool to run. Terragrunt supports a single unit. Default: `terraform`.' }),
   version: exactVersion('1.11.4').optional().meta({
     description:
-      'The exact version of the tool. Left out: locally the one on the `PATH`; in AWS that of a version file such as `.terraform-version`, else a default.',
+      'Exact tool version. Default: locally, the version on `PATH`; in AWS, the one in a file such as `.terraform-version`, or else a built-in default.',
   }),
   workspace: templated(
-    z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,89}$/, invalidName('a workspace is named with at most 90 letters, digits, `.`, `_` and `-`')),
+    z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,89}$/, invalidName('a workspace name may contain up to 90 letters, digits, `.`, `_` and `-`')),
   )
     .optional()
-    .meta({ description: 'The workspace; created by the first apply and deleted on destroy. Part of the stack’s identity. Left out: `default`.' }),
+    .meta({ description: 'Workspace, created by the first apply and deleted on destroy. Part of the stack’s identity. Default: `default`.' }),
   backend_config: backendConfigParam.optional().meta({
     description:
       'Completes the backend block: a file relative to `path`, a map of settings, or a list of both. File paths and settings that select the state are part of the stack’s identity.',
   }),
-  var_files: z.array(relativeFile).optional().meta({ description: 'Files with values of variables, from `path`, in their order.' }),
+  var_files: z.array(relativeFile).optional().meta({ description: 'Variable files relative to `path`, loaded in order.' }),
   variables: z
-    .record(z.string().regex(/^[A-Za-z_][A-Za-z0-9_-]*$/, 'a variable is named as the root declares it'), valueTree)
+    .record(
+      z.string().regex(/^[A-Za-z_][A-Za-z0-9_-]*$/, 'a variable name must start with a letter or `_` and contain only letters, digits, `_` and `-`'),
+      valueTree,
+    )
     .optional()
-    .meta({ description: 'Values of variables, including lists, maps and objects. They win over those of files.' }),
-  outputs: z
-    .array(outputName)
-    .optional()
-    .meta({ description: 'The outputs of the root that other lines may use. Each is as sensitive as the root declares it.' }),
+    .meta({ description: 'Input variables, including lists, maps and objects. They override `var_files`.' }),
+  outputs: z.array(outputName).optional().meta({ description: 'Root module outputs that other lines may use. Sensitive outputs stay sensitive.' }),
 });
 
 /** `terraform.root`: one Terraform or OpenTofu root module, using the backend it declares. This op only describes the stack; a tool job runs the tool. */
@@ -70,7 +69,7 @@ function of(given: ResolvedParams): StackLine {
       ...(id === undefined ? {} : { backend: id }),
       varFiles: texts(given, 'var_files'),
     },
-    ...valuesGiven(given, 'variables', 'the tool is given all of its variables each time.'),
+    ...valuesGiven(given, 'variables', 'set a value, because variables are not remembered between runs.'),
   };
 }
 

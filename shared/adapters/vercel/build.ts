@@ -11,7 +11,7 @@ export async function startBuild(call: OpCall, target: string, sha: string = cal
   if (!project.link) {
     throw new LockkeeperError({
       code: 'PROVIDER_INVALID',
-      message: `Vercel project \`${project.name}\` is linked to no Git repository, so no commit of it can be built. Connect one under Settings, Git.`,
+      message: `Cannot build Vercel project \`${project.name}\`: it has no linked Git repository. Connect one under Settings, Git.`,
       details: { adapter: 'vercel' },
     });
   }

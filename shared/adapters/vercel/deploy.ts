@@ -38,8 +38,8 @@ export const deploy: Op<Live> = {
   provider,
   params: z.strictObject({ custom_environment: customEnvironment }),
   outputs: {
-    preview_url: { available: 'immediate', about: 'Address of this one deployment.' },
-    deployment_id: { available: 'immediate', about: "The deployment's id." },
+    preview_url: { available: 'immediate', about: 'Unique URL of the deployment.' },
+    deployment_id: { available: 'immediate', about: 'ID of the deployment.' },
   },
   keyParams: ['custom_environment'],
   nothingLive: {},

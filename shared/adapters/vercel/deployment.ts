@@ -47,7 +47,7 @@ const deploymentRecord = z
         branchAlias: branchAliasOf(record.meta ?? {}, record.name, record.alias ?? []),
       };
     }
-    context.addIssue({ code: 'custom', message: 'a deployment has an id, a time and a state' });
+    context.addIssue({ code: 'custom', message: 'a deployment must have an id, a creation time and a state' });
     return z.NEVER;
   });
 export type Deployment = z.infer<typeof deploymentRecord>;
@@ -135,5 +135,5 @@ function commitField(meta: Readonly<Record<string, unknown>> | null | undefined,
 export const stillBuilding = ({ id, state, createdAt }: Deployment, now: number): Applied => ({
   done: false,
   seconds: Math.min(Math.max(Math.round((now - createdAt) / 4_000), 2), 15),
-  why: `Vercel builds deployment ${id} (${state.toLowerCase()})`,
+  why: `Vercel is building deployment ${id} (${state.toLowerCase()})`,
 });

@@ -60,7 +60,7 @@ async function create(writes: readonly VariableWrite[], call: OpCall): Promise<W
   }
   if (refused.length > 0) throw refusal(refused, written);
   if (written.length === writes.length) return written;
-  throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: 'vercel: some variables were neither created nor refused, says the answer.' });
+  throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: 'vercel: the response lists some variables as neither created nor rejected.' });
 }
 
 /** A rejected batch may still have created some variables, so `details.exists` is set only for a batch of one. */
@@ -100,8 +100,7 @@ async function update(writes: readonly VariableWrite[], live: LiveVariables, cal
   const written = [...created];
   for (const write of writes) {
     const record = live[write.place.name];
-    if (record === undefined)
-      throw new LockkeeperError({ code: 'INTERNAL', message: `vercel: ${write.place.name} was to be updated without having been read.` });
+    if (record === undefined) throw new LockkeeperError({ code: 'INTERNAL', message: `vercel: cannot update ${write.place.name} before reading it.` });
     written.push({ write, record: await patched(record, write, call).catch((error: unknown) => interrupted(error, written)) });
   }
   return written;
@@ -123,7 +122,7 @@ async function patched(record: VariableRecord, write: VariableWrite, call: OpCal
       {
         code: 'PROVIDER_CONFLICT',
         message: `vercel: variable \`${write.place.name}\` was deleted since it was read.`,
-        hint: 'Run again: it is created anew.',
+        hint: 'Run `lockkeeper apply` to create it again.',
         details: { adapter: 'vercel' },
       },
       { cause: thrown },

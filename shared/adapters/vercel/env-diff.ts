@@ -22,7 +22,7 @@ export function diffVariables(
 
 function keep(place: VariablePlace, record: VariableRecord | undefined): ResourceChange {
   if (record !== undefined) return { key: keyOf(place), kind: 'unchanged', label: labelOf(place), hash: keptHash, fields: [] };
-  throw invalid(`\`values.${place.name}\` is \`keep\`, and there is no such variable for ${place.target} to keep. Create it at Vercel, or give it a value.`);
+  throw invalid(`\`values.${place.name}\` is \`keep\`, but the variable does not exist for ${place.target}. Create it in Vercel, or set a value.`);
 }
 
 function change(place: VariablePlace, value: Value, record: VariableRecord | undefined, sensitive: boolean): ResourceChange {

@@ -31,7 +31,7 @@ import { deleteVariable, findVariable, listVariables, updateVariable, withCustom
 
 const variableName = z
   .string()
-  .regex(/^[A-Za-z_][A-Za-z0-9_]*$/, { error: 'a variable is named with letters, digits and underscores, and starts with no digit' });
+  .regex(/^[A-Za-z_][A-Za-z0-9_]*$/, { error: 'a variable name must contain only letters, digits and underscores, and cannot start with a digit' });
 
 /**
  * `vercel.env`: environment variables of one target, for one branch or all. After the run's last write, an existing deployment of the commit
@@ -48,20 +48,20 @@ export const env: Op<LiveVariables> = {
     target: z
       .union([z.enum(targets), z.string().regex(/\$\{ctx\.[^}]*\}/)])
       .optional()
-      .describe('Default: production under `production`, else preview.'),
+      .describe('Vercel target. Default: `production` in the production environment, otherwise `preview`.'),
     custom_environment: customEnvironment,
     sensitive: sensitiveParam,
-    branch: value(z.string()).optional().describe('Target preview only. Default: the current branch; `*` means every branch.'),
-    values: z.record(variableName, value(scalar)).default({}).describe('Name → value.'),
+    branch: value(z.string()).optional().describe('Git branch, or `*` for all branches. Preview target only. Default: the current branch.'),
+    values: z.record(variableName, value(scalar)).default({}).describe('Variable values by name.'),
   }),
   outputs: {
-    preview_url: { available: 'external', event: 'deploy', about: "Address of the commit's newest deployment." },
+    preview_url: { available: 'external', event: 'deploy', about: "URL of the commit's latest deployment." },
     branch_url: {
       available: 'external',
       event: 'deploy',
-      about: "The branch's own address, which stays over its commits: what a callback is registered with. It answers once a deployment is ready.",
+      about: 'Stable URL of the branch, suitable for callbacks. Available once a deployment is ready.',
     },
-    deployment_id: { available: 'external', event: 'deploy', about: "The newest deployment's id." },
+    deployment_id: { available: 'external', event: 'deploy', about: "ID of the commit's latest deployment." },
   },
   keyParams: ['target', 'branch'],
   nothingLive: Object.freeze(Object.create(null)),
@@ -94,7 +94,7 @@ function defaults(params: Params, context: ReleaseContext): Params {
 function placesOf(params: ResolvedParams): (name: string) => VariablePlace {
   const target = keyText(params, 'target');
   const branch = keyText(params, 'branch') || everyBranch;
-  if (branch.includes(':')) throw invalid('`branch`: no branch has a colon in its name.');
+  if (branch.includes(':')) throw invalid('`branch` cannot contain a colon.');
   return (name) => ({ target, branch, name });
 }
 
@@ -194,6 +194,6 @@ function groupOf(params: Params, context: ReleaseContext): string | undefined {
 
 async function awaitExternal(params: ResolvedParams, call: OpCall): Promise<Outputs | undefined> {
   const target = keyText(params, 'target');
-  if (target === 'development') throw invalid('Target development is deployed nowhere, so there is no address and no `deployment_id` to wait for.');
+  if (target === 'development') throw invalid('The development target has no deployments, so its URL and `deployment_id` outputs are unavailable.');
   return deploymentOutputs(target, call);
 }

@@ -42,8 +42,8 @@ export const promote: Op<Release | undefined> = {
   provider,
   params: z.strictObject({}),
   outputs: {
-    preview_url: { available: 'immediate', about: 'Address of the promoted deployment itself.' },
-    deployment_id: { available: 'immediate', about: "The promoted deployment's id." },
+    preview_url: { available: 'immediate', about: 'Unique URL of the promoted deployment.' },
+    deployment_id: { available: 'immediate', about: 'ID of the promoted deployment.' },
   },
   keyParams: [],
   nothingLive: undefined,

@@ -5,8 +5,8 @@ export const credential: CredentialSpec = { variable: 'VERCEL_TOKEN', createAt: 
 export const baseUrl = { variable: 'VERCEL_API_URL', default: 'https://api.vercel.com' };
 
 export const provider = z.strictObject({
-  project: z.string().min(1).describe("The project's id or name."),
-  team: z.string().min(1).optional().describe("The team's id or slug; without it the token's default team."),
+  project: z.string().min(1).describe('Project ID or name.'),
+  team: z.string().min(1).optional().describe("Team ID or slug. Default: the token's default team."),
 });
 
 export type VercelCall = Pick<OpCall, 'http' | 'provider' | 'identity'>;

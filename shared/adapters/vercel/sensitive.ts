@@ -7,7 +7,7 @@ import { invalid, manyValues } from '../param.ts';
 export const sensitiveParam = z
   .union([z.boolean(), z.array(z.string())])
   .optional()
-  .describe('`true`, or a list of names: store these variables as `sensitive`, which nobody can read back at Vercel. Default: `encrypted`.');
+  .describe('Variables to store as `sensitive` (unreadable in Vercel): `true` for all, or a list of names. Others are stored as `encrypted`.');
 
 /** @throws LockkeeperError PARAM_INVALID for a name that the line does not write, and for target development. */
 export function checkSensitive({ sensitive = false, values = {} }: Params, target: string): void {

@@ -19,9 +19,7 @@ export function targetOf(params: Params, context: ReleaseContext): string {
   if (params['custom_environment'] !== undefined) return customTarget(params);
   const written = params['target'] ?? usualTarget(context);
   if (isTarget(written)) return written;
-  throw invalid(
-    `\`target\` is one of ${targets.join(', ')}, written out: a reference or a secret cannot choose what a line writes. For a custom environment use \`custom_environment\`.`,
-  );
+  throw invalid(`\`target\` must be one of ${targets.join(', ')}, and cannot be a reference or secret. For a custom environment use \`custom_environment\`.`);
 }
 
 /** Returns the line's branch, which defaults to the current one for previews. @throws LockkeeperError PARAM_INVALID if a branch is set for another target. */
@@ -29,7 +27,7 @@ export function branchDefault(params: Params, target: string, context: ReleaseCo
   const written = params['branch'];
   if (target === 'preview') return written === '' ? everyBranch : (written ?? context.branch);
   if (written === undefined || written === '' || written === everyBranch) return everyBranch;
-  throw invalid(`\`branch\` goes with target preview only; target ${target} has no branches.`);
+  throw invalid(`\`branch\` applies only to target preview. Remove it for target ${target}.`);
 }
 
 export const customEnvironment = z.string().min(1).optional().describe('Name of a custom environment of the project, such as `staging`.');

@@ -52,7 +52,7 @@ export const branchOf = (record: VariableRecord): string => record.gitBranch || 
 export const sharedRecord = (place: VariablePlace): LockkeeperError =>
   new LockkeeperError({
     code: 'PROVIDER_CONFLICT',
-    message: `Vercel variable \`${place.name}\` for ${place.target} is one record with other environments: changing it would change them. Give ${place.target} a record of its own at Vercel.`,
+    message: `Vercel variable \`${place.name}\` for ${place.target} is shared with other environments, which a change would also affect. Create a separate variable for ${place.target} in Vercel.`,
     details: { adapter: 'vercel', name: place.name },
   });
 

@@ -10,7 +10,7 @@ import { folderFiles, workingFiles } from './working-files.ts';
  * @throws LockkeeperError SOURCE_TOO_LARGE; GIT_FAILED for a commit that git does not know.
  */
 export async function archiveOf(git: Git, folder: string, commit: string): Promise<Uint8Array> {
-  if (commit.startsWith('-')) throw gitFailed(`${commit} is no commit`);
+  if (commit.startsWith('-')) throw gitFailed(`${commit} is not a commit`);
   const budget = { bytes: maxCheckoutBytes };
   if (!git.inRepository()) return packCheckout(await folderFiles(folder, budget));
   if ((await git.line('rev-parse', '--verify', '--quiet', 'HEAD')) === commit) return packCheckout({ ...(await workingFiles(folder, budget)), commit });

@@ -16,7 +16,7 @@ export async function defaultTip(git: Git, branch: string): Promise<string | und
   if (tip !== undefined) return tip;
   if (remotes.length > 0) throw unread(branch, fetching(remote ?? '<remote>', branch));
   if ((await git.line('symbolic-ref', '--quiet', 'HEAD')) === undefined)
-    throw unread(branch, `check out a branch, or make one: \`git branch ${branch} <commit>\``);
+    throw unread(branch, `check out a branch, or create one with \`git branch ${branch} <commit>\``);
   return tipOf(git, 'HEAD');
 }
 
@@ -24,7 +24,7 @@ export async function defaultTip(git: Git, branch: string): Promise<string | und
 export const tipOf = (git: Git, ref: string): Promise<string | undefined> => git.line('rev-parse', '--verify', '--quiet', ref);
 
 const unread = (branch: string, remedy: string): Error =>
-  gitFailed(`The default branch ${branch} is not in this checkout, so nobody knows what its lockkeeper.yaml says: ${remedy}`);
+  gitFailed(`The default branch ${branch} is not in this checkout, so its lockkeeper.yaml cannot be read: ${remedy}`);
 
 const fetching = (remote: string, branch: string): string =>
-  `\`git fetch ${remote} ${branch}:refs/remotes/${remote}/${branch}\`. In GitHub Actions, check out with \`fetch-depth: 0\``;
+  `run \`git fetch ${remote} ${branch}:refs/remotes/${remote}/${branch}\`. In GitHub Actions, check out with \`fetch-depth: 0\``;

@@ -40,7 +40,7 @@ export function gitIn(folder: string, { environment, settings = [], input }: Git
         if (error === null) return answer({ yes: true, bytes });
         if (error.code === 1) return answer({ yes: false, bytes });
         if (tooLong && error.code === 'ERR_CHILD_PROCESS_STDIO_MAXBUFFER') return fail(tooLong());
-        fail(gitFailed(`git ${args.find((arg) => !arg.startsWith('-')) ?? ''} ${error.killed ? 'did not end in time' : whyOf(error.code, said)}`, error));
+        fail(gitFailed(`git ${args.find((arg) => !arg.startsWith('-')) ?? ''} ${error.killed ? 'timed out' : whyOf(error.code, said)}`, error));
       });
       // If git ends before it has read everything, its exit status says why.
       child.stdin?.on('error', () => undefined).end(input);
@@ -60,7 +60,7 @@ export function gitIn(folder: string, { environment, settings = [], input }: Git
 export const gitFailed = (message: string, cause?: unknown): LockkeeperError => new LockkeeperError({ code: 'GIT_FAILED', message: `${message}.` }, { cause });
 
 function whyOf(code: unknown, said: Buffer): string {
-  if (code === 'ENOENT') return 'cannot be run: it is not installed here';
+  if (code === 'ENOENT') return 'failed: git is not installed';
   const [first = ''] = said.toString('utf8').trim().split('\n');
   return `failed: ${first.replace(/^fatal: /, '').replace(/\.$/, '') || String(code)}`;
 }

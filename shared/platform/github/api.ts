@@ -13,7 +13,7 @@ export interface RepositoryCall {
   /** Marks a read-only POST as safe to retry. */
   readonly repeatable?: true;
   /** Returns a redirect instead of following it. */
-  readonly staysHere?: true;
+  readonly manualRedirect?: true;
 }
 
 /** An authenticated GitHub client for one repository. Throws the same errors as `githubSend`. */
@@ -29,7 +29,7 @@ const LAST_PAGE = 100;
 export function repositoryApi(repository: Repository, send: GithubSend, identity: GithubIdentity): RepositoryApi {
   const { owner, name: repo } = repository;
 
-  const sendAs = async ({ route, parameters, accept, repeatable, staysHere }: RepositoryCall, renew: boolean): Promise<GithubAnswer> => {
+  const sendAs = async ({ route, parameters, accept, repeatable, manualRedirect }: RepositoryCall, renew: boolean): Promise<GithubAnswer> => {
     const [method, path] = route.split(' ', 2);
     const below: `/${string}` = path?.startsWith('/orgs/') || path === '/graphql' ? (path as '/orgs/') : `/repos/{owner}/{repo}${path}`;
     const call: GithubCall = {
@@ -38,7 +38,7 @@ export function repositoryApi(repository: Repository, send: GithubSend, identity
       authorization: await identity.authorization(repository, renew),
       idempotent: method !== 'POST' || repeatable === true,
       ...(accept === undefined ? {} : { accept }),
-      ...(staysHere ? { staysHere } : {}),
+      ...(manualRedirect ? { manualRedirect } : {}),
     };
     return send(call);
   };

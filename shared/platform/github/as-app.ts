@@ -21,7 +21,7 @@ export function sendAsApp({ appId, privateKey }: AppKey, send: GithubSend): Send
   return async (route, parameters) => {
     const { token } = await auth({ type: 'app' }).catch((cause) => {
       throw new LockkeeperError(
-        { code: 'CODE_HOST', message: 'The private key of the GitHub App cannot be used: store it as PEM, with its line ends.' },
+        { code: 'CODE_HOST', message: 'The private key of the GitHub App is invalid. Store it in PEM format, including line breaks.' },
         { cause },
       );
     });

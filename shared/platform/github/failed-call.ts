@@ -30,12 +30,12 @@ export function failedCall(cause: unknown, timedOut: boolean, now: number): Fail
 
 /** Returns the error code and message fragment. `at` is the retry time, if any. */
 export function refusalOf({ failed, status = 0 }: FailedCall, timeoutMs: number, at: number | undefined): { readonly code: Code; readonly said: string } {
-  if (at !== undefined) return { code: 'PROVIDER_AGAIN', said: `asks to come back at ${new Date(at).toISOString()}` };
-  if (failed === 'timed-out') return { code: 'PROVIDER_TIMEOUT', said: `did not answer within ${timeoutMs} ms` };
-  if (failed === 'unreadable') return { code: 'CODE_HOST', said: 'answered with more than can be read' };
-  if (failed === 'broken') return { code: 'PROVIDER_TRANSIENT', said: 'could not be reached, or broke off' };
-  if (failed === 'limited') return { code: 'PROVIDER_TRANSIENT', said: 'limits the rate of requests' };
-  return { code: codeOf(status), said: `answered ${status}` };
+  if (at !== undefined) return { code: 'PROVIDER_AGAIN', said: `asked Lockkeeper to retry at ${new Date(at).toISOString()}` };
+  if (failed === 'timed-out') return { code: 'PROVIDER_TIMEOUT', said: `did not respond within ${timeoutMs} ms` };
+  if (failed === 'unreadable') return { code: 'CODE_HOST', said: 'returned a response that is too large' };
+  if (failed === 'broken') return { code: 'PROVIDER_TRANSIENT', said: 'could not be reached, or closed the connection' };
+  if (failed === 'limited') return { code: 'PROVIDER_TRANSIENT', said: 'is rate limiting requests' };
+  return { code: codeOf(status), said: `returned ${status}` };
 }
 
 function codeOf(status: number): Code {

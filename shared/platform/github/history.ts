@@ -25,7 +25,7 @@ export async function defaultTip(api: RepositoryApi, { owner, name, defaultBranc
   const now = (await repositoryAt(api))?.defaultBranch;
   const renamed = now === undefined || now === defaultBranch ? undefined : await branchTip(api, now);
   if (renamed !== undefined) return renamed;
-  const message = `GitHub shows ${now === undefined ? 'no repository' : `no default branch ${now} in`} ${owner}/${name}, so nobody knows what its lockkeeper.yaml says.`;
+  const message = `GitHub shows ${now === undefined ? 'no repository' : `no default branch ${now} in`} ${owner}/${name}, so its lockkeeper.yaml cannot be read.`;
   throw new LockkeeperError({ code: 'CODE_HOST', message });
 }
 

@@ -93,5 +93,5 @@ function authorOf({ __typename, login }: { readonly __typename: string; readonly
 /** Enterprise Server serves GraphQL under `/api`, not `/api/v3`. */
 const graphqlBase = (apiUrl: string): string => apiUrl.replace(/\/api\/v3\/?$/, '/api').replace(/\/+$/, '');
 
-const unanswered = (number: number, message = 'it said nothing'): LockkeeperError =>
-  new LockkeeperError({ code: 'CODE_HOST', message: `GitHub does not tell who edited issue #${number}: ${message}` });
+const unanswered = (number: number, message = 'no reason given'): LockkeeperError =>
+  new LockkeeperError({ code: 'CODE_HOST', message: `Cannot read the edit history of issue #${number} from GitHub: ${message}` });

@@ -85,7 +85,7 @@ async function orOff<T>({ owner, name }: Repository, answer: Promise<T>): Promis
     const { status } = (thrown.problem.details ?? {}) as { status?: number };
     const off = status === 410 && /disabled/i.test(thrown.problem.message);
     if (!off && status !== 403) throw thrown;
-    const why = off ? 'issues are turned off' : 'the GitHub App may not write issues';
-    throw new LockkeeperError({ code: 'ISSUES_OFF', message: `In ${owner}/${name} ${why}.` }, { cause: thrown });
+    const why = off ? 'issues are turned off' : 'the GitHub App lacks permission to write issues';
+    throw new LockkeeperError({ code: 'ISSUES_OFF', message: `Cannot use issues in ${owner}/${name}: ${why}.` }, { cause: thrown });
   }
 }

@@ -7,5 +7,9 @@ import type { GithubAnswer } from './send.ts';
 export function parsed<T>(answer: GithubAnswer, shape: z.ZodType<T>, route: string): T {
   const read = parseAnswer(Buffer.from(answer.bytes).toString('utf8'), shape);
   if (read.ok) return read.value;
-  throw new LockkeeperError({ code: 'CODE_HOST', message: `GitHub answered ${route} with nonsense: ${read.wrong}.`, details: { host: 'github', route } });
+  throw new LockkeeperError({
+    code: 'CODE_HOST',
+    message: `GitHub returned an invalid response to ${route}: ${read.wrong}.`,
+    details: { host: 'github', route },
+  });
 }

@@ -15,11 +15,11 @@ export interface GithubCall {
   readonly authorization?: string;
   readonly accept?: string;
   /** Replaces the route in errors if the URL contains a secret. */
-  readonly called?: string;
+  readonly displayName?: string;
   /** Returns a redirect instead of following it. */
-  readonly staysHere?: true;
+  readonly manualRedirect?: true;
   /** Response size limit in bytes. Defaults to 16 MiB. */
-  readonly most?: number;
+  readonly maxBytes?: number;
   /** Overrides the transport's timeout. */
   readonly timeoutMs?: number;
   /** Whether the request is safe to retry after a lost response. */
@@ -54,7 +54,8 @@ const DEFAULT_TIMEOUT_MS = 10_000;
 const retries: RetryPolicy = { retries: 3, baseMs: 250, random: () => 1 };
 
 /** Octokit errors include the request, so the cause is dropped if the URL is secret. */
-const causeOf = ({ called }: GithubCall, { cause }: FailedCall): ErrorOptions => (called === undefined || cause instanceof AnswerTooLarge ? { cause } : {});
+const causeOf = ({ displayName }: GithubCall, { cause }: FailedCall): ErrorOptions =>
+  displayName === undefined || cause instanceof AnswerTooLarge ? { cause } : {};
 
 /** Creates a client without logging or credentials. Each call supplies its own authorization. */
 function octokitOf({ baseUrl, fetch: send = fetch }: GithubTransport): Octokit {
@@ -83,11 +84,11 @@ export function githubSend(transport: GithubTransport): GithubSend {
           accept: call.accept ?? 'application/vnd.github+json',
           'x-github-api-version': '2022-11-28',
         },
-        request: { signal: deadline, parseSuccessResponseBody: false, ...(call.staysHere ? { redirect: 'manual' } : {}) },
+        request: { signal: deadline, parseSuccessResponseBody: false, ...(call.manualRedirect ? { redirect: 'manual' } : {}) },
       });
       const [, next] = /<([^>]*)>\s*;\s*rel="next"/.exec(headers.link ?? '') ?? [];
       return {
-        bytes: await readBytes(data, call.most),
+        bytes: await readBytes(data, call.maxBytes),
         contentType: headers['content-type'] ?? '',
         ...(next === undefined ? {} : { next }),
         ...(headers.location === undefined ? {} : { location: headers.location }),
@@ -100,7 +101,7 @@ export function githubSend(transport: GithubTransport): GithubSend {
   const failure = (call: GithubCall, failed: FailedCall, at?: number): LockkeeperError => {
     const { code, said } = refusalOf(failed, call.timeoutMs ?? timeoutMs, at);
     const text = failed.text === undefined ? '' : `: ${errorText(failed.text, redact)}`;
-    const route = call.called ?? call.route;
+    const route = call.displayName ?? call.route;
     const details = {
       host: 'github',
       route,

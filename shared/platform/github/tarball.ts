@@ -20,11 +20,12 @@ export async function tarballOf(of: (repository: Repository) => RepositoryApi, s
   const renamed = first && /\/repositories\/\d+\//.test(first.pathname) ? await repositoryAt(of(repository)) : undefined;
   const to = renamed ? await leadsTo(of(renamed), commit) : first;
   if (to?.protocol !== 'https:' && !isLoopback(to))
-    throw new LockkeeperError({ code: 'CODE_HOST', message: `GitHub names no place where the files of ${owner}/${name} can be had.` });
+    throw new LockkeeperError({ code: 'CODE_HOST', message: `GitHub did not return a valid download URL for ${owner}/${name}.` });
   try {
-    const called = `the files of ${owner}/${name}`;
-    return (await send({ route: `GET ${literal(to as URL)}`, called, accept: '*/*', idempotent: true, most: largestSourceBytes, timeoutMs: DOWNLOAD_MS }))
-      .bytes;
+    const displayName = `the files of ${owner}/${name}`;
+    return (
+      await send({ route: `GET ${literal(to as URL)}`, displayName, accept: '*/*', idempotent: true, maxBytes: largestSourceBytes, timeoutMs: DOWNLOAD_MS })
+    ).bytes;
   } catch (thrown) {
     if (thrown instanceof LockkeeperError && thrown.cause instanceof AnswerTooLarge) throw sourceTooLarge();
     throw thrown;
@@ -32,7 +33,7 @@ export async function tarballOf(of: (repository: Repository) => RepositoryApi, s
 }
 
 async function leadsTo(api: RepositoryApi, commit: string): Promise<URL | undefined> {
-  const { location } = await api.send({ route: 'GET /tarball/{commit}', parameters: { commit }, staysHere: true });
+  const { location } = await api.send({ route: 'GET /tarball/{commit}', parameters: { commit }, manualRedirect: true });
   return location === undefined || !URL.canParse(location) ? undefined : new URL(location);
 }
 

@@ -63,7 +63,7 @@ export function slackApi(transport: SlackTransport): SlackApi {
     if (!said.ok) throw refused(method, said.error ?? 'no reason', clock.now());
     const read = answer.safeParse(said);
     if (read.success) return read.data;
-    throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `slack: ${method} was answered with nonsense.`, details: { host: 'slack', method } });
+    throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `slack: ${method} returned an invalid response.`, details: { host: 'slack', method } });
   };
 }
 

@@ -67,7 +67,7 @@ export function slackChat(transport: SlackTransport): Chat {
         cursor = answer.response_metadata?.next_cursor ?? '';
         if (!answer.has_more || cursor === '') return undefined;
       }
-      throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `slack: ${method} has no end.`, details: { host: 'slack', method } });
+      throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `slack: ${method} returned too many pages.`, details: { host: 'slack', method } });
     },
   };
 }

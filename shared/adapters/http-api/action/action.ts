@@ -84,7 +84,7 @@ function undo(given: ResolvedParams): StoredRequest | undefined {
   const part = partAt(given, 'undo');
   if (part === undefined) return undefined;
   for (const { path, value } of leaves({ undo: part })) {
-    if (value.kind === 'known' && value.sensitive) throw invalid(`\`${path}\` is kept until it is sent, so it cannot be sensitive.`);
+    if (value.kind === 'known' && value.sensitive) throw invalid(`\`${path}\` cannot be sensitive, because the undo request is stored until it is sent.`);
   }
   const body = bodyOf(given, 'undo');
   const header = keyHeader(given);

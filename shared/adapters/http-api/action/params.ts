@@ -8,30 +8,30 @@ import { valueTree } from '../value-tree.ts';
 const method = z.enum(['POST', 'PUT', 'PATCH', 'DELETE']);
 
 const undo = z.strictObject({
-  method: method.optional().meta({ description: 'Left out: `POST`.' }),
+  method: method.optional().meta({ description: 'HTTP method. Default: `POST`.' }),
   path,
-  body: z.record(z.string(), valueTree).optional().meta({ description: 'Nothing of it may be secret: it is kept until it is sent.' }),
+  body: z.record(z.string(), valueTree).optional().meta({ description: 'Request body. Cannot contain secrets, because it is stored until sent.' }),
 });
 
 export const params = z
   .strictObject({
     api: apiName,
-    method: method.optional().meta({ description: 'Left out: `POST`.' }),
+    method: method.optional().meta({ description: 'HTTP method. Default: `POST`.' }),
     path,
     vars: variables.optional(),
-    body: z.record(z.string(), valueTree).optional().meta({ description: 'What is sent.' }),
+    body: z.record(z.string(), valueTree).optional().meta({ description: 'Request body.' }),
     content_type: contentType.optional(),
     trigger: valueTree.optional().meta({
-      description: 'Values that decide when it is due: it is sent when they are others than those it was last sent for. Left out: method, path and body.',
+      description: 'The request is sent again when these values change. Default: the method, path and body.',
     }),
     idempotency_key: z
       .union([z.literal(true), z.string().regex(/^[A-Za-z][A-Za-z0-9-]*$/)])
       .optional()
       .meta({
-        description: '`true`, or a header’s name: the API performs requests with the same `Idempotency-Key` once, so that one sent twice is done once.',
+        description: 'Sends an idempotency key so that the API can ignore duplicates. Use `true` for the `Idempotency-Key` header, or give a header name.',
       }),
-    done_status: z.array(z.int().min(400).max(599)).optional().meta({ description: 'Further statuses, beside those of success, that mean that it is done.' }),
-    undo: undo.optional().meta({ description: 'The request that a destroy sends, once this one was sent. Left out: it is forgotten.' }),
+    done_status: z.array(z.int().min(400).max(599)).optional().meta({ description: 'Error status codes to treat as success.' }),
+    undo: undo.optional().meta({ description: 'Request to send on destroy if the action has run. Default: none.' }),
   })
   .superRefine(({ path: own, undo: back, vars = {} }, context) => {
     const declared = Object.keys(vars);
@@ -42,9 +42,10 @@ export const params = z
 /** @throws LockkeeperError PARAM_INVALID if any value is `keep`, or `undo` contains a secret. */
 export function judged(given: Params): Params {
   const back = given['undo'];
-  if (back !== undefined && secretsIn({ undo: back }).length > 0) throw invalid('`undo` is kept until it is sent, so nothing of it may be a secret.');
+  if (back !== undefined && secretsIn({ undo: back }).length > 0)
+    throw invalid('`undo` cannot contain a secret, because the request is stored until it is sent.');
   const kept = Object.entries(given).find(([, value]) => hasKeep(value));
-  if (kept) throw invalid(`\`${kept[0]}\` holds \`keep\`, and an action has nothing that is live.`);
+  if (kept) throw invalid(`\`${kept[0]}\` cannot use \`keep\`, because an action has no live value to keep.`);
   return given;
 }
 

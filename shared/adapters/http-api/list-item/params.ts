@@ -6,16 +6,17 @@ import { apiName, contentType, field, path, undeclared, variables } from '../res
 import { valueTree } from '../value-tree.ts';
 
 const parent = z.strictObject({
-  path: path.meta({ description: 'Where the object that has the collection is written.' }),
-  read_path: path.optional().meta({ description: 'Where it is read. Left out: `path`.' }),
+  path: path.meta({ description: 'Path for updating the parent object.' }),
+  read_path: path.optional().meta({ description: 'Path for reading the parent object. Default: `path`.' }),
   method: z.enum(['PATCH', 'PUT', 'POST']),
   send: z
     .union([z.enum(['field', 'parent']), z.array(field.min(1)).min(1)])
     .optional()
     .meta({
-      description: 'What a write sends: the collection alone (`field`), the object with it (`parent`), or it and the fields of a list. Left out: `field`.',
+      description:
+        'Update body: `field` (the collection only), `parent` (the whole object), or a list of fields to send with the collection. Default: `field`.',
     }),
-  item_path: field.optional().meta({ description: 'Where the object is in its answer. Left out: the answer is the object.' }),
+  item_path: field.optional().meta({ description: 'Location of the parent object in the response. Default: the whole response.' }),
   content_type: contentType.optional(),
 });
 
@@ -24,18 +25,15 @@ export const params = z
     api: apiName,
     vars: variables.optional(),
     parent,
-    list_path: field
-      .min(1)
-      .optional()
-      .meta({ description: 'Where the object has the collection. May be left out with `shape: map`: the object is the collection.' }),
-    shape: z.enum(['array', 'delimited', 'map']).optional().meta({ description: 'A list, text with separators, or a map. Left out: `array`.' }),
-    separator: z.string().min(1).optional().meta({ description: 'With `shape: delimited`: what stands between items. Left out: `,`.' }),
+    list_path: field.min(1).optional().meta({ description: 'Location of the collection in the parent. With `shape: map`, defaults to the parent itself.' }),
+    shape: z.enum(['array', 'delimited', 'map']).optional().meta({ description: 'Collection type. Default: `array`.' }),
+    separator: z.string().min(1).optional().meta({ description: 'Item separator for `shape: delimited`. Default: `,`.' }),
     item: z
       .union([value(scalar), z.record(z.string().min(1), valueTree)])
-      .meta({ description: 'The item; for a list of maps, the fields it is to have; for a map, the name of the entry.' }),
-    key_field: z.string().min(1).optional().meta({ description: 'For a list of maps: the field of `item` that tells items apart.' }),
-    value: valueTree.optional().meta({ description: 'With `shape: map`: what the entry holds.' }),
-    destroy: z.enum(['delete', 'keep']).optional().meta({ description: '`keep` leaves the item where it is. Left out: `delete`.' }),
+      .meta({ description: 'The item’s value, its fields (in a list of objects), or its key (in a map).' }),
+    key_field: z.string().min(1).optional().meta({ description: 'Field that identifies the item in a list of objects.' }),
+    value: valueTree.optional().meta({ description: 'Entry value for `shape: map`.' }),
+    destroy: z.enum(['delete', 'keep']).optional().meta({ description: 'Use `keep` to leave the item in place on destroy. Default: `delete`.' }),
   })
   .superRefine((line, context) => {
     for (const [at, message] of mistakesIn(line)) context.addIssue({ code: 'custom', path: [...at], message });
@@ -54,26 +52,26 @@ function mistakesIn(line: Line): readonly Mistake[] {
     ] as const
   ).flatMap(([key, text]) => undeclared(text ?? '', declared, false).map((message): Mistake => [['parent', key], message]));
   const found: Mistake[] = [...paths, ...itemMistakes(line, shape)];
-  if (list_path === undefined && shape !== 'map') found.push([['list_path'], 'say where the object has the collection']);
-  if (separator !== undefined && shape !== 'delimited') found.push([['separator'], `with \`shape: ${shape}\` there is nothing to separate: remove it`]);
-  if (list_path === undefined && Array.isArray(object.send)) found.push([['parent', 'send'], 'the object is the collection: send `parent` or `field`']);
+  if (list_path === undefined && shape !== 'map') found.push([['list_path'], 'required unless `shape` is `map`']);
+  if (separator !== undefined && shape !== 'delimited') found.push([['separator'], `\`separator\` does not apply to \`shape: ${shape}\`: remove it`]);
+  if (list_path === undefined && Array.isArray(object.send)) found.push([['parent', 'send'], 'must be `parent` or `field` when `list_path` is omitted']);
   return found;
 }
 
 function itemMistakes({ item, key_field: key, value: held, separator = ',' }: Line, shape: NonNullable<Line['shape']>): readonly Mistake[] {
   const found: Mistake[] = [];
-  if (isKeep(item)) return [[['item'], 'this names the item, so it cannot be `keep`']];
+  if (isKeep(item)) return [[['item'], 'this value identifies the item, so it cannot be `keep`']];
   const fields = isFields(item);
-  if (fields && shape !== 'array') found.push([['item'], `with \`shape: ${shape}\` an item is one value`]);
-  if (fields && key === undefined) found.push([['key_field'], 'an item with fields needs one that tells it from the others']);
+  if (fields && shape !== 'array') found.push([['item'], `must be a single value with \`shape: ${shape}\``]);
+  if (fields && key === undefined) found.push([['key_field'], 'required when `item` has fields']);
   if (fields && key !== undefined && !isOne((item as Record<string, unknown>)[key]))
-    found.push([['item', key], `${quoted(key)} tells the item from the others: give it one value that is not \`keep\``]);
-  if (!fields && key !== undefined) found.push([['key_field'], 'the item is one value and has no fields: remove it']);
-  if (shape === 'map' && held === undefined) found.push([['value'], 'say what the entry holds']);
-  if (shape !== 'map' && held !== undefined) found.push([['value'], `with \`shape: ${shape}\` an item holds nothing but itself: remove it`]);
-  if (isKeep(held)) found.push([['value'], 'an entry that is kept is managed by nobody: remove the line, or say what it holds']);
+    found.push([['item', key], `${quoted(key)} identifies the item, so it must be a single value other than \`keep\``]);
+  if (!fields && key !== undefined) found.push([['key_field'], '`key_field` applies only when `item` has fields: remove it']);
+  if (shape === 'map' && held === undefined) found.push([['value'], 'required with `shape: map`']);
+  if (shape !== 'map' && held !== undefined) found.push([['value'], `\`value\` does not apply to \`shape: ${shape}\`: remove it`]);
+  if (isKeep(held)) found.push([['value'], '`keep` would leave nothing to manage: set a value or remove the line']);
   if (shape === 'delimited' && (typeof item === 'boolean' || (typeof item === 'string' && (item.includes(separator) || item !== item.trim() || item === ''))))
-    found.push([['item'], `one item of a text has neither ${quoted(separator)} nor blanks at its ends, and is not empty`]);
+    found.push([['item'], `a delimited item must be non-empty text without ${quoted(separator)} or surrounding whitespace`]);
   return found;
 }
 

@@ -25,7 +25,11 @@ const form = z.object({ method: z.enum(['PATCH', 'PUT', 'POST']), path: z.string
 /** Sends the captured body. @throws LockkeeperError SEAL_UNREADABLE if its format is unknown. */
 export async function putBack({ id }: LiveResource, previous: Previous, call: OpCall): Promise<void> {
   const { data } = form.safeParse(previous.form);
-  if (!data) throw new LockkeeperError({ code: 'SEAL_UNREADABLE', message: 'What an object held before was sealed by another version.' });
+  if (!data)
+    throw new LockkeeperError({
+      code: 'SEAL_UNREADABLE',
+      message: 'Cannot restore the object: its previous values were saved by an incompatible Lockkeeper version.',
+    });
   const { method, path, contentType } = data;
   const typed = contentType === undefined ? {} : { contentType };
   const encoding = apiOf(call.provider).encoding ?? 'json';

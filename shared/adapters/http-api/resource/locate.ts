@@ -21,7 +21,7 @@ export async function locate(recall: ResourceRecall, call: Call): Promise<Found 
   if (recall.find === undefined) return readAt(recall, recall.read ?? '', call);
   const hits = (await listed(recall.find, call)).filter((item) => isMatch(recall, item));
   if (hits.length > 1) {
-    const message = `${hits.length} objects at ${recall.find.path} match ${Object.keys(recall.find.match).join(', ')}: \`find.match\` must name one.`;
+    const message = `${hits.length} objects at ${recall.find.path} match ${Object.keys(recall.find.match).join(', ')}. Narrow \`find.match\` to select one.`;
     throw new LockkeeperError({ code: 'PARAM_INVALID', message, details: { path: recall.find.path } });
   }
   const [hit] = hits;
@@ -50,20 +50,20 @@ export function itemIn(recall: Pick<ResourceRecall, 'item_path'>, answer: unknow
   const item = valueAt(answer, recall.item_path);
   if (typeof item === 'object' && item !== null) return item;
   const where = recall.item_path === '' ? '' : ` at \`${recall.item_path}\``;
-  throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `The answer of ${path} has no object${where}.`, details: { path } });
+  throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `The response from ${path} has no object${where}. Check \`item_path\`.`, details: { path } });
 }
 
 export function foundIn({ id_path }: ResourceRecall, item: unknown): Found {
   const id = valueAt(item, id_path ?? '/id');
   if (typeof id === 'string' || typeof id === 'number') return { item, id: String(id) };
   if (id_path === undefined) return { item, id: undefined };
-  throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `An object has no id at \`${id_path}\`: name its place with \`id_path\`.` });
+  throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `The object has no id at \`${id_path}\`. Check \`id_path\`.` });
 }
 
 export function pathWith(path: string, id: string | undefined): string {
   if (id !== undefined) return filled(path, { id });
   if (!path.includes('{id}')) return path;
-  throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `An object has no id for \`${path}\`: name its place with \`id_path\`.`, details: { path } });
+  throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `The object has no id to use in \`${path}\`. Set \`id_path\`.`, details: { path } });
 }
 
 function listed(find: NonNullable<ResourceRecall['find']>, call: Call): Promise<readonly unknown[]> {
@@ -77,7 +77,11 @@ function listed(find: NonNullable<ResourceRecall['find']>, call: Call): Promise<
       const items = valueAt(answer, list_path);
       if (!Array.isArray(items)) {
         const where = list_path === '' ? '' : ` at \`${list_path}\``;
-        throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `The answer of ${path} has no list${where}.`, details: { path } });
+        throw new LockkeeperError({
+          code: 'PROVIDER_RESPONSE',
+          message: `The response from ${path} has no list${where}. Check \`find.list_path\`.`,
+          details: { path },
+        });
       }
       const following = next === undefined ? undefined : valueAt(answer, next);
       return { items, next: following === null || following === undefined || following === '' ? undefined : String(following) };

@@ -7,50 +7,49 @@ import { placeholdersIn } from '../placeholders.ts';
 import { isField } from '../pointer.ts';
 import { valueTree } from '../value-tree.ts';
 
-export const path = z.string().regex(/^\/(?!\/)[^\s#]*$/, 'a path starts with `/`, below the address of its API, and has no blank and no `#`');
-export const field = z.string().refine(isField, 'a field is a name, or a pointer such as `/data/id` (RFC 6901)');
-const fieldName = z.string().min(1).refine(isField, 'a field is a name, or a pointer such as `/data/id` (RFC 6901)');
-export const contentType = z.string().regex(/^[a-z]+\/[a-z0-9.+-]+$/i, 'this takes a media type, as in `application/merge-patch+json`');
-export const apiName = z.string().min(1).meta({ description: 'The API, by its name under `providers.http`.' });
+export const path = z.string().regex(/^\/(?!\/)[^\s#]*$/, 'a path must start with a single `/` and contain no whitespace or `#`');
+export const field = z.string().refine(isField, 'expected a field name or a JSON Pointer such as `/data/id`');
+const fieldName = z.string().min(1).refine(isField, 'expected a field name or a JSON Pointer such as `/data/id`');
+export const contentType = z.string().regex(/^[a-z]+\/[a-z0-9.+-]+$/i, 'expected a media type, such as `application/merge-patch+json`');
+export const apiName = z.string().min(1).meta({ description: 'Name of an API under `providers.http`.' });
 export const variables = z
-  .record(z.string().regex(/^[a-z][a-z0-9_]*$/, 'a variable is named with lower-case letters, digits and `_`, a letter first'), value(scalar))
-  .meta({ description: 'Values for `{name}` in paths, each put in as one step. `{id}` is the provider’s id.' });
+  .record(z.string().regex(/^[a-z][a-z0-9_]*$/, 'a variable name must start with a letter and contain only lowercase letters, digits and `_`'), value(scalar))
+  .meta({ description: 'Values for `{name}` placeholders in paths, URL-encoded on use. `{id}` is reserved for the object’s ID.' });
 const statuses = z.array(z.int().min(400).max(599));
 
 const find = z.strictObject({
-  path: path.meta({ description: 'Where the objects of its kind are listed.' }),
-  list_path: field.optional().meta({ description: 'Where the list is in the answer. Left out: the answer is the list.' }),
-  match: z
-    .record(fieldName, value(scalar))
-    .meta({ description: 'The fields that name the object among the others, and their values. Sent with the create, too.' }),
-  next: field.optional().meta({ description: 'Where an answer has the cursor of the next page. Left out: there is one page.' }),
-  cursor_param: z.string().min(1).optional().meta({ description: 'The query parameter that takes the cursor. Left out: `cursor`.' }),
+  path: path.meta({ description: 'Path that lists the objects.' }),
+  list_path: field.optional().meta({ description: 'Location of the list in the response. Default: the whole response.' }),
+  match: z.record(fieldName, value(scalar)).meta({ description: 'Field values that identify the object. Also sent on create.' }),
+  next: field.optional().meta({ description: 'Location of the next page’s cursor in the response. Default: no pagination.' }),
+  cursor_param: z.string().min(1).optional().meta({ description: 'Query parameter for the cursor. Default: `cursor`.' }),
 });
 
 const create = z.strictObject({
   method: z.enum(['POST', 'PUT', 'PATCH']),
   path,
-  body: z
-    .record(z.string(), valueTree)
-    .optional()
-    .meta({ description: 'What is sent beside `match` and `fields`, and never compared: what the API does not show.' }),
+  body: z.record(z.string(), valueTree).optional().meta({ description: 'Write-only fields, sent with `match` and `fields` on create and never compared.' }),
   content_type: contentType.optional(),
   idempotency_key: z
     .union([z.literal(true), z.string().regex(/^[A-Za-z][A-Za-z0-9-]*$/)])
     .optional()
-    .meta({ description: '`true`, or a header’s name: the API performs requests with the same `Idempotency-Key` once. Only then is a create sent again.' }),
-  locate: z.literal(true).optional().meta({ description: 'Whether the object is looked for after the create, instead of read from its answer.' }),
+    .meta({
+      description: 'Sends an idempotency key, which allows the create to be retried. Use `true` for the `Idempotency-Key` header, or give a header name.',
+    }),
+  locate: z.literal(true).optional().meta({ description: 'Looks the object up after creating it, instead of using the create response.' }),
 });
 
 const update = z.strictObject({
-  method: z.enum(['PATCH', 'PUT', 'POST']).meta({ description: '`PATCH` and `POST` send the fields that are not kept; `PUT` sends `match` and every field.' }),
-  path: path.optional().meta({ description: 'Left out: `read.path`.' }),
+  method: z
+    .enum(['PATCH', 'PUT', 'POST'])
+    .meta({ description: '`PATCH` and `POST` send all fields except `keep` fields. `PUT` sends `match` and every field.' }),
+  path: path.optional().meta({ description: 'Request path. Default: `read.path`.' }),
   content_type: contentType.optional(),
 });
 
 const remove = z.strictObject({
-  method: z.enum(['DELETE', 'POST']).optional().meta({ description: 'Left out: `DELETE`.' }),
-  path: path.optional().meta({ description: 'Left out: `read.path`.' }),
+  method: z.enum(['DELETE', 'POST']).optional().meta({ description: 'HTTP method. Default: `DELETE`.' }),
+  path: path.optional().meta({ description: 'Request path. Default: `read.path`.' }),
 });
 
 const output = z.union([
@@ -58,14 +57,14 @@ const output = z.union([
   z.strictObject({
     path: field,
     sensitive: z.boolean().optional(),
-    once: z.boolean().optional().meta({ description: 'The answer to the create alone has it.' }),
+    once: z.boolean().optional().meta({ description: 'The value appears only in the create response.' }),
   }),
 ]);
 
 const ready = z.strictObject({
-  path: path.optional().meta({ description: 'Where it is looked at. Left out: where the object is.' }),
-  match: z.record(fieldName, templated(scalar)).meta({ description: 'The fields that say it is ready, and their values.' }),
-  failed: z.record(fieldName, templated(scalar)).optional().meta({ description: 'Fields that say it will never be.' }),
+  path: path.optional().meta({ description: 'Path to poll. Default: the object itself.' }),
+  match: z.record(fieldName, templated(scalar)).meta({ description: 'Field values that must all match for the object to be ready.' }),
+  failed: z.record(fieldName, templated(scalar)).optional().meta({ description: 'Field values, any of which means that creation failed.' }),
 });
 
 export const params = z
@@ -73,24 +72,21 @@ export const params = z
     api: apiName,
     vars: variables.optional(),
     find: find.optional(),
-    read: z.strictObject({ path }).optional().meta({ description: 'Where the object is. With `find`, `{id}` may stand in it.' }),
+    read: z.strictObject({ path }).optional().meta({ description: 'Request that reads the object. With `find`, the path may contain `{id}`.' }),
     create,
     update: update.optional(),
     delete: remove.optional(),
-    destroy: z.enum(['delete', 'keep']).optional().meta({ description: '`keep` leaves the object where it is. Left out: `delete`.' }),
-    item_path: field.optional().meta({ description: 'Where the object is in answers that have one. Left out: the answer is the object.' }),
-    id_path: field.optional().meta({ description: 'Where the object has its id. Left out: `/id`.' }),
-    fields: z
-      .record(fieldName, valueTree)
-      .optional()
-      .meta({ description: 'What the object is to hold. What stands here is compared and put back; nothing else of it is looked at.' }),
+    destroy: z.enum(['delete', 'keep']).optional().meta({ description: 'Use `keep` to leave the object in place on destroy. Default: `delete`.' }),
+    item_path: field.optional().meta({ description: 'Location of the object in read and create responses. Default: the whole response.' }),
+    id_path: field.optional().meta({ description: 'Location of the ID in the object. Default: `/id`.' }),
+    fields: z.record(fieldName, valueTree).optional().meta({ description: 'Desired field values. Only these fields are compared and restored.' }),
     outputs: z
-      .record(z.string().regex(/^[a-z][a-z0-9_]*$/, 'an output is named with lower-case letters, digits and `_`, a letter first'), output)
+      .record(z.string().regex(/^[a-z][a-z0-9_]*$/, 'an output name must start with a letter and contain only lowercase letters, digits and `_`'), output)
       .optional()
-      .meta({ description: 'Fields for other lines: a field, or `{ path, sensitive, once }`. `id` is always there.' }),
-    exists_status: statuses.optional().meta({ description: 'Further statuses with which a create is refused because the object is there.' }),
-    gone_status: statuses.optional().meta({ description: 'Further statuses, beside 404, that mean that the object is not there.' }),
-    ready: ready.optional().meta({ description: 'A new object is looked at until these fields say that it is ready, for ten minutes at most.' }),
+      .meta({ description: 'Outputs for other lines, each a field or `{ path, sensitive, once }`. `id` is built in.' }),
+    exists_status: statuses.optional().meta({ description: 'Extra status codes that mean the object already exists.' }),
+    gone_status: statuses.optional().meta({ description: 'Status codes besides 404 that mean the object does not exist.' }),
+    ready: ready.optional().meta({ description: 'Polls a new object until it is ready, for up to ten minutes.' }),
   })
   .superRefine((line, context) => {
     for (const [at, message] of mistakesIn(line)) context.addIssue({ code: 'custom', path: [...at], message });
@@ -106,19 +102,18 @@ function mistakesIn(line: Line): readonly Mistake[] {
 
 function sourceMistakes({ find, read, update, delete: removal, destroy }: Line): readonly Mistake[] {
   const found: Mistake[] = [];
-  if (!find && !read) found.push([[], 'the object must be found: give `find`, `read` or both']);
-  if (find && Object.keys(find.match).length === 0) found.push([['find', 'match'], 'name at least one field that tells the object from the others']);
-  if (!find && read && placeholdersIn(read.path).includes('id')) found.push([['read', 'path'], '`{id}` is known only where `find` finds the object']);
-  if (!read && update && update.path === undefined) found.push([['update'], 'there is no `read.path` to send it to: give it a `path`']);
-  if (!read && destroy !== 'keep' && removal?.path === undefined)
-    found.push([['delete'], 'there is no `read.path` to remove it at: give `delete` a `path`, or `destroy: keep`']);
+  if (!find && !read) found.push([[], 'set `find`, `read` or both, so that Lockkeeper can locate the object']);
+  if (find && Object.keys(find.match).length === 0) found.push([['find', 'match'], 'add at least one field that identifies the object']);
+  if (!find && read && placeholdersIn(read.path).includes('id')) found.push([['read', 'path'], '`{id}` requires `find`']);
+  if (!read && update && update.path === undefined) found.push([['update'], 'set `update.path` or `read.path`']);
+  if (!read && destroy !== 'keep' && removal?.path === undefined) found.push([['delete'], 'set `delete.path`, `read.path` or `destroy: keep`']);
   return found;
 }
 
 function placeholderMistakes(line: Line): readonly Mistake[] {
   const { find, read, create, update, delete: removal, ready, vars = {} } = line;
   const declared = Object.keys(vars);
-  const own: readonly Mistake[] = declared.includes('id') ? [[['vars', 'id'], '`id` is the provider’s: give the variable another name']] : [];
+  const own: readonly Mistake[] = declared.includes('id') ? [[['vars', 'id'], '`id` is reserved: rename the variable']] : [];
   const paths: readonly (readonly [string, string | undefined, boolean])[] = [
     ['find', find?.path, false],
     ['read', read?.path, true],
@@ -133,7 +128,7 @@ function placeholderMistakes(line: Line): readonly Mistake[] {
 /** Returns an error message for each placeholder that has no value. */
 export function undeclared(text: string, declared: readonly string[], takesId: boolean): readonly string[] {
   return placeholdersIn(text).flatMap((name) => {
-    if (name === 'id') return takesId ? [] : ['`{id}` is not known here yet'];
+    if (name === 'id') return takesId ? [] : ['`{id}` is not available in this path'];
     return declared.includes(name) ? [] : [`${quoted(`{${name}}`)} has no value: add ${quoted(name)} to \`vars\``];
   });
 }
@@ -141,11 +136,11 @@ export function undeclared(text: string, declared: readonly string[], takesId: b
 function outputMistakes({ outputs = {}, ready, create }: Line): readonly Mistake[] {
   return Object.entries(outputs).flatMap(([name, given]): Mistake[] => {
     const at = ['outputs', name];
-    if (name === 'id') return [[at, '`id` is always there, by `id_path`: give this output another name']];
+    if (name === 'id') return [[at, '`id` is a built-in output: rename this one']];
     if (typeof given === 'string' || given.once !== true) return [];
-    if (given.sensitive !== true) return [[at, 'what is given once cannot be looked up again: `once` needs `sensitive: true`']];
-    if (ready) return [[at, '`once` comes with the answer to the create, and `ready` lets that answer pass: use one of them']];
-    return create.locate ? [[at, '`once` comes with the answer to the create, and `locate` does not look at it: use one of them']] : [];
+    if (given.sensitive !== true) return [[at, '`once` requires `sensitive: true`']];
+    if (ready) return [[at, '`once` needs the create response, which `ready` discards: remove one of them']];
+    return create.locate ? [[at, '`once` needs the create response, which `locate` ignores: remove one of them']] : [];
   });
 }
 
@@ -153,8 +148,8 @@ function fieldMistakes({ find, fields = {} }: Line): readonly Mistake[] {
   const kept = Object.entries(find?.match ?? {}).filter(([, given]) => isKeep(given));
   const both = Object.keys(fields).filter((name) => find !== undefined && Object.hasOwn(find.match, name));
   return [
-    ...kept.map(([name]): Mistake => [['find', 'match', name], 'this names the object, so it cannot be `keep`']),
-    ...both.map((name): Mistake => [['fields', name], '`find.match` has it already, and it never changes: remove one of them']),
+    ...kept.map(([name]): Mistake => [['find', 'match', name], 'this value identifies the object, so it cannot be `keep`']),
+    ...both.map((name): Mistake => [['fields', name], 'this field is also in `find.match`: remove one of them']),
   ];
 }
 

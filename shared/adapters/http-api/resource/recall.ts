@@ -29,7 +29,7 @@ export type ResourceRecall = z.infer<typeof recalled>;
 export function recallOf(kept: Recall | undefined, key: string): ResourceRecall {
   const judged = recalled.safeParse(kept);
   if (judged.success) return judged.data;
-  throw new LockkeeperError({ code: 'INTENT_UNRESOLVED', message: `The ledger does not say how ${key} is found.`, details: { key } });
+  throw new LockkeeperError({ code: 'INTENT_UNRESOLVED', message: `The ledger has no usable lookup data for ${key}.`, details: { key } });
 }
 
 /** Drops undefined properties for storage. */
