@@ -16,7 +16,7 @@ export function publicDiagnostic({ file, line, address, ...rest }: Diagnostic, r
   };
 }
 
-/** Undefined for the job's own files, and for what is no file, such as `<value for var.size>`. */
+/** Returns the repository-relative path, or undefined for the job's own files and pseudo-files such as `<value for var.size>`. */
 function inRepository(file: string, root: string): string | undefined {
   if (file.length > 1000 || /[<\p{Cc}]/u.test(file)) return undefined;
   // Var files are passed by their absolute path in the job's checkout.

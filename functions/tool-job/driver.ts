@@ -2,29 +2,28 @@ import type { StackChange, StackOutput, StackPlan, StateMark, ToolWarning, ToolW
 import type { RunTool } from './run-tool.ts';
 import type { Words } from './words.ts';
 
-/** Where a driver works: all that one job has, made for it and removed after it. */
+/** The folders and services available to a driver during one job. */
 export interface Workplace {
   readonly work: ToolWork;
-  /** The private copy of the source, absolute. */
+  /** Absolute path of the job's private checkout. */
   readonly source: string;
-  /** The stack's own folder in it, absolute. */
+  /** Absolute path of the stack's folder in the checkout. */
   readonly root: string;
-  /** A private folder beside the source (0700): variables and saved plans go there, never into the source. */
+  /** Private folder (mode 0700) outside the checkout, for variable files and saved plans. */
   readonly folder: string;
-  /** Whether files on the machine outlive the job: a build's own machine is gone after it. */
+  /** `staying`: local files outlive the job. `passing`: the machine is ephemeral, as in CodeBuild. */
   readonly machine: 'staying' | 'passing';
-  /** Runs a program in `root`, with `work.environment` and nothing of ours; ends it when the job is cancelled or its time is up. */
+  /** Runs a program in `root` with `work.environment` instead of Lockkeeper's environment. Stops it on cancellation or timeout. */
   readonly run: RunTool;
   /** When the job began, RFC 3339. */
   readonly began: string;
   readonly sleep: (ms: number) => Promise<void>;
-  /** Takes what the tool says; knows what in it must not be told. */
+  /** Collects tool output and masks secrets in it. */
   readonly words: Words;
   /** Adds a warning to the run's report. */
   readonly warn: (warning: ToolWarning) => void;
 }
 
-/** What an apply did. */
 export interface Applied {
   readonly changes: readonly StackChange[];
   readonly differs: readonly string[];
@@ -33,41 +32,31 @@ export interface Applied {
   readonly resources: readonly string[];
 }
 
-/** What a job of `apply` was given, or has just planned. */
+/** An approved plan, or one that this job has just created. */
 export interface PlanToApply {
-  /** The saved plan, hashed already; absent where the tool saves none. */
+  /** Path of the saved plan, whose hash is already verified. Absent if the tool saves no plan. */
   readonly file?: string;
   readonly changes: readonly StackChange[];
   readonly state?: StateMark;
 }
 
-/**
- * One tool, in the order in which a job calls it: `version`, `prepare`, then `plan` or `apply` or both. What fails is thrown as `ToolFailed`
- * with a cause of the closed list.
- */
+/** Runs one IaC tool. A job calls `version`, `prepare`, then `plan`, `apply` or both. Failures are thrown as `ToolFailed`. */
 export interface ToolDriver {
-  /**
-   * Of the program on the job's `PATH`.
-   *
-   * @throws ToolFailed `tool-missing`, `tool-too-old`, `wrong-version`
-   */
+  /** Returns the version of the tool on the job's `PATH`. @throws ToolFailed `tool-missing`, `tool-too-old`, `wrong-version` */
   version(): Promise<string>;
   /**
-   * Makes the folder ready: providers, plugins, backend, workspace. A plan job changes nothing outside; an apply job may create the workspace.
-   *
+   * Initializes providers, plugins, backend and workspace. A plan job changes nothing remote; an apply job may create the workspace.
    * @throws ToolFailed `init-failed`, `source-unusable`
    */
   prepare(approved?: PlanToApply): Promise<void>;
   /**
-   * What an apply (with `work.destroys`: of nothing) would do, saved where the tool saves plans.
-   *
+   * Plans an apply, or a destroy if `work.destroys` is set, and saves the plan if the tool supports that.
    * @throws ToolFailed `plan-failed`, `busy`, `not-understood`, `output-too-large`, `timed-out`, `stopped`
    */
   plan(version: string): Promise<StackPlan>;
   /**
-   * Exactly the given plan. Compares the state first: one that has moved costs no apply.
-   *
-   * @throws ToolFailed `state-moved`, `busy`, `apply-failed`, `timed-out`, `stopped`: the last three with what was done and what was not.
+   * Applies exactly the given plan, unless the state has changed since planning.
+   * @throws ToolFailed `state-moved`, `busy`; or `apply-failed`, `timed-out`, `stopped`, which list the completed and remaining changes.
    */
   apply(plan: PlanToApply): Promise<Applied>;
 }

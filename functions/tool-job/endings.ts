@@ -1,26 +1,21 @@
-/** Why a tool is to end before it is done. */
 export type Ending = 'timed-out' | 'stopped';
 
 export interface Endings {
-  /** Its reason is an {@link Ending}. */
+  /** Aborts with an {@link AbortReason}. */
   readonly signal: AbortSignal;
   end(why: Ending): void;
-  /** Lets go of everything that would keep the process alive. */
+  /** Removes the timers and signal handlers so that the process can exit. */
   close(): void;
 }
 
 export interface WatchedFor {
-  /** How long the work may take, ms. */
   readonly timeoutMs: number;
   readonly isCancelled: () => Promise<boolean>;
-  /** How often the mailbox is looked at, ms. */
+  /** Interval between polls for a cancellation request. */
   readonly everyMs: number;
 }
 
-/**
- * Watches for what ends a tool early: its time, a letter in the mailbox, a signal to this process. A mailbox that does not answer is asked
- * again: it is no reason to break off a write.
- */
+/** Aborts on timeout, a cancellation request in the mailbox, SIGTERM or SIGINT. A failed poll is ignored, because it must not interrupt an apply. */
 export function watchForEnd({ timeoutMs, isCancelled, everyMs }: WatchedFor): Endings {
   const ending = new AbortController();
   const end = (why: Ending): void => ending.abort(why);

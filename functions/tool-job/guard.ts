@@ -1,10 +1,10 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 
 /**
- * Reads the running process group, and whether it was interrupted already. "done" comes when all went well. If the
- * pipe closes without it, the job is dead: the group is interrupted, killed after its grace, and the job's folder is removed. A state that the tool
- * could not save has nobody left to encrypt it, so it is moved to a private folder beside. The guard holds the job's standard error open until
- * then, by which whoever started the job sees that it is not over yet.
+ * Each input line gives the running process group and whether it was already interrupted; "done" means a clean exit. If the pipe closes
+ * without "done", the job has crashed: the script interrupts the group, kills it after the grace period and removes the job's folder. Unsaved
+ * state can no longer be encrypted, so it is moved to a private sibling folder. The script keeps the job's stderr open so that the runner sees
+ * the job as running until cleanup ends.
  */
 const script = `
 group= ticks=$2
@@ -20,19 +20,19 @@ find "$1" -name errored.tfstate -type f 2>/dev/null | while IFS= read -r state; 
 rm -rf "$1"`;
 
 export interface Guard {
-  /** The process group that is at work from here on. @param interrupted a second interrupt would make the tool quit without saving. */
+  /** Registers the running process group. @param interrupted prevents a second interrupt, which would make the tool quit without saving. */
   watch(group: number | undefined, interrupted?: boolean): void;
-  /** Nothing is at work. */
+  /** Reports that no process group is running. */
   rest(): void;
-  /** The job is over, and its folder is gone. */
+  /** Stops the watchdog after the job has removed its folder. */
   release(): void;
-  /** The job is over, and its folder is not gone: the guard tries it once more. */
+  /** Has the watchdog remove the folder, which the job failed to do, and exit. */
   abandon(): void;
 }
 
 /**
- * Sees to it that neither a tool nor the job's folder outlives this process, however that ends: a tool that nobody watches would go on
- * writing (P9), and the folder has secrets in it.
+ * Starts a process that stops the tool and removes the job's folder if this process crashes. An unsupervised tool would keep writing (P9), and
+ * the folder contains secrets.
  */
 export function guardJob(folder: string, graceMs = 45_000): Guard {
   const guard = spawn('/bin/sh', ['-c', script, 'guard', folder, String(Math.ceil(graceMs / 100))], {
@@ -55,8 +55,8 @@ export function guardJob(folder: string, graceMs = 45_000): Guard {
 const drain = 'read -r line && exit 0; for fd in 3 4; do while kill -0 "-$1"; do cat <&$fd; sleep 0.1; done & done; wait';
 
 /**
- * Keeps a tool's output readable should this process die. Otherwise the tool dies of SIGPIPE when it acknowledges the guard's interrupt, before it
- * has saved its state.
+ * Keeps a tool's output pipes open if this process crashes. Otherwise SIGPIPE would kill the tool when it logs the watchdog's interrupt,
+ * before it has saved its state.
  */
 export function holdOutput(tool: ChildProcessWithoutNullStreams): void {
   if (tool.pid === undefined) return;

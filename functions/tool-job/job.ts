@@ -16,26 +16,25 @@ import { pathInSource } from './source.ts';
 import { ToolFailed } from './tool-failed.ts';
 import { openWords, type Words } from './words.ts';
 
-/** What a job has beside its work. */
 export interface JobSurroundings {
   readonly folder: PrivateFolder;
-  /** The body of an encrypted object of the bucket; undefined where there is none. */
+  /** Reads an encrypted object from the bucket. Returns undefined if it does not exist. */
   readonly object: (name: string) => Promise<string | undefined>;
-  /** Where programs are looked for: the job's own `PATH`. */
+  /** The job's `PATH`. */
   readonly path: string;
-  /** The tool is fetched from its release site, in the version that the line pins: none is there, or none that is to be used. */
+  /** Download the tool from its release site instead of using one on `PATH`. */
   readonly fetchesTool?: boolean;
   /** When the job began, RFC 3339. */
   readonly began: string;
-  /** Its reason, `timed-out` or `stopped`, says why the tool is to end. */
+  /** Aborts with `timed-out` or `stopped` when the tool must stop. */
   readonly ending: AbortSignal;
   readonly graceMs: number;
   readonly sleep: (ms: number) => Promise<void>;
-  /** How programs are run: as processes. */
+  /** Replaces the process runner in tests. */
   readonly runs?: typeof toolRuns;
 }
 
-/** Does the work and says what became of it; never throws, and leaves nothing in the folder. */
+/** Runs the work and returns its outcome. Never throws, and always removes the job's folder. */
 export async function doWork(work: ToolWork, surroundings: JobSurroundings): Promise<ToolOutcome> {
   const words = openWords(work);
   const warnings: ToolWarning[] = [];
@@ -53,7 +52,7 @@ export async function doWork(work: ToolWork, surroundings: JobSurroundings): Pro
   }
 }
 
-/** Addresses of what a job did go into the ledger, whoever comes to hear of it. */
+/** Masks secrets in resource addresses, which are stored in the ledger. */
 function withoutSecrets(work: ToolWork, { done, notDone, ...failure }: ToolFailure): ToolFailure {
   const { mask } = openWords(work);
   return { ...failure, ...(done ? { done: done.map(mask) } : {}), ...(notDone ? { notDone: notDone.map(mask) } : {}) };
@@ -67,7 +66,7 @@ async function inWorkplace(work: ToolWork, surroundings: JobSurroundings, words:
   const { folder, began, ending, graceMs, sleep, fetchesTool, runs = toolRuns } = surroundings;
   const [source, home, tmp, own] = ['source', 'home', 'tmp', 'own'].map((name) => join(folder.path, name)) as [string, string, string, string];
   for (const made of [home, tmp, own]) mkdirSync(made, { mode: 0o700 });
-  // Before anything is run: an altered plan costs nothing.
+  // Verify the saved plan first, so that nothing runs if it was altered.
   const approved = work.do === 'apply' ? await approvedPlan(work, surroundings, own) : undefined;
   const tree = checkOut(await opened(work.source, surroundings, 'source-unusable', "the commit's files"), source, work);
   const root = pathInSource(source, source, work.root.path, 'folder');
@@ -103,10 +102,7 @@ async function programsOf(work: ToolWork, { folder, path, ending, fetchesTool }:
   return [...installed, path].join(':');
 }
 
-/**
- * Where no saved plan was approved: what has become of it in the meantime is applied only as far as somebody has approved it, and removed only
- * as far as it may go.
- */
+/** Without an approved plan file, a fresh plan may contain only approved changes and, if `only` is set, may delete only those resources. */
 function refuseBeside({ approved, only }: ToolWork, plan: StackPlan, words: Words): void {
   const unseen = approved === undefined ? [] : besideApproved(approved.changes, plan.changes);
   const beside = [...unseen, ...(only === undefined ? [] : besideOwn(only, plan.changes, words.mask))];
@@ -120,9 +116,9 @@ function refuseBeside({ approved, only }: ToolWork, plan: StackPlan, words: Word
   });
 }
 
-/** Addresses are names, and are written down as they are: where nobody is asked, nobody has looked at these yet. */
+/** Addresses are stored in plain text. When one job both plans and applies, no earlier step has checked them for secrets. */
 function refuseSecretAddresses(work: ToolWork, { changes }: StackPlan): void {
-  // What is there by such a name goes away.
+  // Existing resources with such an address can still be destroyed.
   if (work.destroys) return;
   const { mask } = openWords(work);
   const carrying = changes.map(({ address }) => address).filter((address) => mask(address) !== address);
@@ -140,7 +136,7 @@ async function appliedAtOnce(driver: ToolDriver, plan: StackPlan): Promise<Appli
   }
 }
 
-/** The saved plan, if it is the approved one: the tool is given the very bytes that were hashed (R4.2). */
+/** Verifies the saved plan against its approved hash and writes those exact bytes to a file for the tool. */
 async function approvedPlan(work: ToolWork, surroundings: JobSurroundings, folder: string): Promise<PlanToApply> {
   const { approved } = work;
   if (approved?.plan === undefined) throw new ToolFailed({ cause: 'plan-altered', message: 'There is no saved plan to apply.' });
@@ -166,7 +162,7 @@ async function opened(sealed: SealedObject, surroundings: JobSurroundings, cause
 
 const tries = 3;
 
-/** A bucket that does not answer has altered nothing: that is another failure, and the line may be tried again. */
+/** An unavailable bucket is reported as `init-failed`, not as an altered object, so that the line can be retried. */
 async function bodyOf(name: string, { object, sleep }: JobSurroundings, what: string): Promise<string | undefined> {
   for (let attempt = 1; ; attempt += 1) {
     try {

@@ -1,6 +1,6 @@
 const longest = 1024 * 1024;
 
-/** Cuts what comes in pieces into lines. A line that is longer than 1 MiB is left out, so that memory stays bounded whatever is written. */
+/** Splits a byte stream into lines. Drops lines longer than 1 MiB to bound memory use. */
 export function openLines(take: (line: string) => void): { take(chunk: Buffer): void; end(): void } {
   let parts: Buffer[] = [];
   let size = 0;

@@ -2,18 +2,17 @@ import { chmodSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync } 
 import { join } from 'node:path';
 import { type Guard, guardJob } from './guard.ts';
 
-/** A folder for one job alone. */
 export interface PrivateFolder {
   readonly path: string;
-  /** Removes it should this process die. */
+  /** Removes the folder if this process crashes. */
   readonly guard: Pick<Guard, 'watch' | 'rest'>;
-  /** Never throws: what became of the work is told whatever becomes of the folder. */
+  /** Never throws, so that a failed cleanup cannot hide the job's outcome. */
   remove(): void;
 }
 
 /**
- * Makes a folder that nobody else may enter. It has the same name each time where it can, as in a container of the job's own: some
- * configurations have the path of their folder in a value, and two plans of one commit have to be the same.
+ * Creates a folder with mode 0700. It uses a fixed name when that is free, because some configurations put their own path into a value and two
+ * plans of one commit must be equal.
  */
 export function makePrivateFolder(tmp: string, guardGraceMs?: number): PrivateFolder {
   const path = fresh(join(realpathSync(tmp), 'lockkeeper-tool'));
@@ -42,7 +41,7 @@ function isRemoved(path: string): boolean {
       rmSync(path, { recursive: true, force: true, maxRetries: 3 });
       return true;
     } catch {
-      // Tools leave folders that nobody may write into, as caches of modules are.
+      // Tools leave read-only folders, such as module caches. The second attempt makes them writable.
     }
   }
   return false;

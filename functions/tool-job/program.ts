@@ -12,30 +12,30 @@ export interface ProgramOptions {
   readonly objects: Pick<Objects, 'get' | 'put'>;
   readonly random: (count: number) => Uint8Array;
   readonly clock: Clock;
-  /** Where programs are looked for. */
+  /** The job's `PATH`. */
   readonly path: string;
-  /** The tool is fetched, and not looked for. */
+  /** Download the tool instead of using one on `PATH`. */
   readonly fetchesTool?: boolean;
-  /** Where the private folder is made. */
+  /** Parent of the job's private folder. */
   readonly tmp: string;
   readonly times?: Partial<Times>;
 }
 
 export interface Times {
-  /** How long a job waits for its work, ms: its worker may have died, and another has to come. */
+  /** How long the job waits for its input. Allows time for a crashed worker to be replaced. */
   readonly waitMs: number;
   readonly lookMs: number;
-  /** Between the request that a tool end and its death, ms. */
+  /** Time between interrupting a tool and killing it. */
   readonly graceMs: number;
-  /** The same for a tool whose job has died, ms. */
+  /** The grace period that the watchdog gives a tool after the job has crashed. */
   readonly guardGraceMs?: number;
 }
 
 const usual: Times = { waitMs: 5 * 60_000, lookMs: 2_000, graceMs: 45_000 };
 
 /**
- * The life of one job (P9): says hello, waits for its work, does it, answers. `nothing`: another process has this token, or nobody had work
- * for it.
+ * Runs one job (P9): claims the mailbox, waits for work, runs it and writes the outcome. Returns `nothing` if another process claimed the
+ * token or no work arrived.
  */
 export async function runJob({ place, objects, random, clock, path, fetchesTool = false, tmp, times }: ProgramOptions): Promise<'answered' | 'nothing'> {
   const { waitMs, lookMs, graceMs } = { ...usual, ...times };
@@ -73,12 +73,12 @@ async function waitForWork(box: JobMailbox, clock: Clock, waitMs: number, lookMs
   return box.giveUp();
 }
 
-/** A plan's role must never write: the worker does not ask for it, and this process does not do it. */
+/** A job with the plan role must never apply, even if the worker asks it to. */
 function refuseOtherPurpose(work: ToolWork, { purpose }: JobPlace): void {
   if (purpose === 'plan' && work.do !== 'plan') throw new Error('a job that was started to plan was asked to apply');
 }
 
-/** What an apply did is worth more than one try. */
+/** Retries, because the outcome is the only record of what an apply changed. */
 async function answer(box: JobMailbox, outcome: Parameters<JobMailbox['answer']>[0], clock: Clock): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
     try {

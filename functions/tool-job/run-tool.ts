@@ -2,21 +2,21 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { type Guard, holdOutput } from './guard.ts';
 import { openLines } from './lines.ts';
 
-/** A program to be run once, in the stack's folder: an argument vector, never a shell. */
+/** One command to run in the stack's folder, without a shell. */
 export interface ToolCall {
   readonly program: string;
   readonly args: readonly string[];
-  /** Beside what every call of the job sees. */
+  /** Added to the job's environment. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** What it reads from standard input: never in its arguments, which every process can read. Absent: nothing. */
+  /** Standard input. Use it for secrets, because any process can read another's arguments. */
   readonly input?: string;
-  /** Takes standard output line by line. Then nothing of it is kept, and it may be of any length; a line of more than 1 MiB is left out. */
+  /** Receives stdout line by line, with no limit on total size. Lines over 1 MiB are dropped. */
   readonly lines?: (line: string) => void;
-  /** Reads back what has happened, after the job's time is up or its end was asked for: with a little time of its own. */
+  /** Lets the command run after a timeout or cancellation, with its own short time limit, to find out what was applied. */
   readonly readsBack?: true;
 }
 
-/** `stdout` is empty where lines were taken; `stderr` is its first 64 KiB. Both are as the tool wrote them: secret. */
+/** `stdout` is empty if it was streamed to `lines`; `stderr` is cut to 64 KiB. Both are unmasked and may contain secrets. */
 export interface Exited {
   readonly end: 'exited';
   /** The exit status; null when a signal ended it. */
@@ -25,41 +25,41 @@ export interface Exited {
   readonly stderr: string;
 }
 
-/** `too-large`: more standard output than is kept, so that it was ended. `timed-out`, `stopped`: it was asked to end, and has. */
+/** `too-large`: the process was stopped for exceeding the stdout limit. `timed-out`, `stopped`: it was interrupted and has exited. */
 export type ToolEnd = Exited | { readonly end: 'missing' | 'too-large' | 'timed-out' | 'stopped' };
 
 export type RunTool = (call: ToolCall) => Promise<ToolEnd>;
 
 export interface RunToolOptions {
   readonly cwd: string;
-  /** All that the program sees. */
+  /** The program's complete environment. */
   readonly environment: Readonly<Record<string, string>>;
-  /** Its reason is `timed-out` or `stopped`. */
+  /** Aborts with `timed-out` or `stopped`. */
   readonly ending: AbortSignal;
-  /** What a program has, after it was asked to end, until it is killed, ms. Terraform then still writes its state. */
+  /** Time between interrupting a program and killing it. Terraform saves its state during this period. */
   readonly graceMs: number;
   readonly guard: Pick<Guard, 'watch' | 'rest'>;
-  /** For calls that read back, ms. */
+  /** Time limit for `readsBack` commands. */
   readonly readBackMs?: number;
 }
 
-/** Of a document; more than any plan that people can review. */
+/** Larger than any plan that a user could review. */
 const mostDocument = 32 * 1024 * 1024;
 const mostStderr = 64 * 1024;
 
-/** After so much of its grace a tool is told that there is no time left: it then gives up what it waits for, and lets go of its lock. */
+/** Fraction of the grace period after which a second interrupt makes the tool abandon pending operations and release its lock. */
 const hurry = 2 / 3;
 
 /**
- * Once the job is to end, all reading back together gets this long beyond the grace, and one such call this long to quit, ms. A backend that hangs
- * must not keep the job from answering before its runner stops it: the answer may hold the only copy of the state.
+ * After an abort, all `readsBack` commands share a budget beyond the grace period, and each gets a short time to exit. A hanging backend must
+ * not delay the outcome until the runner stops the job, because the outcome may hold the only copy of the state.
  */
 const [readBackBudgetMs, readBackGraceMs] = [25_000, 5_000];
 
 /**
- * Runs programs one after the other, each in a process group of its own: what it leaves behind ends with it. Asked to end, it gets an
- * interrupt, which tools answer by finishing what they have begun, later a second one, by which they give it up; after the grace, the whole group is killed. Should this process die, the
- * guard interrupts and kills it in its place.
+ * Runs each program in its own process group, so that its children end with it. On abort, a first SIGINT lets the tool finish current
+ * operations, a second makes it abandon them, and SIGKILL follows after the grace period. If this process crashes, the watchdog stops the
+ * group.
  */
 export function toolRuns({ cwd, environment, ending, graceMs, guard, readBackMs = 60_000 }: RunToolOptions): RunTool {
   const overdue = new AbortController();
@@ -125,11 +125,11 @@ function signalGroup({ pid }: ChildProcess, signal: NodeJS.Signals): void {
   try {
     if (pid !== undefined) process.kill(-pid, signal);
   } catch {
-    // Nobody is left in it.
+    // The group has already exited.
   }
 }
 
-/** The pipes of what has left the group are let go of as well: it must not keep the job from ending. */
+/** Also closes the pipes, so that a process that left the group cannot keep the job running. */
 function killGroup(child: ChildProcess): void {
   signalGroup(child, 'SIGKILL');
   setTimeout(() => {

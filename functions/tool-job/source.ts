@@ -41,7 +41,7 @@ function writeEntry(path: string, { body, executable, link }: TarFile): void {
   } else symlinkSync(link, path);
 }
 
-/** False if this file system does not take the name. */
+/** Returns false if the file system rejects the name. */
 function tryName(write: () => void): boolean {
   try {
     write();
@@ -54,7 +54,7 @@ function tryName(write: () => void): boolean {
 
 const escapes = (link: string, folder: string): boolean => existsSync(link) && !isInside(realPath(link), realPath(folder));
 
-/** As the system resolves it: Node.js's own way takes `..` behind a link for the folder that the link is in. */
+/** Uses the native resolver, because Node's own resolves `..` after a symbolic link against the link's folder instead of its target. */
 const realPath = realpathSync.native;
 
 const isInside = (path: string, folder: string): boolean => path === folder || path.startsWith(folder + sep);
@@ -62,10 +62,9 @@ const isInside = (path: string, folder: string): boolean => path === folder || p
 const unusable = (why: string): ToolFailed => new ToolFailed({ cause: 'source-unusable', message: `The commit's files cannot be used: ${why}.` });
 
 /**
- * A folder or file that the line names, absolute.
- *
- * @param from where `path` starts: a folder in `source`.
- * @throws ToolFailed `source-unusable` when there is no such thing in the source, or it leads out of it.
+ * Resolves a path from the plan file to an absolute path in the checkout.
+ * @param from the folder in `source` that `path` is relative to.
+ * @throws ToolFailed `source-unusable` if the path is missing or outside the checkout.
  */
 export function pathInSource(source: string, from: string, path: string, is: 'folder' | 'file'): string {
   const wanted = resolve(from, path);

@@ -7,10 +7,9 @@ import { jobPlaceOf } from '../../shared/stacks/job-environment.ts';
 import { type ProgramOptions, runJob } from './program.ts';
 
 /**
- * One tool job: started by a tool runner with a token, and told everything else through its mailbox. Says nothing on its output: what the
- * tool prints is secret.
- *
- * @param times other than the usual ones.
+ * Entry point of a tool job. The runner passes a token; all other input arrives through the mailbox. Tool output may contain secrets and is
+ * never printed.
+ * @param times overrides the default timings.
  */
 export async function startJob(times?: ProgramOptions['times']): Promise<void> {
   const environment = { ...process.env };
@@ -23,7 +22,7 @@ export async function startJob(times?: ProgramOptions['times']): Promise<void> {
       random: randomBytes,
       clock: systemClock,
       path: environment['PATH'] ?? '/usr/local/bin:/usr/bin:/bin',
-      // The embedded stack runs the tools of the machine it is on; AWS's image has none.
+      // The local emulator uses the tools installed on the machine. The CodeBuild image has none.
       fetchesTool: environment['EMBEDDED_STACK'] !== 'yes',
       tmp,
       ...(times ? { times } : {}),

@@ -1,6 +1,6 @@
 import type { ToolFailure } from '../../shared/stacks/tool-work.ts';
 
-/** Ends a job: what is told of it is the failure alone. */
+/** An expected job failure. Only `failure` is reported to the worker. */
 export class ToolFailed extends Error {
   readonly failure: ToolFailure;
 

@@ -1,21 +1,21 @@
 import { createMasking } from '../../shared/drift/masking.ts';
 import type { ToolWork } from '../../shared/stacks/tool-work.ts';
 
-/** What a tool said in the course of one job, for the encrypted object that a person with access reads. */
+/** Collects a job's tool output, which is stored encrypted for authorized users to read. */
 export interface Words {
-  /** Adds a line or several. Past the bound the middle is left out: a failure is told at the end. */
+  /** Appends one or more lines. Over the size limit, the middle is dropped, because errors come last. */
   say(text: string): void;
-  /** From now on nothing of this value is told, in whatever was said before either. */
+  /** Masks this value everywhere, including in text appended earlier. */
   hide(value: unknown): void;
-  /** All of it, without anything that is hidden. */
+  /** Returns the collected output with secrets masked. */
   told(): string;
-  /** Any other text, without anything that is hidden. */
+  /** Masks the known secrets in any text. */
   mask(text: string): string;
 }
 
 const mostCharacters = 256 * 1024;
 
-/** Knows from the start what the job was told to hide: texts to mask, the secrets of its environment among them, and secret variables. */
+/** Creates a log that masks the job's secret variables and `work.mask`, which includes environment secrets. */
 export function openWords(work: Pick<ToolWork, 'mask' | 'variables' | 'secretVariables'>): Words {
   const masking = createMasking();
   for (const text of work.mask) masking.mark(text);
@@ -35,7 +35,7 @@ export function openWords(work: Pick<ToolWork, 'mask' | 'variables' | 'secretVar
     if (tailSize > mostCharacters) shorten();
   }
 
-  /** Down to half, so that it is rarely done. */
+  /** Trims to half the limit, so that trimming is rare. */
   function shorten(): void {
     let count = 0;
     for (; tailSize > mostCharacters / 2; count += 1) tailSize -= (tail[count] ?? '').length + 1;

@@ -4,23 +4,22 @@ import { type DriftRecord, statuses } from './record.ts';
 import { type DriftSettle, type DriftStart, type Expected, invalidLine, type NumberedLine, type ReadOf } from './stream.ts';
 
 /**
- * What makes a stream less than whole. `cut`: it ended before a read settled, or within a line. `miscounted`: a read settled with other
- * counts than its records have. `unknown-type`: a line of a type that this version does not know was passed over.
+ * A sign that a stream is incomplete. `cut`: it ended mid-line or before a `drift-settle`. `miscounted`: the final counts do not match the
+ * records. `unknown-type`: a line of an unknown type was skipped.
  */
 export interface Doubt {
   readonly what: 'cut' | 'miscounted' | 'unknown-type';
-  /** Number of the line, from 1. */
+  /** 1-based line number. */
   readonly line: number;
 }
 
 export interface Folded {
   /** Sorted, one per member, address and read. */
   readonly records: readonly DriftRecord[];
-  /** None: the stream is whole. */
+  /** Empty if the stream is complete. */
   readonly doubts: readonly Doubt[];
 }
 
-/** A read that has begun. */
 interface Open {
   readonly start: DriftStart;
   /** By address and read: a later line replaces an earlier one. */
@@ -28,12 +27,10 @@ interface Open {
 }
 
 /**
- * What a stream comes to. An address that was expected and that nobody answered, under any read, is `not-observed`, `not-reached`; so it is
- * where the stream ends too early. A later record replaces an earlier one of the same member, address and read, within a read and after it.
- *
- * @param at RFC 3339: when those were not reached that no line gives a time for.
- * @throws LockkeeperError DRIFT_INPUT_INVALID with the line's number: for a record or a settle of a read that has not begun or is over, and for
- * a second start of one that is open. A stream without any line is none.
+ * Reduces a stream to its records. An expected address without a record from any read becomes `not-observed` with reason `not-reached`. A
+ * later record replaces an earlier one with the same member, address and read.
+ * @param at fallback timestamp (RFC 3339) for unreached addresses.
+ * @throws LockkeeperError DRIFT_INPUT_INVALID for an empty stream, a duplicate start, or a record or settle line outside an open read.
  */
 export function foldDriftLines(lines: Iterable<NumberedLine>, at: string): Folded {
   const open = new Map<string, Open>();
@@ -71,7 +68,7 @@ function begin(open: Map<string, Open>, start: DriftStart & { readonly number: n
   open.set(readKey(start), { start, records: new Map() });
 }
 
-/** A record belongs to the open read of its member and its own read; an answer under another read, to whichever is open of the member. */
+/** Adds a record to the open read with the same member, engine and read type, or else to the member's latest open read. */
 function tell(open: Map<string, Open>, record: DriftRecord, number: number): void {
   const ofMember = [...open.values()].filter(({ start }) => start.member === record.member);
   const read = ofMember.find(({ start }) => start.read === record.read && start.engine === record.engine) ?? ofMember.at(-1);
@@ -79,7 +76,7 @@ function tell(open: Map<string, Open>, record: DriftRecord, number: number): voi
   read.records.set(JSON.stringify([record.address, record.read]), record);
 }
 
-/** Those that no record answers: one of this read, or one of another read of the member, before it or beside it. */
+/** Creates records for expected addresses that no earlier or concurrent read of the member has reported. */
 function notReached({ start, records }: Open, others: Iterable<DriftRecord>, observedAt: string): DriftRecord[] {
   const answered = new Set([...records.values()].map(({ address }) => address));
   for (const { member, read, address } of others) if (member === start.member && read !== start.read) answered.add(address);
@@ -104,7 +101,7 @@ function unanswered({ member, engine, read, fellBackFrom, evidence }: DriftStart
   });
 }
 
-/** Whether a settle counts what was told. Those that were not reached may be counted by whoever writes it, or not. */
+/** Checks the final counts against the records. Producers may or may not count unreached addresses. */
 function agree({ counts }: DriftSettle, { start, records }: Open): boolean {
   const told = [...records.values()];
   const missed = new Set(start.expected.map(({ address }) => address));

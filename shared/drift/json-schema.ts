@@ -69,7 +69,7 @@ const schema: Json = {
 };
 
 /**
- * The JSON Schema (draft 2020-12) of the document, for whoever reads one. It tells the form; the rules that fields owe each other, as that
- * a state read never says in-sync, are `driftRecord`'s. Other fields are allowed everywhere: within `v1` fields are added.
+ * The JSON Schema (draft 2020-12) of the drift document. It covers structure only; `driftRecord` enforces cross-field rules. Additional
+ * properties are allowed because `v1` may gain fields.
  */
 export const driftJsonSchema = (): Json => schema;

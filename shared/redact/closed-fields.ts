@@ -1,7 +1,6 @@
 /**
- * Fields whose values come from closed sets, or are made by Lockkeeper itself: states, codes, line ids, times, digests, ids
- * (design "Values"). They are never masked, or a secret that happens to read `complete` or `2026` would turn a receipt into one
- * that says nothing. A field belongs here only if nothing a person or a provider writes gets into it.
+ * Fields that are never masked because they hold enumerated or generated values: states, codes, ids, times and digests. Otherwise a secret
+ * such as `complete` or `2026` would make receipts unreadable. Never add a field that can contain free text from a user or provider.
  */
 export const closedFields: ReadonlySet<string> = new Set([
   'adapter',

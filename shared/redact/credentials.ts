@@ -4,10 +4,8 @@ const credentialName = /(TOKEN|SECRET|PASSWORD|PASSWD|_KEY|APIKEY)$/i;
 export const isCredentialName = (name: string): boolean => credentialName.test(name);
 
 /**
- * What a program that we start may see of an environment: everything but credentials, which are none of its business. A hook or a helper
- * that it runs would have them as well.
- *
- * @param needs names of those that it does need.
+ * Removes credentials from the environment of a child process, whose hooks and helpers would inherit them.
+ * @param allowed matches the names of variables to keep anyway.
  */
 export function withoutCredentials(environment: Readonly<Record<string, string | undefined>>, needs = /^$/): Record<string, string | undefined> {
   return Object.fromEntries(
@@ -15,7 +13,7 @@ export function withoutCredentials(environment: Readonly<Record<string, string |
   );
 }
 
-/** The credentials inside a URL or a connection string: password as written and decoded; of `https://token@host` the token. */
+/** Extracts credentials from a URL or connection string, both raw and percent-decoded. For `https://token@host`, returns the token. */
 export function credentialParts(value: string): string[] {
   const raw = [...userinfo(value), ...captured(value, /[?&](?:password|pass|pwd)=([^&#\s]+)/gi), ...assigned(value)];
   return [...new Set(raw.flatMap((part) => [part, decoded(part)]))].filter((part) => part !== '' && part !== value);

@@ -1,9 +1,6 @@
-/**
- * The ways a value may be written down by somebody else: a provider that echoes a request, a library that logs a URL,
- * a page that escapes its text. Each function returns whole spellings of `value`; none of them is the value's meaning.
- */
+/** Encodings in which a secret may appear, for example in an echoed request, a logged URL or an HTML page. */
 
-/** Escaped inside JSON once and twice, also by writers that escape `/` or everything beyond ASCII. */
+/** JSON-escaped once and twice, including variants that escape `/` or non-ASCII characters. */
 export function jsonForms(value: string): string[] {
   const once = [...new Set(jsonEscapes(value))];
   return [...once, ...once.flatMap(jsonEscapes)];
@@ -27,10 +24,7 @@ export function percentForms(value: string): string[] {
   return upper.flatMap((text) => [text, text.replace(/%[0-9A-F]{2}/g, (triple) => triple.toLowerCase())]);
 }
 
-/**
- * Base64 and base64url, padded and not, wherever the value's first byte falls in a group of three. Characters that also
- * carry bits of a neighbour are left out of the spelling where the neighbour is unknown.
- */
+/** Base64 and base64url, padded and unpadded, at all three byte alignments. Edge characters that depend on neighboring bytes are trimmed. */
 export function base64Forms(value: string): string[] {
   const bytes = Buffer.from(value);
   const forms: string[] = [];
@@ -44,10 +38,10 @@ export function base64Forms(value: string): string[] {
   return forms.flatMap((text) => [text, text.replaceAll('+', '-').replaceAll('/', '_')]);
 }
 
-/** The bytes as hex, in lower case: the other case, and both mixed, are looked for by folding the text. */
+/** Lower-case hex. The scanner lower-cases its input to match other cases. */
 export const hexForm = (value: string): string => Buffer.from(value).toString('hex');
 
-/** Escaped for HTML: the characters that must be, in the spellings in use, or every character by number. */
+/** HTML-escaped with the common entity variants, or with every character as a numeric reference. */
 export function htmlForms(value: string): string[] {
   const text = value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
   const quoted = text.replaceAll('"', '&quot;');
@@ -67,7 +61,7 @@ export function htmlForms(value: string): string[] {
   return [text, quoted, ...apostrophes, slashed, ...numbered];
 }
 
-/** White space taken out of the edges, joined to single spaces, or taken out altogether. */
+/** With whitespace trimmed, collapsed or removed. */
 export function flattenedForms(value: string): string[] {
   const trimmed = value.trim();
   return [trimmed, trimmed.replace(/\s+/g, ' '), trimmed.replace(/\s+/g, '')];

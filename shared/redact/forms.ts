@@ -1,19 +1,19 @@
 import { base64Forms, flattenedForms, hexForm, htmlForms, jsonForms, percentForms } from './encodings.ts';
 
-/** Shorter values and spellings would mask half of every text: they are counted, never masked. */
+/** Shorter values would match too much ordinary text. They are counted for a warning but not masked. */
 export const shortest = 4;
-/** Of a longer value the first or the last so many characters are masked too, where only they stand. */
+/** A prefix or suffix of a secret is masked on its own from this length. */
 const fragment = 16;
-/** Lines of a multi-line value from this length on are masked on their own. */
+/** Lines of a multi-line secret are masked on their own from this length. */
 const shortestLine = 8;
 
-/** One spelling of a value. From `fragment` characters on, its head or tail alone is masked too; undefined: never. */
+/** One encoding of a secret. `fragment` is the minimum length of a prefix or suffix to mask; if undefined, only the whole text matches. */
 export interface Form {
   readonly text: string;
   readonly fragment: number | undefined;
 }
 
-/** Every spelling of a value that must not survive (design "Values"), those in hex apart; two parts of it may have the same. */
+/** Returns all encodings of a secret, with hex listed separately. May contain duplicates. */
 export function formsOf(value: string): { readonly forms: Form[]; readonly hex: Form[] } {
   const lines = value.split(/\r\n|\r|\n/).filter((line) => line.length >= shortestLine);
   const parts = [...new Set([value, ...flattenedForms(value), ...lines])];
@@ -29,7 +29,7 @@ function spellings(value: string): Form[] {
   return Array.from(texts, (text) => formOf(value, text));
 }
 
-/** An encoding stretches the value: its fragment is as many characters as the sixteen of the value take. */
+/** Scales the fragment length by the encoding's expansion ratio. */
 const formOf = (value: string, text: string): Form => ({
   text,
   fragment: value.length > fragment ? Math.ceil((fragment * text.length) / value.length) : undefined,

@@ -4,13 +4,13 @@ import type { Redactor } from './redactor.ts';
 export interface MaskedStream {
   /** Bytes are UTF-8; a character may be split over two writes. */
   write(chunk: string | Uint8Array): void;
-  /** Emits what was held back. Nothing may be written afterwards. */
+  /** Flushes the buffer. Do not write afterwards. */
   end(): void;
 }
 
 /**
- * Masks what is written in pieces: an end of the text that could be the beginning of a secret is held back until the next
- * piece decides. Of a value whose head was not written, the part before its last sixteen characters may have left already.
+ * Masks a stream, buffering any trailing text that could start a secret. If a secret appears without its beginning, only its last 16
+ * characters are guaranteed to be masked.
  */
 export function maskStream(redactor: Redactor, emit: (text: string) => void): MaskedStream {
   const decoder = new StringDecoder('utf8');

@@ -1,6 +1,6 @@
 import { type Form, shortest } from './forms.ts';
 
-/** Where a form, or a fragment of one, stands in a text: from `start` up to, not including, `end`. */
+/** The range of a match; `end` is exclusive. */
 export interface Span {
   readonly start: number;
   readonly end: number;
@@ -9,16 +9,15 @@ export interface Span {
 /** Finds many forms in one pass. Forms may be added at any time. */
 export interface Matcher {
   add(forms: readonly Form[]): void;
-  /** Everything that matches, overlaps joined, in order. */
+  /** Returns all matches in order, with overlaps merged. */
   spans(text: string): Span[];
-  /** Where the longest end of `text` begins that more text could turn into a form; `text.length` when there is none. */
+  /** Returns the start of the longest suffix of `text` that could still become a match, or `text.length` if there is none. */
   openEnd(text: string): number;
 }
 
 /**
- * Each form lies in a bucket by its first four characters. A bit per hash of four characters lets the scan pass nearly every
- * position of a text without a look-up, so its cost hardly depends on the number of forms; nothing is built before the
- * first scan, because values are registered one by one all through a run.
+ * Buckets forms by their first four characters. A hash filter skips the lookup at most positions, so scan time barely depends on the number of
+ * forms. There is no build step, because secrets are registered throughout a run.
  */
 export function createMatcher(): Matcher {
   const known = new Map<string, Form>();
@@ -77,7 +76,7 @@ function longestFrom(forms: readonly Form[], text: string, at: number): number {
   return longest;
 }
 
-/** The span of a form's tail at `at`, carried back as far as the form goes on matching. */
+/** Matches a form's suffix at `at` and extends the match backwards as far as possible. */
 function tailSpan(form: Form, text: string, at: number): Span | undefined {
   const tail = tailOf(form);
   if (!text.startsWith(tail, at)) return undefined;
@@ -99,7 +98,7 @@ function commonLength(form: string, text: string, at: number): number {
   return length;
 }
 
-/** The same spans in order, overlapping ones joined. */
+/** Sorts spans and merges overlapping ones. */
 export function joinSpans(spans: Span[]): Span[] {
   const all: { start: number; end: number }[] = [];
   for (const span of spans.sort((a, b) => a.start - b.start)) {
@@ -110,7 +109,7 @@ export function joinSpans(spans: Span[]): Span[] {
   return all;
 }
 
-/** All 32 bits: a table takes as many of the first ones as it has places for. */
+/** A 32-bit hash of four characters. The filter uses its top bits. */
 function hashAt(text: string, at: number): number {
   return (
     Math.imul(text.charCodeAt(at), 0x9e3779b1) ^
@@ -120,17 +119,17 @@ function hashAt(text: string, at: number): number {
   );
 }
 
-/** Places of a table: 4,096 for the few values of most runs, a quarter of a million at most. */
+/** The filter grows from 4,096 to 262,144 slots. */
 const [fewestBits, mostBits] = [12, 18];
 
-/** Forms by the first four characters of a needle; also asked for every beginning of a needle. */
+/** Indexes forms by the first four characters of a search string, and supports prefix queries. */
 function createBuckets() {
   const buckets = new Map<string, Form[]>();
   let bits = fewestBits;
-  let hashes: Uint8Array | undefined; // made with the first form, since most redactors of a plan without secrets see none
+  let hashes: Uint8Array | undefined; // allocated lazily, because many redactors never get a secret
   const beginnings = new Set<string>();
   const none: readonly Form[] = [];
-  /** One place in sixteen is taken at most, so that nearly every position of a text is passed without a look-up. */
+  /** Grows the filter to keep its load under 1/16, so that false positives stay rare. */
   function note(first: string): void {
     const full = hashes !== undefined && buckets.size * 16 > hashes.length && bits < mostBits;
     if (full) bits += 2;
@@ -157,7 +156,7 @@ function createBuckets() {
     },
     mayHold: (hash: number): boolean => hashes?.[hash >>> (32 - bits)] === 1,
     at: bucket,
-    /** Whether `end` is the beginning of a needle and not all of it. */
+    /** Whether `end` is a proper prefix of a search string. */
     begins(end: string, needleOf: (form: Form) => string): boolean {
       if (end.length < shortest) return beginnings.has(end);
       return bucket(end, 0).some((form) => needleOf(form).length > end.length && needleOf(form).startsWith(end));

@@ -1,10 +1,7 @@
-/**
- * The ways a text may be read: each undoes what somebody did to a text that may hold a value. They find what no list of spellings
- * holds, because a writer may escape one character and not the next, or break a line anywhere.
- */
+/** Decodes text before it is searched for secrets. This catches cases that a fixed list of encodings misses, such as partial escaping and line wrapping. */
 import { asItIs, undone, type View } from './view.ts';
 
-/** One way of writing that can be undone: `trigger` is there in every text that needs it, `unfinished` at the end of one that is cut off in it. */
+/** `trigger` starts every escape sequence; `unfinished` matches a truncated sequence at the end of the text. */
 interface Writing {
   readonly trigger: string;
   readonly pattern: RegExp;
@@ -50,29 +47,28 @@ const percents: Writing = {
 
 const writings = [entities, backslashes, percents] as const;
 
-/** A text whose escapes were escaped themselves, and so on: as deep as anybody has been seen to go. */
+/** Levels of nested escaping to decode. */
 const deepest = 3;
 
 const lineBreak = /[ \t]*[\r\n]\s*/g;
-/** At the end of a text, white space may yet turn out to stand before a break. */
+/** Trailing whitespace may be followed by a line break in the next chunk. */
 const lineBreakOrEnd = /[ \t]*[\r\n]\s*|[ \t]+$/g;
 
-/** Bytes apart: `de:ad:be:ef`, `de ad be ef`. */
+/** Separators in `de:ad:be:ef` or `de ad be ef`. */
 const bytesApart = /(?<=[0-9a-f]{2})[:\- ](?=[0-9a-f]{2}(?![0-9a-f]))/gi;
 const bytesApartOrEnd = /(?<=[0-9a-f]{2})[:\- ](?=[0-9a-f]{2}(?![0-9a-f])|[0-9a-f]?$)/gi;
 const someBytesApart = /(?:[0-9a-f]{2}[:\- ]){3}/i;
 const endsInBytes = /[0-9a-f]{2}[:\- ][0-9a-f]{0,2}$/i;
 
-/** A reading, and what was joined in it: then only what goes over a break is news. */
+/** A decoded view of the text. If `joined` is set, only matches that span a removed separator are new. */
 export interface Reading {
   readonly view: View;
   readonly joined?: 'lines' | 'bytes';
 }
 
 /**
- * Every reading of a text, the text itself first.
- *
- * @param more whether more text may follow: then what may yet be part of a break reads as one.
+ * Returns all decodings of a text, starting with the text itself.
+ * @param more set if more text may follow, so that a possible trailing separator is removed too.
  */
 export function readingsOf(text: string, more = false): Reading[] {
   const plain = asItIs(text);
@@ -88,7 +84,7 @@ export function readingsOf(text: string, more = false): Reading[] {
   ];
 }
 
-/** Each way of escaping undone by itself, and all of them together, again and again. */
+/** Decodes each escape scheme alone, then all schemes together repeatedly. */
 function escapesUndone(plain: View): View[] {
   const present = writings.filter(({ trigger }) => plain.text.includes(trigger));
   const single = present.flatMap(({ pattern, read }) => undone(plain, pattern, read) ?? []);
@@ -103,7 +99,7 @@ function escapesUndone(plain: View): View[] {
 }
 
 const anyEscape = new RegExp(writings.map(({ pattern }) => pattern.source.replaceAll(/\((?!\?)/g, '(?:')).join('|'), 'gi');
-/** The same for one match of {@link anyEscape}, which does not say which of them it is. */
+/** Finds the scheme for a match of {@link anyEscape} by its first character. */
 const oneEscape = new Map(
   writings.map(({ trigger, pattern, read }) => [trigger, { read, pattern: new RegExp(`^${pattern.source}$`, pattern.flags.replace('g', '')) }]),
 );
@@ -119,7 +115,7 @@ function allUndone(view: View): View | undefined {
 
 const hasBreak = (text: string, more: boolean): boolean => text.includes('\n') || text.includes('\r') || (more && /[ \t]$/.test(text));
 
-/** Where an escape begins that the end of the text cuts off; the length of the text when none is. */
+/** Returns the start of a truncated escape sequence at the end of the text, or `text.length` if there is none. */
 export function unfinishedAt(text: string): number {
   const tail = text.slice(-longestEscape);
   const starts = writings.map(({ trigger, unfinished }) => (tail.includes(trigger) ? tail.search(unfinished) : -1)).filter((at) => at >= 0);

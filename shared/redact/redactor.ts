@@ -5,34 +5,33 @@ import type { Span } from './matcher.ts';
 import { createScanner } from './scanner.ts';
 import { maskUrlPasswords } from './url-passwords.ts';
 
-/** What stands where a value stood. */
 export const redacted = '[REDACTED]';
 
-/** From so many digits on, a number that is a registered value is masked as well. */
+/** Numeric secrets with at least this many digits are also masked when they appear as JSON numbers. */
 const shortestNumber = 6;
 
-/** Fields that are only shown. Passwords in URLs are masked in these alone, since keys and ids must still find their resources. */
+/** Display-only fields. URL passwords are masked only here, because keys and ids must still identify their resources. */
 const displayFields: ReadonlySet<string> = new Set(['value', 'label', 'message', 'why']);
 
-/** Knows the secret values of one command or invocation and keeps them out of what it emits and stores (I1). */
+/** Tracks the secrets of one command or invocation and masks them in everything it prints or stores. */
 export interface Redactor {
-  /** From now on `value`, its credentials if it is a URL or connection string, and all their spellings are masked. */
+  /** Registers a secret in all its encodings. For a URL or connection string, also registers the embedded credentials. */
   register(value: string, about?: string): void;
   /** Registers the variables that are named like credentials, and the credentials inside the others. */
   registerEnvironment(environment: Readonly<Record<string, string | undefined>>): void;
   mask(text: string): string;
   /**
-   * A copy with every string leaf and object key masked, but for the values of closed fields. Arrays, maps, sets and plain
-   * objects are walked; what is none of these stays. Serialised JSON is never edited: mask first, then serialise.
+   * Returns a copy with strings and keys masked, except values of exempt fields. Recurses into arrays, maps, sets and plain objects. Call it
+   * before serializing.
    */
   maskJson<T>(value: T): T;
-  /** Whether `text` carries a registered value, or a fragment of one: such keys, ids and diff sides are refused or hidden. */
+  /** Whether `text` contains a registered secret or a fragment of one. */
   contains(text: string): boolean;
-  /** How many different values were too short to be masked; a warning says so. */
+  /** The number of distinct secrets that are too short to mask, for a warning. */
   short(): number;
-  /** What those values were registered as (`about`), for that warning. */
+  /** The `about` labels of the secrets that are too short to mask. */
   shortNames(): readonly string[];
-  /** Masks the part of `text` that no later text can change, and gives back the rest unmasked: for streams. */
+  /** For streams: masks the prefix of `text` that later input cannot affect, and returns the rest unmasked. */
   maskReady(text: string): { readonly masked: string; readonly rest: string };
 }
 
@@ -41,7 +40,7 @@ export function createRedactor(exempt: ReadonlySet<string> = closedFields): Reda
   const scanner = createScanner();
   const registered = new Set<string>();
   const tooShort = new Map<string, string>();
-  /** Values that somebody may write as a number: without its sign and leading zeros, and with the digits a JSON reader keeps. */
+  /** Numeric secrets as a JSON parser would read them, without sign or leading zeros. */
   const numbers = new Set<number>();
 
   function register(value: string, about = 'a value'): void {
@@ -79,7 +78,7 @@ export function createRedactor(exempt: ReadonlySet<string> = closedFields): Reda
     return value;
   }
 
-  /** Two keys that both carry a secret stay two keys. */
+  /** Numbers keys that would collide after masking. */
   function maskedEntries<K>(entries: readonly (readonly [K, unknown])[]): [K | string, unknown][] {
     const taken = new Set<unknown>();
     return entries.map(([key, value]) => {
@@ -110,7 +109,7 @@ export function createRedactor(exempt: ReadonlySet<string> = closedFields): Reda
     register,
     registerEnvironment,
     mask,
-    // The walk keeps the shape: only strings, keys and secret numbers change.
+    // The cast is safe because masking preserves the structure.
     maskJson: <T>(value: T): T => maskLeaf(value, undefined) as T,
     contains: (text) => scanner.spans(text).length > 0,
     short: () => tooShort.size,

@@ -2,17 +2,17 @@ import type { Form } from './forms.ts';
 import { createMatcher, joinSpans, type Matcher, type Span } from './matcher.ts';
 import { type Reading, readingsOf, unfinishedAt } from './readings.ts';
 
-/** Less than this on both sides of a break together is a coincidence. */
+/** Shorter matches across a line break are treated as coincidences. */
 const shortestOverBreak = 8;
-/** So much of a form at the end of a line is held back in a stream: fewer letters begin some form or other, and no line would leave before the next. */
+/** A stream buffers the end of a line only if at least this many characters start a secret. With fewer, almost every line would be delayed. */
 const heldOverBreak = 3;
 
-/** Finds forms in a text however it is read ({@link readingsOf}), and those of hex in whatever case each digit has. Spans are of the text. */
+/** Finds secrets in every decoding of a text ({@link decodingsOf}), matching hex case-insensitively. Spans refer to the original text. */
 export interface Scanner {
   /** `hex`: forms of hex digits, in lower case. */
   add(forms: readonly Form[], hex: readonly Form[]): void;
   spans(text: string): Span[];
-  /** Where the part of `text` ends that no later text can change. */
+  /** Returns the length of the prefix of `text` whose masking later input cannot affect. */
   settled(text: string): number;
 }
 
@@ -60,12 +60,12 @@ function openEnd(matcher: Matcher, text: string, joined: Reading['joined']): num
   return joined === 'lines' && text.length - open < heldOverBreak ? text.length : open;
 }
 
-/** A span of joined text, where it goes over a break: anything else was seen before. */
+/** Keeps a match in joined text only if it crosses a break. Other decodings find the rest. */
 function overBreak(span: Span, view: Reading['view']): Span | undefined {
   return view.breakIn(span.start, span.end) !== undefined && span.end - span.start >= shortestOverBreak ? span : undefined;
 }
 
-/** No reading's escape is cut apart. */
+/** Moves an offset back until it splits no escape sequence in any decoding. */
 function wholeIn(readings: readonly Reading[], place: number): number {
   let at = place;
   for (let before = -1; before !== at; ) {

@@ -3,7 +3,7 @@
  * would hide that word everywhere, and refuse every resource that has it in its name.
  */
 
-/** People paste passwords with `@`, `/` and `#` unescaped. A port, even an empty one, before a path with `@`, and an image digest, are no passwords. */
+/** Users paste passwords with `@`, `/` and `#` unescaped. Does not match image digests, or a port (even an empty one) before a path that contains `@`. */
 const inUserinfo =
   /(?!(?<=https?):\/\/[^\s:/]{0,256}:[/?#])(:\/\/[^\s:/?#"\\[]{0,256}:)(?!(?:\d+|\$\{[^}]*\})[/?#,;])([^\s"\\/?#]{1,4096}|[^\s"\\@]{1,128})(?=@(?!sha256:))/gi;
 /**
@@ -13,7 +13,7 @@ const inUserinfo =
 const restOfPassword = /:\[REDACTED\](?!(?<=https?:\/\/[^\s/]{0,270})@[\w-]+\.)@(?:(?!:\/\/|\?\w+=)[^\s"\\]){1,128}(?=@)/gi;
 const inQuery = /([?&;](?:password|passwd|pass|pwd)=)([^\s"`\\&;#]+)/gi;
 
-/** `${lines.db.password}` and `{password}` name a value and are none. */
+/** `${lines.db.password}` and `{password}` are placeholders, not passwords. */
 const placeholder = /^\$?\{[^{}]*\}$/;
 
 const masked = (whole: string, before: string, password: string): string => (placeholder.test(password) ? whole : `${before}[REDACTED]`);

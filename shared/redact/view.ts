@@ -1,17 +1,16 @@
-/** A text as it reads when one way of writing it down is undone, with where each of its characters stands in the text. */
+/** Decoded text with a mapping back to offsets in the original. */
 export interface View {
   readonly text: string;
-  /** Where the text begins that makes up the character at `at`. */
+  /** Start offset in the original of the decoded character at `at`. */
   startOf(at: number): number;
-  /** Where it ends, exclusive. */
+  /** Exclusive end offset in the original of the decoded character at `at`. */
   endOf(at: number): number;
-  /** A place in the text, or the beginning of what it would cut apart. */
+  /** Moves an original offset back to the start of the escape sequence that contains it, if any. */
   whole(place: number): number;
-  /** The first break that was taken out between the characters `start` and `end`, as the character it stands before. */
+  /** Decoded offset of the first removed separator between `start` and `end`. */
   breakIn(start: number, end: number): number | undefined;
 }
 
-/** The text as it stands. */
 export const asItIs = (text: string): View => ({
   text,
   startOf: (at) => at,
@@ -20,7 +19,7 @@ export const asItIs = (text: string): View => ({
   breakIn: () => undefined,
 });
 
-/** What was undone: from where to where in the view, and from where to where in the text under it. */
+/** Maps the range `at`..`to` in the decoded text to `from`..`until` in the base text. */
 interface Undone {
   readonly at: number;
   readonly to: number;
@@ -29,8 +28,8 @@ interface Undone {
 }
 
 /**
- * A view of a view, in which each match of `pattern` reads as `undo` says; undefined when there is none. A match that `undo` gives
- * nothing for stays; one that reads as nothing is a break.
+ * Replaces each match of `pattern` with the result of `decode`: undefined keeps the match, and an empty string removes it as a separator.
+ * Returns undefined if nothing was replaced.
  */
 export function undone(under: View, pattern: RegExp, undo: (match: RegExpExecArray) => string | undefined): View | undefined {
   const marks: Undone[] = [];
@@ -48,9 +47,9 @@ export function undone(under: View, pattern: RegExp, undo: (match: RegExpExecArr
   if (marks.length === 0) return undefined;
   parts.push(under.text.slice(copied));
 
-  /** The last mark that begins at or before a character. */
+  /** The last replacement that starts at or before `at`. */
   const markAt = (at: number): Undone | undefined => marks[lastWhere(marks, (mark) => mark.at <= at)];
-  /** The place in the text under it, when the character is none of what was undone. */
+  /** Maps an offset outside any replacement to the base text. */
   const plain = (at: number, mark: Undone | undefined): number => (mark ? mark.until + at - mark.to : at);
 
   return {
@@ -75,7 +74,7 @@ export function undone(under: View, pattern: RegExp, undo: (match: RegExpExecArr
   };
 }
 
-/** Index of the last of some sorted things for which `holds` is true; it is true of all before it. -1: of none. */
+/** Binary search for the last item that satisfies a predicate that holds for a prefix of the list. Returns -1 if none does. */
 function lastWhere<T>(things: readonly T[], holds: (thing: T) => boolean): number {
   let [low, high] = [0, things.length];
   while (low < high) {

@@ -1,18 +1,17 @@
 import { compare, type Fingerprint } from '../secrets/fingerprint.ts';
 import type { StackChange } from './tool-work.ts';
 
-/** In what two change sets of one stack differ, by address, sorted. Both empty: they are the same. */
+/** Sorted addresses at which two change sets differ. Both lists are empty if the sets match. */
 export interface ChangesDiffer {
-  /** Something else is to be done: an address is new, gone, or its actions are others or in another order. */
+  /** The address is in only one set, or its actions or their order differ. */
   readonly actions: readonly string[];
-  /** The same is to be done to what is not, or will not be, the same. */
+  /** The actions match, but the old or new values differ. */
   readonly values: readonly string[];
 }
 
 /**
- * Compares what was approved with what a fresh plan says (R4.9): addresses and actions, what stays as it is left out, order of the actions
- * significant, reads counted, and of an address that is there twice the first. Beside that the fingerprints of both sides, so that drift
- * in attributes alone is seen (R4.10, R4.13): fingerprints of different keys are no difference.
+ * Compares approved changes with a fresh plan by actions and by value fingerprints. No-ops are ignored, reads count, and the first of
+ * duplicate addresses wins. Fingerprints from different keys are not treated as a difference.
  */
 export function compareChanges(approved: readonly StackChange[], fresh: readonly StackChange[]): ChangesDiffer {
   const [before, now] = [byAddress(approved), byAddress(fresh)];
@@ -22,10 +21,7 @@ export function compareChanges(approved: readonly StackChange[], fresh: readonly
   return { actions, values };
 }
 
-/**
- * Addresses of what a fresh plan would do and nobody has approved. What was approved and is no longer to be done is done already; what is only
- * read needs nobody's word.
- */
+/** Returns the addresses of unapproved changes in a fresh plan. Reads need no approval, and approved changes missing from the plan count as already applied. */
 export function besideApproved(approved: readonly StackChange[], fresh: readonly StackChange[]): string[] {
   const writes = fresh.filter((change) => !isOnlyRead(change));
   const wanted = new Set(writes.map(({ address }) => address));
@@ -38,14 +34,13 @@ export function besideApproved(approved: readonly StackChange[], fresh: readonly
 
 const isOnlyRead = ({ actions, previousAddress }: StackChange): boolean => previousAddress === undefined && actions.every((action) => action === 'read');
 
-/** Addresses that an apply of these changes makes, and that were not there before: of a replacement something was. */
+/** Addresses of newly created resources, excluding replacements. */
 export const madeBy = (changes: readonly StackChange[]): string[] =>
   changes.filter(({ type, actions }) => type !== 'output' && actions.join() === 'create').map(({ address }) => address);
 
 /**
- * Addresses that a removal would touch, and that are not among these. Outputs are nothing that is there.
- *
- * @param mask what an address comes to where it is remembered: a secret may be part of one.
+ * Returns the resources that a destroy would touch but that are not in `own`.
+ * @param mask masks an address as the ledger stores it, because addresses can contain secrets.
  */
 export function besideOwn(own: readonly string[], removal: readonly StackChange[], mask: (address: string) => string): string[] {
   const ours = new Set(own);
@@ -62,7 +57,7 @@ function byAddress(changes: readonly StackChange[]): Map<string, StackChange> {
   return first;
 }
 
-/** A move is part of it: it is applied like everything else. */
+/** Includes the previous address, because a move is a change too. */
 const doneTo = (change: StackChange | undefined): string | undefined =>
   change === undefined ? undefined : JSON.stringify([change.actions, change.previousAddress]);
 

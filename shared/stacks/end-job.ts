@@ -4,31 +4,26 @@ import type { Lost, ToolRecord } from './tool-record.ts';
 import type { ToolOutcome } from './tool-work.ts';
 import { askForEnd, closeLetter, readHello, readInput, readResult, type WorkerEnd } from './worker-mailbox.ts';
 
-/** What it takes to look after a tool job. */
 export interface ToolEnd extends WorkerEnd {
   readonly tools: ToolRunner;
 }
 
-/** What became of a job; `at work`: it may still write. */
+/** A finished job's outcome, or the reason why it has none. */
 export type Ended = { readonly outcome: ToolOutcome } | { readonly lost: Lost };
-export type Ending = Ended | { readonly atWork: true /** Since it was first asked to end, ms. */; readonly forMs: number };
+export type Ending = Ended | { readonly atWork: true /** Time since the first stop request. The job may still be writing. */; readonly forMs: number };
 
-/** How long a tool may take to end by itself once it is asked to, ms: Terraform finishes what it has begun. */
+/** Time that a cancelled tool gets to exit. Terraform first finishes its current operations. */
 const patience = 2 * 60_000;
 
-/** The same beside shorter leases, of a test or a story: there everything is shorter. */
+/** Scales the grace period down for the short leases used in tests and the demo. */
 export const patienceBeside = ({ leaseTtl }: { readonly leaseTtl: number }): number => Math.min(patience, leaseTtl / 3);
 
 const over: ReadonlySet<ToolJobState> = new Set<ToolJobState>(['succeeded', 'failed', 'stopped', 'timed-out', 'unknown']);
 
 /**
- * Ends a job, or finds it ended; asked again until it has (P9). Nobody needs the lease for it: what it decides, it decides in the mailbox.
- *
- *     no hello yet ─▶ closed: a start that is still on its way finds it and ends
- *     no input yet ─▶ closed: the process ends without having done anything
- *     input given  ─▶ asked to end its tool, after `patience` stopped, and waited for in any case
- *
- * @param patience how long the tool may take to end by itself, ms.
+ * Stops a job; call repeatedly until it has ended (P9). No lease is needed, because conditional writes to the mailbox decide all races.
+ * Without `hello` or `input`, the missing message is closed, so the process exits without running the tool. Otherwise the job is asked to
+ * cancel, force-stopped after `stopGraceMs`, and always waited for.
  */
 export async function endJob(end: ToolEnd, record: ToolRecord, now: number, patience: number): Promise<Ending> {
   await closeLetter(end, record, 'hello');
@@ -37,7 +32,7 @@ export async function endJob(end: ToolEnd, record: ToolRecord, now: number, pati
   // mutation-point: tool-job.close-input
   await closeLetter(end, record, 'input');
   if ((await readInput(end, record)) !== 'given') return { lost: 'not-begun' };
-  // One that does not say who it is can be found by what the runner answered alone, and else be waited for as long as it may run.
+  // If `hello` has no job id, use the one from the runner. With neither, wait until the job's deadline.
   const job = process.job || record.job;
   const ended = job === undefined ? unfound(record, now) : await endOf(end, record, job);
   if (ended) return ended;
@@ -46,7 +41,7 @@ export async function endJob(end: ToolEnd, record: ToolRecord, now: number, pati
   return { atWork: true, forMs };
 }
 
-/** Letters are cleared away some time after they were written: then nothing says any more that a job that was started never began. */
+/** Mailbox objects expire. After this time, a missing `hello` no longer proves that the job never ran. */
 const keptFor = 24 * 60 * 60_000;
 
 const mayHaveGone = ({ job, started }: ToolRecord, now: number): boolean => job !== undefined && now - started > keptFor;
@@ -54,17 +49,16 @@ const mayHaveGone = ({ job, started }: ToolRecord, now: number): boolean => job 
 const unfound = ({ deadline }: ToolRecord, now: number): Ended | undefined => (now > deadline ? { lost: 'gone' } : undefined);
 
 /**
- * What a job that had its work came to; undefined while it is at it. Its state is asked for before its result is looked for: a result that was put
- * between the two is found.
+ * Returns the result of a job that received its input, or undefined while it runs. Reads the runner's state first, so that a result written
+ * between the two reads is not missed.
  */
 export async function endOf(end: ToolEnd, box: Mailbox, job: string): Promise<Ended | undefined> {
   const state = await end.tools.state(job);
   const outcome = await readResult(end, box);
-  // What is no answer somebody beside the tool may have put there: whether the tool works on the runner alone knows.
+  // Untrusted code in the job may have written an unreadable result, so only the runner's state shows whether the tool has stopped.
   if (outcome && outcome !== 'unreadable') return { outcome };
   if (!over.has(state)) return undefined;
   return { lost: state === 'timed-out' || state === 'stopped' ? state : 'gone' };
 }
 
-/** Whether a job that has said no hello never will, as its runner tells: nobody waits for its deadline then. */
 export const isOver = (state: ToolJobState): boolean => over.has(state);

@@ -12,7 +12,7 @@ import { leftOf } from './left-job.ts';
 import type { ToolRecord } from './tool-record.ts';
 import { keepUnsavedState } from './unsaved-state.ts';
 
-/** What it takes to end the jobs that a ledger names. Without a place where tools run there is none to end. */
+/** The optional ports are absent when no tool runner is configured. */
 export interface EndsJobs extends Writer {
   readonly clock: Clock;
   readonly timing: { readonly leaseTtl: number };
@@ -22,9 +22,8 @@ export interface EndsJobs extends Writer {
 }
 
 /**
- * Ends the jobs of ledger lines whose record is open, under the lease with this fence, and notes what became of each (P9).
- *
- * @throws Again while one is not at its end; LedgerMoved.
+ * Stops the unfinished tool jobs recorded on these ledger lines and saves their results under the given fence (P9).
+ * @throws RetryLater while a job is still running; LedgerMoved.
  */
 export async function endRecorded(world: EndsJobs, scope: string, fence: number, lines: readonly LedgerLine[]): Promise<void> {
   const waits = await inBatches(lines, (line) => endOne(world, scope, fence, line));
@@ -34,9 +33,8 @@ export async function endRecorded(world: EndsJobs, scope: string, fence: number,
 }
 
 /**
- * The line counts as written by the run that started the job: whoever planned over what it held before did not plan over what that did.
- *
- * @returns seconds to wait for its end; 0: it has ended.
+ * Attributes the ledger write to the run that started the job, so that plans based on the earlier contents become stale.
+ * @returns seconds to wait, or 0 if the job has ended.
  */
 async function endOne(world: EndsJobs, scope: string, fence: number, line: LedgerLine): Promise<number> {
   const { tools, objects, keys, clock } = world;
@@ -44,7 +42,7 @@ async function endOne(world: EndsJobs, scope: string, fence: number, line: Ledge
   const record = line.external as ToolRecord;
   const now = clock.now();
   const ended = await endJob({ tools, objects, keys }, record, now, patienceBeside(world.timing));
-  // Handed back ever later: a queue gives a message up after some deliveries.
+  // Back off, because the queue dead-letters a message after a limited number of deliveries.
   if ('atWork' in ended) return Math.min(120, Math.max(5, Math.ceil(ended.forMs / 1000)));
   await keepUnsavedState({ ...world, objects, keys }, line.line, record, ended);
   const left = leftOf(record, ended, now);

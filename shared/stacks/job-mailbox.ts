@@ -4,18 +4,18 @@ import { open, seal } from '../secrets/seal.ts';
 import { closedLetter, type hello, input, letterKey, letterSeal, type Mailbox, privateKeyOf, publicKeyOf } from './mailbox.ts';
 import type { ToolOutcome, ToolWork } from './tool-work.ts';
 
-/** The job's end of its mailbox. */
+/** The job's side of the mailbox. */
 export interface JobMailbox {
-  /** What to do, once somebody has said it; `closed`: nobody ever will. */
+  /** Returns the work, undefined if it has not arrived yet, or `closed` if it never will. */
   input(): Promise<ToolWork | 'closed' | undefined>;
-  /** Waits no longer: from here on nobody can hand over anything. Returns what was handed over before, which has to be done. */
+  /** Closes the input. If work arrived first, returns that work, and the job must run it. */
   giveUp(): Promise<ToolWork | 'closed'>;
   isCancelled(): Promise<boolean>;
-  /** The last thing a job does, after its tool has ended. */
+  /** Writes the encrypted outcome. Call it only after the tool has exited. */
   answer(outcome: ToolOutcome): Promise<void>;
 }
 
-/** @param job the runner's id of this process. @param random gives fresh random bytes. */
+/** `job` is the runner's id for this process. */
 export interface JobEnd {
   readonly objects: Pick<Objects, 'get' | 'put'>;
   readonly job: string;
@@ -23,15 +23,14 @@ export interface JobEnd {
 }
 
 /**
- * Says hello for this process. Undefined: another process has this token, or the job was ended before it began; there is nothing to do.
- *
+ * Claims the mailbox by writing `hello`. Returns undefined if another process claimed it or the job was cancelled before it started.
  * @throws LockkeeperError STORE_UNREACHABLE
  */
 export async function openJobMailbox({ objects, job, random }: JobEnd, box: Mailbox): Promise<JobMailbox | undefined> {
   const own = privateKeyOf(random(32));
   const body = JSON.stringify({ format: 1, key: publicKeyOf(own), job } satisfies z.infer<typeof hello>);
   const said = await objects.put(letterKey(box, 'hello'), body, { ifAbsent: true });
-  // The key in it is this process's alone: should the answer have been lost on the way, it is recognised.
+  // The body contains this process's unique key, so it can recognize its own write after a lost response.
   if (!said.stored && (await objects.get(letterKey(box, 'hello')))?.body !== body) return undefined;
 
   let worker: string | undefined;

@@ -5,22 +5,19 @@ import { open, seal } from '../secrets/seal.ts';
 import { sealedObject } from './sealed-object.ts';
 import type { SealedObject } from './tool-work.ts';
 
-/** What it takes to keep an encrypted object, and to open one. */
 export interface Keeping {
   readonly objects: Pick<Objects, 'put'>;
   readonly keys: { readonly sealing: SealingKey };
 }
 
-/** Where the encrypted objects of stacks lie: the files of a commit, saved plans, and what tools said. */
+/** Bucket prefixes for source archives, saved plans and tool output. */
 export const sourcesPrefix = 'sources/';
 export const savedPlansPrefix = 'plans/saved/';
 export const wordsPrefix = 'words/';
 
 /**
- * Puts bytes encrypted under a key of their own. The object's name is a fresh one each time, so that whoever repeats this never meets an object
- * whose key nobody has: what nothing names runs out with its prefix.
- *
- * @param below the beginning of the name. @param id fresh.
+ * Stores bytes under a new data key, and returns that key encrypted with the installation's key. `id` must be unique per attempt, so that a
+ * retry never finds an object whose key was lost. Unreferenced objects expire.
  * @throws LockkeeperError STORE_UNREACHABLE.
  */
 export async function keepObject({ objects, keys: { sealing } }: Keeping, below: string, id: string, bytes: Uint8Array): Promise<KeptObject> {
@@ -30,9 +27,8 @@ export async function keepObject({ objects, keys: { sealing } }: Keeping, below:
 }
 
 /**
- * Puts bytes encrypted for people who may read both the bucket and the item that names them: what opens them is given back as it is, and the long-lived
- * key of the stack is in nobody's hand for it.
- *
+ * Stores bytes under a new data key and returns that key unencrypted. Users with access to both the bucket and the table can then read the
+ * object without the installation's key.
  * @throws LockkeeperError STORE_UNREACHABLE.
  */
 export async function keepForPeople({ objects, keys: { sealing } }: Keeping, below: string, id: string, bytes: Uint8Array): Promise<SealedObject> {
@@ -41,11 +37,7 @@ export async function keepForPeople({ objects, keys: { sealing } }: Keeping, bel
   return opens;
 }
 
-/**
- * What opens a kept object, for whoever is to read it.
- *
- * @throws LockkeeperError SEAL_UNREADABLE: the stack's key is another one by now.
- */
+/** Decrypts a stored object's data key. @throws LockkeeperError SEAL_UNREADABLE if the installation's key has changed. */
 export const openerOf = ({ sealing }: Keeping['keys'], { object, sealed, sha256 }: KeptObject): SealedObject => ({
   object,
   key: open(sealing, sealed, placeOf(object)),
@@ -54,7 +46,7 @@ export const openerOf = ({ sealing }: Keeping['keys'], { object, sealed, sha256 
 
 const placeOf = (object: string): string => `key of ${object}`;
 
-/** Twelve fresh bytes at a time, as many as are wanted. */
+/** Builds random bytes from 12-byte nonces. */
 const randomBytes =
   ({ nonce }: SealingKey) =>
   (count: number): Uint8Array =>

@@ -2,7 +2,7 @@ import { madeBy } from './compare-changes.ts';
 import type { Ended } from './end-job.ts';
 import { firstTold, type LeftJob, type ToolRecord } from './tool-record.ts';
 
-/** What is noted of a job that nobody heard; undefined where no tool has run, or it could write nothing. */
+/** Summarizes a job whose run never collected its result. Returns undefined for plan jobs and jobs that never ran the tool. */
 export function leftOf({ run, token, purpose }: ToolRecord, ended: Ended, at: number): LeftJob | undefined {
   if (purpose === 'plan' || ('lost' in ended && ended.lost === 'not-begun')) return undefined;
   const left = { run, token, at };
@@ -15,7 +15,7 @@ export function leftOf({ run, token, purpose }: ToolRecord, ended: Ended, at: nu
     const made = told(madeBy(outcome.changes)) ?? [];
     return { ...left, did: outcome.did, ...state, ...(made.length > 0 ? { done: made, made } : {}) };
   }
-  // Half made is made: what was to be created was not there, done or not.
+  // Count every planned create, because a failed one may have left a partial resource.
   const made = told(madeBy(outcome.planned?.changes ?? [])) ?? [];
   const [done, notDone] = [told(outcome.done), told(outcome.notDone)];
   return {

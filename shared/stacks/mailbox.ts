@@ -1,13 +1,8 @@
 /**
- * The objects through which a tool job and the worker of its line speak (P9). Each is put once, if absent:
- *
- *     job     hello    I am the one process of this token; my key is …        ┐ whoever ends the job puts "closed" in the place
- *     worker  input    what to do, sealed to that key                         ┘ of either: then no process ever gets its work
- *     worker  cancel   end your tool
- *     job     result   what became of it, sealed to the worker
- *
- * So the two are decided once and for all, whatever comes late: a start that arrives after the job was ended finds `hello` taken, and a worker
- * that stood still finds `input` taken. Only a job whose `input` is there has to be stopped and waited for.
+ * A tool job and its line worker communicate through four write-once objects (P9). The job writes `hello` to claim the token and publish its
+ * key. The worker writes the encrypted `input` and, to stop the tool, `cancel`. The job writes the encrypted `result`.
+ * To stop a job early, a worker writes "closed" as `hello` or `input`. A late process or stalled worker then finds the slot taken, so only a
+ * job that has `input` must be stopped and waited for.
  */
 import { createHash, createHmac, createPrivateKey, createPublicKey, diffieHellman, hkdfSync, type KeyObject } from 'node:crypto';
 import { z } from 'zod';
@@ -16,7 +11,7 @@ import type { SealingKey } from '../secrets/keys.ts';
 
 export type Letter = 'hello' | 'input' | 'cancel' | 'result';
 
-/** Where the letters of one job lie; a job's role reaches those of its purpose alone. */
+/** Identifies a job's mailbox. A job's IAM role can only access mailboxes with the same purpose. */
 export interface Mailbox {
   readonly purpose: ToolPurpose;
   readonly token: string;
@@ -27,7 +22,7 @@ export const letterKey = ({ purpose, token }: Mailbox, letter: Letter): string =
 const format = z.literal(1);
 const closed = z.strictObject({ format, closed: z.literal(true) });
 
-/** `job`: the runner's id of the process, by which it is stopped. */
+/** `job` is the runner's id for the process, used to stop it. */
 export const hello = z.union([closed, z.strictObject({ format, key: z.string(), job: z.string() })]);
 export const input = z.union([closed, z.strictObject({ format, key: z.string(), sealed: z.string() })]);
 export const cancel = z.strictObject({ format, at: z.number() });
@@ -35,27 +30,24 @@ export const result = z.strictObject({ format, sealed: z.string() });
 
 export const closedLetter = JSON.stringify({ format: 1, closed: true } satisfies z.infer<typeof closed>);
 
-/** Public keys as text: the 32 bytes of X25519, base64url. */
+/** A 32-byte X25519 public key in base64url. */
 export type PublicKey = string;
 
-// What stands before the 32 bytes of a key in DER (RFC 8410).
+// DER prefixes for raw X25519 keys (RFC 8410).
 const privatePrefix = Buffer.from('302e020100300506032b656e04220420', 'hex');
 const publicPrefix = Buffer.from('302a300506032b656e032100', 'hex');
 
-/** The private key of one end, made of 32 bytes that nobody else has. */
+/** Builds an X25519 private key from 32 secret bytes. */
 export const privateKeyOf = (seed: Uint8Array): KeyObject => createPrivateKey({ key: Buffer.concat([privatePrefix, seed]), format: 'der', type: 'pkcs8' });
 
 export const publicKeyOf = (key: KeyObject): PublicKey =>
   createPublicKey(key).export({ format: 'der', type: 'spki' }).subarray(publicPrefix.length).toString('base64url');
 
-/**
- * The worker's key for one mailbox, made of the stack's own: any later worker of the line opens what an earlier one asked for, and nothing about it
- * is stored.
- */
+/** Derives the worker's mailbox key from the installation's key, so that any later worker can decrypt the result without a stored key. */
 export const workerKey = (sealing: SealingKey, token: string): KeyObject =>
   privateKeyOf(createHmac('sha256', sealing.key).update(`lockkeeper key of a mailbox\n${token}`).digest());
 
-/** Under which key a letter of this mailbox is sealed: both ends come to the same, each with its own private key and the other's public one. */
+/** Derives a message's encryption key with X25519 and HKDF. Both sides get the same key. */
 export function letterSeal(box: Mailbox, letter: 'input' | 'result', own: KeyObject, other: PublicKey, nonce: () => Uint8Array): SealingKey {
   const publicKey = createPublicKey({ key: Buffer.concat([publicPrefix, Buffer.from(other, 'base64url')]), format: 'der', type: 'spki' });
   const agreed = diffieHellman({ privateKey: own, publicKey });

@@ -1,8 +1,8 @@
-/** A tool's document has something that this version does not know: nobody may approve, and nothing may be applied, by what was not read. */
+/** The tool's plan uses a feature that this version cannot display, so it must not be approved or applied. */
 export class NotUnderstoodError extends Error {
   readonly address: string | undefined;
 
-  /** @param says one sentence in our words, without a value of the document. */
+  /** @param message must not quote values from the plan. */
   constructor(says: string, address?: string) {
     super(says);
     this.address = address;

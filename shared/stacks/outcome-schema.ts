@@ -1,6 +1,6 @@
 /**
- * What a job may answer. Code that the commit brings runs beside it, providers and programs, so an answer is read like anything that comes from
- * outside: what it says becomes names of objects, items and texts.
+ * Validates a job's outcome. It is untrusted because providers and programs from the commit run in the job, and its contents end up in object
+ * names, stored items and messages.
  */
 import { z } from 'zod';
 import { statuses } from '../drift/record.ts';
@@ -26,7 +26,7 @@ const change = z.object({
   shown: z.array(z.object({ path: text, before: z.unknown(), after: z.unknown() }).partial({ before: true, after: true })).optional(),
 });
 
-/** The rest of a record is what its builder makes of it. */
+/** `driftRecord` validates the remaining fields later. */
 const drift = z.looseObject({ address: text, status: z.enum(statuses) });
 
 const plan = z.object({
@@ -87,7 +87,7 @@ const outcome = z
   })
   .and(z.discriminatedUnion('did', [z.object({ did: z.literal('planned'), plan }), applied, failure]));
 
-/** Undefined for what is none. */
+/** Returns undefined for an invalid outcome. */
 export function outcomeOf(body: string): ToolOutcome | undefined {
   try {
     const { data } = outcome.safeParse(JSON.parse(body));

@@ -19,18 +19,18 @@ interface PlaceWorld extends Writer {
   readonly timing: { readonly storeTimeout: number };
 }
 
-/** Of a job that may write: under whose lease, and over which ledger line as it was read. */
+/** The lease and the ledger line, as last read, under which an apply job runs. */
 export interface UnderLease {
   readonly scope: string;
   readonly line: Pick<RunLine, 'run' | 'round' | 'phase' | 'spec' | 'lockWait'>;
   readonly tenure: Tenure;
   readonly guard: WriteGuard;
   readonly ledger: LedgerLine;
-  /** Which of the line's stacks: the hash of its identity. */
+  /** Identity hash of the stack, because a line may own several. */
   readonly stack?: string;
 }
 
-/** The ledger line, for a job that may write. Written with its fence and over its version, as all of it is (P4). */
+/** Stores an apply job's record on the ledger line, conditional on the fence and version (P4). */
 export function ledgerPlace(world: PlaceWorld & Keeping, at: UnderLease): RecordPlace {
   const { scope, line, tenure, guard, ledger, stack } = at;
   async function put(change: Parameters<typeof saveLedgerLine>[5]): Promise<RecordPlace> {
@@ -51,7 +51,7 @@ export function ledgerPlace(world: PlaceWorld & Keeping, at: UnderLease): Record
   };
 }
 
-/** The run's line, for a job that only plans: it needs no lease, and the first record of a round and phase stands. */
+/** Stores a plan job's record on the run line. No lease is needed; the first record in a round and phase wins. */
 export function planPlace(world: PlaceWorld, line: RunLine): RecordPlace {
   async function save(tool: ToolRecord): Promise<RecordPlace> {
     const tries = line.again === undefined ? lacks('tries') : equal('tries', line.again.times);
@@ -66,7 +66,7 @@ export function planPlace(world: PlaceWorld, line: RunLine): RecordPlace {
     of: { run: line.run, round: line.round, phase: line.phase },
     order: line.spec.order,
     save,
-    // The record of other work went with that work: its job writes nothing, and ends by itself.
+    // An abandoned plan job writes nothing and exits by itself, so there is nothing to record.
     leave: async () => place,
   };
   return place;

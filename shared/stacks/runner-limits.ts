@@ -4,7 +4,7 @@ import type { Ended, ToolEnd } from './end-job.ts';
 import type { ToolRecord } from './tool-record.ts';
 import { readHello } from './worker-mailbox.ts';
 
-/** From the start of the process to its hand-over, and from the end of its tool to its answer: what a job has beside the tool's own time, ms. */
+/** Time allowed for job startup and result reporting in addition to the tool's time limit, ms. */
 export const jobMargin = 5 * 60_000;
 /** The part of that margin in which an interrupted tool saves its state and the job reports, ms. */
 const shutdownMargin = 3 * 60_000;

@@ -1,9 +1,6 @@
 /**
- * The format of an encrypted object of the bucket (a commit's source, a saved plan), frozen by a golden test:
- *
- *     lko1.<nonce>.<ciphertext and tag>      both in base64url
- *
- * AES-256-GCM under a key of its own, with the object's name authenticated: what was put elsewhere does not open here.
+ * Encrypted bucket objects have the format `lko1.<nonce>.<ciphertext and tag>` in base64url, fixed by a golden test. Each uses AES-256-GCM
+ * with its own key. The object name is authenticated, so a copy under another name cannot be decrypted.
  */
 import { createCipheriv, createDecipheriv, createHash } from 'node:crypto';
 import { LockkeeperError } from '../errors/error.ts';
@@ -12,11 +9,7 @@ import type { SealedObject } from './tool-work.ts';
 const format = 'lko1';
 const tagLength = 16;
 
-/**
- * What is to be put below `object`, and what opens it.
- *
- * @param randomBytes of the platform; the key is never used for anything else.
- */
+/** Encrypts bytes with a new single-use key. Returns the body to store and the reference (`opens`) needed to decrypt it. */
 export function sealedObject(
   object: string,
   bytes: Uint8Array,
@@ -31,9 +24,8 @@ export function sealedObject(
 }
 
 /**
- * What is inside. Whether it is what was meant, its SHA-256 says: whoever opens it compares.
- *
- * @throws LockkeeperError SEAL_UNREADABLE: another key, another object, changed since, or of a format that is not known.
+ * Decrypts an object. The caller must verify its SHA-256.
+ * @throws LockkeeperError SEAL_UNREADABLE for a wrong key or name, altered content or an unknown format.
  */
 export function openObject(body: string, { object, key }: Pick<SealedObject, 'object' | 'key'>): Buffer {
   const [is, nonce, sealed, ...more] = body.split('.');

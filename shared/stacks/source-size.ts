@@ -1,6 +1,6 @@
 import { LockkeeperError } from '../errors/error.ts';
 
-/** The files of a commit, packed and compressed: what is held in memory by a step, and unpacked by a job. */
+/** Size limit for a commit's compressed archive, which a step holds in memory. */
 export const largestSourceBytes = 64 * 1024 * 1024;
 
 export const sourceTooLarge = (): LockkeeperError =>

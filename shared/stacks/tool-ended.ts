@@ -5,10 +5,7 @@ import type { JobWorld } from '../run/world.ts';
 import { tokenVariable } from './job-environment.ts';
 import { readToken } from './tool-token.ts';
 
-/**
- * A tool job has ended: its line is queued at once, and need not wait for its own next look. The line judges by its record and the mailbox; that
- * this message says so means nothing to it. Without the message everything happens as well, some seconds later.
- */
+/** Queues a line as soon as its tool job ends. This only saves a polling delay: the line worker relies on its record and the mailbox, not on this event. */
 export async function toolEnded(world: JobWorld, { variables }: ToolEndedMessage): Promise<void> {
   const place = readToken(variables.find(({ name }) => name === tokenVariable)?.value ?? '');
   const run = place && (await readRun(world.table, place.run));

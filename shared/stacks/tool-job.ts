@@ -7,32 +7,30 @@ import { tokenOf } from './tool-token.ts';
 import type { ToolWork } from './tool-work.ts';
 import { closeLetter, handOver, readHello, readInput } from './worker-mailbox.ts';
 
-/** What a line wants of a tool job. */
 export interface ToolRequest {
   readonly purpose: ToolPurpose;
-  /** How long the tool may run, ms: policy's for the environment. */
+  /** The policy's time limit for this environment. */
   readonly timeLimitMs: number;
-  /** Made when the job asks for it, and not before: credentials in it are fresh. The mailbox keeps the first. */
+  /** Called only once the job is ready, so that credentials are fresh. If it is called twice, the mailbox keeps the first result. */
   work(): Promise<ToolWork>;
-  /** The run was cancelled: nothing is started, and what is at work is ended. */
+  /** The run was cancelled: start no job, and stop a running one. */
   readonly ends?: boolean;
 }
 
-/** Where a job is written down: in the ledger line (an apply's), or in the run's line (a plan's). */
+/** Stores a job's record: on the ledger line for an apply, or on the run line for a plan. */
 export interface RecordPlace {
-  /** What is written there now. */
+  /** The currently stored record. */
   readonly found: ToolRecord | undefined;
-  /** What is the same of every record of this work. */
+  /** Fields shared by every record of this work. */
   readonly of: Pick<ToolRecord, 'run' | 'round' | 'phase' | 'stack' | 'fence' | 'after'>;
-  /** Of the line, in the plan. */
+  /** The line's position in the plan file. */
   readonly order: number;
   /**
-   * Writes it down over what was read, before the deadline of whoever does so. Returns the place as it is then.
-   *
-   * @throws LedgerMoved, Again when somebody else got there first: everything is read again.
+   * Conditionally replaces the record, within the caller's write deadline, and returns the updated store.
+   * @throws LedgerMoved or RetryLater if another worker wrote first.
    */
   save(record: ToolRecord): Promise<RecordPlace>;
-  /** Notes what became of a job of other work, of which nobody has told anything yet. */
+  /** Records the uncollected result of a job from earlier work. */
   leave(record: ToolRecord, ended: Ended): Promise<RecordPlace>;
 }
 
@@ -41,31 +39,26 @@ export interface ToolJobWorld extends ToolEnd {
   readonly timing: { readonly leaseTtl: number };
 }
 
-/** `later`: after so many seconds there may be more to see. Otherwise what became of the job. `record` is absent where none was ever started. */
+/** Either the seconds until the next poll (`later`) or the job's result. `record` is absent if no job was started. */
 export type Advanced = ({ readonly later: number } | (Ended & { readonly record?: ToolRecord })) & {
   /** Set when the runner first refuses the job, and when the job is given up for that reason. */
   readonly refusal?: StartRefusal;
 };
 
-/** How long a job may wait for a machine to run on, ms. */
+/** How long a job may wait in the runner's queue, ms. */
 export const queueMargin = 15 * 60_000;
 
 /**
- * One step of a line's tool job, from its record to its answer (P9). It may be called as often as anybody likes, by several at once, and after a
- * death anywhere: what comes next is told by the record and the mailbox alone.
- *
- *     record ─▶ start ─▶ hello ─▶ input, sealed to that process ─▶ … ─▶ result
- *
- * An answer stays: whoever repeats the step is given it again. Who keeps the record in a ledger line writes `{ ...record, ended }` together with
- * what it makes of the answer.
- *
- * @throws LedgerMoved, Again from the place; LockkeeperError STORE_UNREACHABLE.
+ * Advances a line's tool job by one step: record, start, `hello`, encrypted `input`, `result` (P9). Safe to repeat, to run concurrently and to
+ * resume after a crash, because only the record and the mailbox determine the next step.
+ * Repeated calls return the same result. For a ledger record, the caller must save `{ ...record, ended }` in the same write as the result.
+ * @throws LedgerMoved or RetryLater from the store; LockkeeperError STORE_UNREACHABLE.
  */
 export async function advance(world: ToolJobWorld, place: RecordPlace, request: ToolRequest): Promise<Advanced> {
   const { found } = place;
   // mutation-point: tool-job.reuse-result
   if (found && isOfThisWork(found, place)) return goOn(world, place, found, request);
-  // A job of other work that nobody has heard is ended first: never two tools of one stack at work at once.
+  // Stop an abandoned job first, so that two tools never run on one stack at once.
   const free = isOpen(found) ? await endOther(world, place, found) : place;
   if ('later' in free) return free;
   return request.ends ? { lost: 'not-begun' } : begin(world, free, request);
@@ -88,7 +81,7 @@ async function begin(world: ToolJobWorld, place: RecordPlace, request: ToolReque
   return start(world, await place.save(record), record, request);
 }
 
-/** Starts the job, or finds the one that this token started, and writes down which it is. */
+/** Starts the job, idempotently by token, and records its id. */
 async function start(world: ToolJobWorld, place: RecordPlace, record: ToolRecord, { timeLimitMs }: ToolRequest): Promise<Advanced> {
   const job = await world.tools.start({ token: record.token, purpose: record.purpose, timeoutMs: timeLimitMs + jobMargin }).catch(startRefusal);
   if (typeof job !== 'string') return { later: job.permanent ? 1 : capacityWait(world), refusal: job };
@@ -102,7 +95,7 @@ const deadlineFrom = (now: number, timeLimitMs: number): number => now + timeLim
 /** Seconds between two starts while the runner has no free capacity. */
 const capacityWait = ({ timing }: ToolJobWorld): number => Math.max(1, Math.min(60, Math.floor(timing.leaseTtl / 3000)));
 
-/** Repeats a start. Giving up goes through the mailbox, because an earlier start whose answer was lost may have made a process. */
+/** Retries a start. Giving up closes the mailbox, because an earlier start whose response was lost may have created a process. */
 async function restart(world: ToolJobWorld, place: RecordPlace, record: ToolRecord, request: ToolRequest): Promise<Advanced> {
   const { refusal, ...started } = await start(world, place, record, request);
   if (!refusal || (!refusal.permanent && world.clock.now() < record.deadline - queueMargin)) return started;
@@ -130,7 +123,7 @@ async function look(world: ToolJobWorld, place: RecordPlace, record: ToolRecord,
   return worked ? { ...ended, record } : { lost: 'not-begun', record };
 }
 
-/** A process that has ended before it had its work, or that says no key, never gets it: then nobody has to wonder what it did. */
+/** If the process has already exited or sent no key, closes the input instead, which proves that no tool ran. */
 async function give(world: ToolJobWorld, record: ToolRecord, process: { readonly job: string; readonly key: string }, request: ToolRequest): Promise<void> {
   const details = process.key === '' ? undefined : await world.tools.inspect(process.job);
   if (!details || isOver(details.state)) return closeLetter(world, record, 'input');
@@ -138,10 +131,7 @@ async function give(world: ToolJobWorld, record: ToolRecord, process: { readonly
   await handOver(world, record, process, { ...work, timeoutMs: toolTimeLimit(details, work.timeoutMs, world.clock.now()) });
 }
 
-/**
- * A start of which nobody knows what became is made again. A job that has ended without a word has not begun, unless another start of the same token
- * speaks up just now.
- */
+/** Retries a start whose result is unknown. If the job ended without `hello`, closes that slot and polls again, in case a duplicate start claimed it first. */
 async function awaitHello(world: ToolJobWorld, place: RecordPlace, record: ToolRecord, request: ToolRequest): Promise<Advanced> {
   if (record.job === undefined) return restart(world, place, record, request);
   if (!isOver(await world.tools.state(record.job))) return { later: soon(world, record) };
@@ -149,7 +139,7 @@ async function awaitHello(world: ToolJobWorld, place: RecordPlace, record: ToolR
   return look(world, place, record, request);
 }
 
-/** Seconds to the next look: soon in the beginning, and never longer than a line may be put off under its lease. */
+/** Seconds until the next poll. Grows with the job's age, up to 10 s or a third of the lease TTL. */
 function soon({ clock, timing }: ToolJobWorld, { started }: ToolRecord): number {
   const age = (clock.now() - started) / 10_000;
   return Math.max(1, Math.min(10, Math.ceil(age), Math.floor(timing.leaseTtl / 3000)));

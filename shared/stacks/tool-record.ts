@@ -3,70 +3,73 @@ import type { LinePhase } from '../run/items.ts';
 import type { StateMark, ToolFailureCause } from './tool-work.ts';
 
 /**
- * A tool job as it is written down before it is started (P9): in the ledger line for an apply, so that whoever has the lease next meets it
- * while sealing; in the run's line for a plan, which writes nothing. A redelivery finds it and polls instead of starting a second one.
+ * Saved before a tool job starts (P9), so that a redelivered message polls the job instead of starting another. An apply's record is on the
+ * ledger line, where the next lease holder finds it while fencing. A plan's record is on the run line.
  */
 export interface ToolRecord {
   readonly token: string;
   readonly purpose: ToolPurpose;
   readonly run: string;
-  /** Which work of the run it does: of another round or phase it is a job that nobody waits for. */
+  /** A job from a different round or phase is abandoned. */
   readonly round: number;
   readonly phase: LinePhase;
-  /** Which stack it works on, as the hash of its identity: a line may hold several, and takes them down one after the other. */
+  /** Identity hash of the stack. A line may own several and destroys them one at a time. */
   readonly stack?: string;
-  /** Of the lease it was started under; absent for a plan. */
+  /** Fence of the lease that the job started under. Absent for a plan. */
   readonly fence?: number;
-  /** By the clock of who started it, epoch ms. */
+  /** Epoch ms, by the starting worker's clock. */
   readonly started: number;
-  /** When whoever polls stops waiting and ends it, epoch ms. */
+  /** When a polling worker stops the job, epoch ms. */
   readonly deadline: number;
-  /** The runner's id, as it answered the start. The one at work is the one that the mailbox's `hello` names. */
+  /** The id that the runner returned. After a duplicate start, the id in the mailbox's `hello` is authoritative. */
   readonly job?: string;
-  /** Its result was taken, or it was ended: nothing of it can write any more. Kept, so that a repeated job finds its own result instead of running again. */
+  /**
+   * When the result was collected or the job was stopped; it can no longer write. The record is kept so that a redelivery finds the result
+   * instead of running again.
+   */
   readonly ended?: number;
-  /** Its answer was that it can be tried again, so that the work goes on with another job: since when it has been, epoch ms, and how often. */
+  /** Set when this job failed with a retryable error and another job will follow. */
   readonly again?: Retried;
-  /** Jobs of the same work that came to nothing before this one. */
+  /** Earlier failed attempts at the same work. */
   readonly after?: Retried;
 }
 
-/** Work that was begun anew because a job of it came to nothing. */
+/** When retries began (epoch ms) and how many there have been. */
 export interface Retried {
   readonly since: number;
-  /** When the last of them had come to nothing, epoch ms; what an older version noted has none. */
+  /** Time of the last failed attempt, epoch ms. Absent in records from older versions. */
   readonly at?: number;
   readonly times: number;
 }
 
-/** Why there is no answer of a job. `not-begun`: it never got its work, so no tool has run. `gone`: it had its work, and nobody knows what it did. */
+/** Why a job has no outcome. `not-begun`: it never received input, so no tool ran. `gone`: it received input, and its effects are unknown. */
 export type Lost = 'not-begun' | 'timed-out' | 'stopped' | 'gone';
 
 /**
- * What became of a job whose run did not hear it: ended by the next holder of the lease, or by a later round of its own. The line tells it
- * the next time it reports, and reads the stack's state back. Never a value.
+ * The result of a job that its run never collected, found by the next lease holder or a later round. The line includes it in its next report
+ * and rereads the stack's state. Contains no attribute values.
  */
 export interface LeftJob {
   readonly run: string;
   readonly token: string;
-  /** When it was found, epoch ms. */
+  /** When the job was found, epoch ms. */
   readonly at: number;
   readonly did: 'applied' | 'planned' | 'failed' | Exclude<Lost, 'not-begun'>;
   readonly cause?: ToolFailureCause;
-  /** It could not save its state, which is kept with its run. */
+  /** The tool could not save its state. A copy is stored with the job's run. */
   readonly unsavedState?: true;
   readonly state?: StateMark;
-  /** Addresses of what it did and did not do, where it broke off and said so; as many as {@link firstTold} lets through, as of what it made. */
+  /** Addresses of completed and remaining changes, limited by {@link truncateAddresses}. */
   readonly done?: readonly string[];
   readonly notDone?: readonly string[];
-  /** Addresses of what it made, or half made, as far as that is known. */
+  /** Addresses of resources that the job created or may have partly created. */
   readonly made?: readonly string[];
 }
 
-/** A ledger item has room for so many addresses beside what it holds, and for so many characters of them: a key may be a whole document. */
+/** Keeps a ledger item within its size limit. Length is bounded too, because an instance key can be a whole document. */
 const [mostTold, mostCharacters] = [200, 32 * 1024];
 
-/** The first of the addresses that a job told: as many as a ledger item has room for. */
+/** Returns as many leading addresses as fit in a ledger item. */
 export function firstTold(addresses: readonly string[]): string[] {
   let room = mostCharacters;
   const first: string[] = [];
@@ -78,6 +81,6 @@ export function firstTold(addresses: readonly string[]): string[] {
   return first;
 }
 
-/** Whether a job may still be at work under this record. */
+/** Whether the recorded job may still be running. */
 // mutation-point: tool-job.is-open
 export const isOpen = (record: ToolRecord | undefined): record is ToolRecord => record !== undefined && record.ended === undefined;

@@ -2,18 +2,17 @@ import type { DriftFields } from '../drift/record.ts';
 import type { Scalar } from '../plan/types.ts';
 import type { Fingerprint } from '../secrets/fingerprint.ts';
 
-/** The programs that a stack is made with. */
 export type Tool = 'terraform' | 'tofu' | 'terragrunt' | 'pulumi';
 
-/** Where a stack lies, as its line names it: what its identity and its ledger entry are made of. Never a secret. */
+/** A stack's location, which determines its identity and ledger entry. Contains no secrets. */
 export interface StackRoot {
-  /** Folder of the root module or project, from the root of the repository; `.` is the repository itself. */
+  /** Folder of the root module or project, relative to the repository root (`.`). */
   readonly path: string;
-  /** Terraform's workspace, or Pulumi's stack. Absent: `default` of Terraform. */
+  /** The Terraform workspace or Pulumi stack. Defaults to Terraform's `default` workspace. */
   readonly stack?: string;
-  /** Files with values of variables, from `path`. */
+  /** Variable files, relative to `path`. */
   readonly varFiles: readonly string[];
-  /** Digest of the backend settings that select the state. Absent: the root's own backend block does. */
+  /** Digest of the backend settings that select the state. Absent if the root's backend block alone selects it. */
   readonly backend?: string;
 }
 
@@ -25,40 +24,39 @@ export type StructuredVariables = Readonly<Record<string, { readonly secrets: re
 
 export const toolWarnings = ['STATE_NOT_LOCKED', 'WORKSPACE_KEPT', 'TOOL_WARNING'] as const;
 
-/** Something that did not stop the job. The message is ours and holds no tool output. */
+/** A non-fatal problem. The message never contains tool output. */
 export interface ToolWarning {
   readonly code: (typeof toolWarnings)[number];
   readonly message: string;
 }
 
-/** An encrypted object of the bucket, and the key (AES-256, base64) that opens it: the key goes where the reader is known, never beside the object. */
+/** An encrypted bucket object and its AES-256 key in base64. Never store the key unencrypted in the bucket. */
 export interface SealedObject {
   readonly object: string;
   readonly key: string;
-  /** SHA-256, hex, of what is inside. */
+  /** Hex SHA-256 of the plaintext. */
   readonly sha256: string;
 }
 
 /**
- * All that a tool job is told, sealed to the one process that has asked for it. Nothing but `environment` (with a `PATH`, `HOME` and `TMPDIR`
- * of the job's own) is in the tool's environment.
- *
- * `plan`: what an apply would do, with the plan saved. `apply`: exactly the saved plan. `plan-and-apply`: where nobody is asked, both in one job.
- * `destroys`: of the whole stack.
+ * A tool job's complete input, encrypted for the process that claimed the mailbox. The tool sees only `environment` plus the job's `PATH`,
+ * `HOME` and `TMPDIR`.
+ * `plan` saves a plan, `apply` applies a saved plan, and `plan-and-apply` does both in one job. `destroys` makes it a destroy of the whole
+ * stack.
  */
 export interface ToolWork {
   readonly format: 1;
   readonly do: 'plan' | 'apply' | 'plan-and-apply';
   readonly destroys?: true;
   readonly tool: Tool;
-  /** Exact, as `1.11.4`; absent: whatever is there, at or above the least that this version of Lockkeeper works with. */
+  /** An exact version, such as `1.11.4`. If absent, any supported version is accepted. */
   readonly version?: string;
   readonly root: StackRoot;
   /** The commit's files, as a gzipped tar. */
   readonly source: SealedObject;
   /** Values of the tool's variables (Terraform), or of its configuration (Pulumi). */
   readonly variables: Readonly<Record<string, Scalar>>;
-  /** Which of those are secret. */
+  /** Names of the secret variables. */
   readonly secretVariables: readonly string[];
   readonly structured?: StructuredVariables;
   readonly backendConfig?: BackendConfig;
@@ -67,56 +65,56 @@ export interface ToolWork {
   /** No later job will apply this plan, so it need not be saved. */
   readonly discardsPlan?: true;
   readonly environment: Readonly<Record<string, string>>;
-  /** Texts that must not come out in anything, whatever prints them. */
+  /** Secrets to mask in all output. */
   readonly mask: readonly string[];
-  /** Take the tool's own lock. A scan takes none. */
+  /** Whether to lock the state. Drift scans do not. */
   readonly lock: boolean;
-  /** Whether drift is looked for beside the plan (Pulumi: a refresh of its own; Terraform's plan tells it by itself). */
+  /** Whether to check for drift. Pulumi needs a separate refresh; a Terraform plan always includes it. */
   readonly drift: boolean;
-  /** Drift is to be put back: where the job's own check finds some, Pulumi plans and updates with `--refresh` (R2.24). Terraform does so anyway. */
+  /** Revert drift: if the job finds any, Pulumi plans and updates with `--refresh`. Terraform always reverts drift. */
   readonly refresh?: true;
-  /** Attributes whose values may be shown, as policy's `show` lists them: `<type>#<path>`. */
+  /** The policy's `show` patterns (`<type>#<path>`) for attributes whose values may be published. */
   readonly show: readonly string[];
   /** Render the complete diff of the plan. */
   readonly diff?: true;
-  /** Key of this stack's fingerprints, derived from the stack's own: id and base64. */
+  /** Id and base64 key for this stack's fingerprints, derived from the installation's key. */
   readonly fingerprintKey: { readonly id: string; readonly key: string };
   /**
-   * What was approved. Of an `apply`: exactly that saved plan, made of that state. Of a `plan-and-apply`, without a saved plan: the fresh plan is
-   * applied where every change of it is among these, else nothing is (`not-approved`).
+   * For `apply`: the approved plan and the state it was based on. For `plan-and-apply`: the changes that the fresh plan may contain; any other
+   * fails the job with `not-approved`.
    */
   readonly approved?: { readonly plan?: SealedObject; readonly state?: StateMark; readonly changes: readonly StackChange[] };
-  /** Of a destroy: nothing goes where a fresh plan would touch anything but these addresses (`not-approved`). */
+  /** For a destroy: the addresses it may delete. Any other fails the job with `not-approved`. */
   readonly only?: readonly string[];
-  /** How long the tool may run, ms; the job ends it and tells what it did. */
+  /** After this time the job interrupts the tool and reports its progress. */
   readonly timeoutMs: number;
 }
 
-/** Which state a plan was made against: compared before an apply is sent, so that the usual stale plan costs none. */
+/** Identifies the state that a plan was based on, so that a stale plan is detected before the apply. */
 export interface StateMark {
   readonly lineage: string;
   readonly serial: number;
 }
 
-/** What the tool would do to, or did with, one resource. `none` with `previousAddress`: moved. */
+/** A planned or completed action on a resource. `none` with `previousAddress` is a move. */
 export type StackAction = 'none' | 'read' | 'create' | 'update' | 'delete' | 'import' | 'forget';
 
 export interface StackChange {
-  /** The tool's own address or URN; a deposed object's with its key, as the drift record writes it. */
+  /** The resource address or URN, including the key of a deposed object. */
   readonly address: string;
   readonly type: string;
-  /** In the order in which the tool does them: `['delete', 'create']` and `['create', 'delete']` are two replacements. */
+  /** In execution order, which distinguishes `['delete', 'create']` from `['create', 'delete']`. */
   readonly actions: readonly StackAction[];
   readonly previousAddress?: string;
-  /** What changes, sorted; those that force a replacement are in both lists. */
+  /** Changed attribute paths, sorted. Includes `replacePaths`. */
   readonly paths: readonly string[];
   readonly replacePaths?: readonly string[];
-  /** Keyed fingerprints of the whole resource before and after: what the plan leaves to the provider counts as unknown, not as a value. */
+  /** Keyed fingerprints of the whole resource before and after. Values computed by the provider count as unknown. */
   readonly before?: Fingerprint;
   readonly after?: Fingerprint;
-  /** It does nothing but put back what the same look found edited outside, or gone, as it was recorded: where the tool's plan tells that. */
+  /** The change only reverts drift that the same plan detected. */
   readonly putsBack?: true;
-  /** Values of attributes that policy lists, as people may see them. */
+  /** Attribute values that the policy allows to be published. */
   readonly shown?: readonly { readonly path: string; readonly before?: unknown; readonly after?: unknown }[];
   /** Changed attributes without a value to show: `sensitive`, `unknown` until the apply, or else not listed by policy. */
   readonly withheld?: readonly { readonly path: string; readonly sensitive?: true; readonly unknown?: true }[];
@@ -129,36 +127,35 @@ export interface StackOutput {
   readonly structured?: true;
 }
 
-/** Of a tool's message only this is shown; its text stays in an encrypted object. */
+/** The publishable part of a tool diagnostic. The full text is only in the encrypted tool output. */
 export interface Diagnostic {
   readonly severity: 'error' | 'warning';
-  /** What kind of failure, in our words, from a closed list where we know it; else `failed`. */
+  /** Lockkeeper's classification of the error, or `failed` if unrecognized. */
   readonly kind: string;
   readonly address?: string;
   readonly path?: string;
   /** The tool's summary, if it is one of a fixed list that cannot hold a value. */
   readonly title?: string;
-  /** In a job's answer, relative to the repository. */
+  /** Relative to the repository once it is in a job's outcome. */
   readonly file?: string;
   readonly line?: number;
 }
 
-/** Why a tool job did not do what it was asked for. */
 export type ToolFailureCause =
-  | 'state-moved' // the approved plan is of a state that is no more: nothing was written
-  | 'not-approved' // what a fresh plan would do is not among what was approved, or may go: nothing was written
+  | 'state-moved' // the state changed after the plan; nothing was written
+  | 'not-approved' // a fresh plan has unapproved changes or deletions; nothing was written
   | 'plan-altered' // the saved plan is not the approved one
-  | 'busy' // somebody else has the tool's lock
+  | 'busy' // another operation holds the state lock
   | 'tool-missing'
   | 'tool-too-old'
   | 'wrong-version'
-  | 'source-unusable' // no such folder, no root module in it, a link that leads out of it
-  | 'no-backend' // the state would go away with the job
-  | 'output-missing' // the plan cannot give an output that the line names
+  | 'source-unusable' // missing folder, no root module, or a link out of the checkout
+  | 'no-backend' // the state would be lost when the job ends
+  | 'output-missing' // the stack lacks an output that the line names
   | 'init-failed'
   | 'plan-failed'
   | 'apply-failed'
-  | 'not-understood' // an action or a document that this version does not know
+  | 'not-understood' // unsupported action or unparseable output
   | 'output-too-large'
   | 'timed-out'
   | 'stopped';
@@ -166,19 +163,19 @@ export type ToolFailureCause =
 export interface ToolFailure {
   readonly did: 'failed';
   readonly cause: ToolFailureCause;
-  /** One sentence in our words, without a value. */
+  /** Written by Lockkeeper. Never contains attribute values. */
   readonly message: string;
   readonly diagnostics: readonly Diagnostic[];
-  /** Of `busy`: who has it, since when (ISO 8601) and under which id, where the tool says so. */
+  /** For `busy`: the lock's holder, creation time (ISO 8601) and id, if the tool reports them. */
   readonly lock?: { readonly who?: string; readonly since?: string; readonly id?: string; readonly operation?: string };
-  /** Of an apply that broke off: what was done and what was not, by address, read back from the state. */
+  /** For a partial apply: addresses of completed and remaining changes, according to the state. */
   readonly done?: readonly string[];
   readonly notDone?: readonly string[];
   /** The state that the tool could not save to its backend, gzipped and base64-encoded. Unmasked. */
   readonly unsavedState?: string;
-  /** What was planned before it failed. */
+  /** The plan, if planning finished before the failure. */
   readonly planned?: StackPlan;
-  /** Of a plan that failed: what the state records all the same (`fellBackFrom: plan`). */
+  /** For a failed plan: the resources in the state, as drift records with `fellBackFrom`. */
   readonly drift?: readonly DriftFields[];
   readonly state?: StateMark;
 }
@@ -187,7 +184,7 @@ export interface StackPlan {
   /** The complete diff as text, masked. Only for those who may read tool output. */
   readonly diff?: string;
   readonly changes: readonly StackChange[];
-  /** Everything that the look for drift came to, as drift records of whatever status: `drifted` and `missing` are what was edited outside. */
+  /** Drift records of every status. `drifted` and `missing` mean changed outside Lockkeeper. */
   readonly drift: readonly DriftFields[];
   readonly state?: StateMark;
   /** The saved plan, base64, and its SHA-256, hex. Absent where the tool saves none. */
@@ -197,9 +194,9 @@ export interface StackPlan {
   readonly version: string;
 }
 
-/** What a tool job puts into its mailbox at its end, sealed to who asked. */
+/** The result that a tool job writes to its mailbox, encrypted for the worker. */
 export type ToolOutcome = {
-  readonly format: 1 /** The tool's own words, masked, for the encrypted object that a person with access reads. */;
+  readonly format: 1 /** Masked tool output, stored encrypted for authorized users. */;
   readonly words: string;
   readonly warnings?: readonly ToolWarning[];
 } & (
@@ -207,13 +204,13 @@ export type ToolOutcome = {
   | {
       readonly did: 'applied';
       readonly plan?: StackPlan;
-      /** What the tool reports to have done. */
+      /** The changes that were applied. */
       readonly changes: readonly StackChange[];
-      /** Addresses where that is not what was approved: told loudly. */
+      /** Addresses where the result differs from the approved plan. */
       readonly differs: readonly string[];
       readonly outputs: Readonly<Record<string, StackOutput>>;
       readonly state?: StateMark;
-      /** What is managed now, by address. */
+      /** Addresses of all resources now in the state. */
       readonly resources: readonly string[];
     }
   | ToolFailure

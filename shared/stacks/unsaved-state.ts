@@ -9,14 +9,12 @@ import { type Keeping, keepForPeople } from './kept-object.ts';
 import type { ToolRecord } from './tool-record.ts';
 import type { SealedObject } from './tool-work.ts';
 
-/** What to do about a state that could not be saved. */
 export const unsavedStateAdvice = (run: string, line: string): string =>
   `Before you apply again, retrieve the state and push it to the backend: \`lockkeeper unsaved-state ${run.slice(0, 12)} ${line} --output errored.tfstate\`.`;
 
 /**
- * Copies a state that the tool could not save out of the job's short-lived answer. Call it before the job is recorded as ended; it can be repeated.
- * States have a bucket prefix of their own because, unlike tool output, they are not masked.
- *
+ * Copies a state that the tool could not save out of the job's short-lived outcome. Idempotent; call it before recording the job as ended.
+ * States have their own bucket prefix because, unlike tool output, they are unmasked.
  * @throws LockkeeperError STORE_UNREACHABLE.
  */
 export async function keepUnsavedState(
@@ -33,7 +31,7 @@ export async function keepUnsavedState(
   await write(world, key, { put: { format: 1, sealed, started, ttl: Math.floor(world.clock.now() / 1000) + runLifetime } }, absent);
 }
 
-/** What opens the newest unsaved state of a line in a run. The object holds it gzipped. */
+/** Returns a reference to the newest unsaved state of a line in a run. The content is gzipped. */
 export async function findUnsavedState(table: Table, run: string, line: string): Promise<SealedObject | undefined> {
   const items = await table.query(runPartition(run), unsavedStatePrefix(line));
   return items.toSorted((one, other) => Number(other['started']) - Number(one['started']))[0]?.['sealed'] as SealedObject | undefined;

@@ -1,12 +1,11 @@
 import type { Tool } from './tool-work.ts';
 
-/** The least version of each tool that this version of Lockkeeper works with. */
 export const leastVersions: Readonly<Record<Tool, string>> = { terraform: '1.5.0', tofu: '1.6.0', terragrunt: '0.88.0', pulumi: '3.229.0' };
 
-/** What is there in place of what is needed: below the least, not the one that the line pins, or nothing that is a version. */
+/** `too-old`: below the minimum. `wrong`: not the pinned version. `unknown`: not parseable. */
 export type VersionFault = 'too-old' | 'wrong' | 'unknown';
 
-/** Undefined: that version may be used. @param pinned the only one that may. */
+/** Returns undefined if the installed version is acceptable. */
 export function versionFault(tool: Tool, found: string | undefined, pinned: string | undefined): VersionFault | undefined {
   const [there, least] = [numbersOf(found ?? ''), numbersOf(leastVersions[tool])];
   if (there === undefined || least === undefined) return 'unknown';
@@ -16,7 +15,7 @@ export function versionFault(tool: Tool, found: string | undefined, pinned: stri
 
 export const isAtLeast = (version: string, least: string): boolean => !isBefore(numbersOf(version) ?? [0], numbersOf(least) ?? []);
 
-/** Major, minor, patch. What stands behind them counts for nothing: a candidate of a release is taken for it. */
+/** Parses major, minor and patch. Suffixes are ignored, so a release candidate counts as the release. */
 function numbersOf(version: string): readonly number[] | undefined {
   const parts = /^v?(\d{1,6})\.(\d{1,6})\.(\d{1,6})(?:[-+].*)?$/.exec(version);
   return parts?.slice(1).map(Number);

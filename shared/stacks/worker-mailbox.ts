@@ -6,13 +6,13 @@ import { cancel, closedLetter, hello, input, letterKey, letterSeal, type Mailbox
 import { outcomeOf } from './outcome-schema.ts';
 import type { ToolOutcome, ToolWork } from './tool-work.ts';
 
-/** The end of a mailbox at which the line's workers are, and whoever ends the job. They hold the stack's key and nothing else. */
+/** Dependencies for the worker's side of a mailbox. Workers need only the installation's key. */
 export interface WorkerEnd {
   readonly objects: Pick<Objects, 'get' | 'put'>;
   readonly keys: { readonly sealing: SealingKey };
 }
 
-/** A letter as its schema has it. Undefined for what is none: the job's own program wrote it, or what ran beside that. */
+/** Returns undefined for an invalid message, which untrusted code in the job may have written. */
 function parsed<T extends z.ZodType>(schema: T, body: string): z.infer<T> | undefined {
   try {
     return schema.safeParse(JSON.parse(body)).data;
@@ -22,8 +22,8 @@ function parsed<T extends z.ZodType>(schema: T, body: string): z.infer<T> | unde
 }
 
 /**
- * Who has this token: the runner's id of its process and the process's key, both empty where it says what is no hello; `closed`: nobody, ever.
- * Undefined: nobody yet.
+ * Returns the id and public key of the process that claimed the token (both empty if `hello` is invalid), `closed` if none may claim it, or
+ * undefined if none has yet.
  */
 export async function readHello({ objects }: WorkerEnd, box: Mailbox): Promise<{ readonly job: string; readonly key: string } | 'closed' | undefined> {
   const found = await objects.get(letterKey(box, 'hello'));
@@ -32,7 +32,7 @@ export async function readHello({ objects }: WorkerEnd, box: Mailbox): Promise<{
   return 'closed' in letter ? 'closed' : letter;
 }
 
-/** Hands the work over to the process that said hello. It is decided once: what lies there already stands, be it the work or "closed". */
+/** Encrypts the work for the process that sent `hello`. Does nothing if the input is already written or closed. */
 export async function handOver({ objects, keys }: WorkerEnd, box: Mailbox, to: { readonly key: string }, work: ToolWork): Promise<void> {
   const own = workerKey(keys.sealing, box.token);
   const place = letterKey(box, 'input');
@@ -44,7 +44,7 @@ export async function handOver({ objects, keys }: WorkerEnd, box: Mailbox, to: {
   await objects.put(place, JSON.stringify({ format: 1, key: publicKeyOf(own), sealed }), { ifAbsent: true });
 }
 
-/** Whether the process has its work. `closed`: it never will. */
+/** `closed` means that the job will never receive work. */
 export async function readInput({ objects }: WorkerEnd, box: Mailbox): Promise<'given' | 'closed' | undefined> {
   const found = await objects.get(letterKey(box, 'input'));
   if (!found) return undefined;
@@ -52,12 +52,12 @@ export async function readInput({ objects }: WorkerEnd, box: Mailbox): Promise<'
   return letter && 'closed' in letter ? 'closed' : 'given';
 }
 
-/** Closes a letter unless it is there, and says what stands there now. */
+/** Marks a slot as closed, unless it is already written. */
 export async function closeLetter({ objects }: WorkerEnd, box: Mailbox, letter: 'hello' | 'input'): Promise<void> {
   await objects.put(letterKey(box, letter), closedLetter, { ifAbsent: true });
 }
 
-/** Asks the job to end its tool. Returns since when it has been asked, epoch ms. */
+/** Asks the job to stop its tool. Returns the time of the first request, epoch ms. */
 export async function askForEnd({ objects }: WorkerEnd, box: Mailbox, now: number): Promise<number> {
   const put = await objects.put(letterKey(box, 'cancel'), JSON.stringify({ format: 1, at: now }), { ifAbsent: true });
   if (put.stored) return now;
@@ -66,8 +66,8 @@ export async function askForEnd({ objects }: WorkerEnd, box: Mailbox, now: numbe
 }
 
 /**
- * What the job answered, if it has. `unreadable`: what is there is no answer, or is sealed to a key that the stack has no more; whether the job
- * has ended the runner alone can tell, since code of the commit runs beside it.
+ * Returns the job's outcome, if written. `unreadable` means it is invalid or the installation's key has changed. That does not prove the job
+ * has ended, because untrusted code runs in it.
  */
 export async function readResult(end: WorkerEnd, box: Mailbox): Promise<ToolOutcome | 'unreadable' | undefined> {
   const found = await end.objects.get(letterKey(box, 'result'));

@@ -18,13 +18,13 @@ export function checkOut(packed: Uint8Array, source: string, stack: Stack): Sour
   const tree = unpackSource(packed, source);
   const usage = usageOf(tree, stack);
   refuse(usage.gaps);
-  // With gaps more files are read, to be safe. An unrelated gap must not change what counts as running git.
+  // When the checkout has gaps, the usage scan reads extra files. Scan again without gaps so that they do not affect the detection of git commands.
   provideGit(source, tree.commit, tree.gaps.size === 0 ? usage : usageOf({ ...tree, gaps: new Map() }, stack));
   dropWorkspaceChoice(tree, source, stack);
   return tree;
 }
 
-/** By hand, a committed `.terraform/environment` selects a workspace. The ledger knows a stack by its line's workspace, so the line has to say it. */
+/** A committed `.terraform/environment` would select a workspace. The ledger identifies a stack by its line's workspace, so only the line may set it. */
 function dropWorkspaceChoice(tree: SourceTree, source: string, { root, environment, destroys }: Stack): void {
   const file = tree.files.get(resolved(tree, '.', `${root.path}/.terraform/environment`) ?? '');
   if (file === undefined) return;
@@ -52,7 +52,7 @@ function refuse([gap, ...others]: Iterable<Gap>): void {
 
 const gapMessage = ({ path, reason }: Gap): string => `The stack uses ${path.slice(0, 500)}, which is ${reason.slice(0, 1000)}`.replace(/\p{Cc}/gu, '?');
 
-/** Adds the cause to a failure if the tool's output shows that it ran into a gap, by a path that its text did not show. */
+/** Adds an explanation to a failure if the tool output shows that the tool hit an unavailable path that static analysis missed. */
 export function withGapNamed(error: unknown, { gaps }: SourceTree, output: string): unknown {
   if (!(error instanceof ToolFailed) || !/too\s+many\s+(?:levels\s+of\s+symbolic\s+)?links|ELOOP|failed to stat/i.test(output)) return error;
   const all = [...gaps.values()];

@@ -10,9 +10,8 @@ const needsHistory =
 const readsGitFolder = /\b(?:file\w*|readFile\w*|open)\((?:[^()\n]*[ /])?\.git\/|\bdata git_(?:repository|commit)\b/;
 
 /**
- * A job has no git history. A stack that only asks git for the commit or the top folder gets a `.git` that answers this. Other questions are
- * refused, because scripts tend to turn a failed git command into an empty value.
- *
+ * Jobs have no git history. If a stack only runs git to get the commit or the repository root, this creates a minimal `.git`. Other git
+ * commands are rejected, because scripts often turn a failed command into an empty value.
  * @throws ToolFailed `source-unusable`
  */
 export function provideGit(source: string, commit: string | undefined, { texts }: Usage): void {

@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { type Checkout, type Gap, nameGap } from '../../../shared/platform/checkout/checkout.ts';
 import { TarError, type TarFile } from '../../../shared/platform/tar-file.ts';
 
-/** A checkout by path. The top folder is `.`. */
+/** A checkout indexed by path, with `.` as the root. A gap is a path whose content is unavailable, such as a Git LFS pointer. */
 export interface SourceTree {
   readonly files: Map<string, TarFile>;
   readonly gaps: Map<string, Gap>;
@@ -59,7 +59,7 @@ function addName({ files, folders }: SourceTree, path: string): void {
 /** Linux gives up after this many links. */
 const maxLinks = 40;
 
-/** Where a path leads through links. It stops at the first gap, and the result need not exist. Undefined if it leaves the repository. */
+/** Resolves symbolic links in a path, stopping at the first gap. The result need not exist. Returns undefined if the path leaves the repository. */
 export function resolved({ files, gaps }: SourceTree, from: string, path: string): string | undefined {
   const steps = path.split('/');
   let [at, links] = [from, 0];
@@ -76,7 +76,7 @@ export function resolved({ files, gaps }: SourceTree, from: string, path: string
 /** A folder and those above it, nearest first. */
 export const foldersUp = (folder: string): string[] => (folder === '.' ? ['.'] : [folder, ...foldersUp(posix.dirname(folder))]);
 
-/** What a pattern with `*` and `**` matches, and the gaps that might hide a match. */
+/** Returns the paths that match a glob with `*` and `**`, plus any gaps that might hide a match. */
 export function matching(tree: SourceTree, from: string, pattern: string): string[] {
   const steps = pattern.split('/').filter((step) => step !== '');
   const inside = (folder: string, name: RegExp): string[] =>

@@ -6,7 +6,7 @@ import { foldersUp, matching, resolved, type SourceTree } from './tree.ts';
 
 export type Stack = Pick<ToolWork, 'tool' | 'root' | 'variables' | 'backendConfig' | 'environment' | 'destroys'>;
 
-/** What a stack uses of a checkout, as far as its text shows. */
+/** The parts of a checkout that a stack uses, according to static analysis. */
 export interface Usage {
   readonly gaps: Set<Gap>;
   /** The text of its configuration and scripts by path, without comments. */
@@ -37,7 +37,7 @@ export function usageOf(tree: SourceTree, { tool, root: line, variables, backend
   if (tool === 'pulumi') useProgram(walk);
   else useRoot(walk, line.varFiles);
   follow(walk, `${JSON.stringify([variables, backendConfig, environment], undefined, 1)}\n${extraText}`, [root]);
-  // These calls answer "nothing" for a folder that is missing, so any word might be their argument.
+  // These calls return an empty list for a missing folder instead of failing, so treat every bare word as a possible folder name.
   const listsFolders = [...walk.texts.values()].some((text) => /\bfileset\(\s*(?!path\.|"(?:[^$]|\$\{path\.))\S|readdir|listdir|\bglob|\bwalk\(/i.test(text));
   if (listsFolders) for (const path of walk.named) usePath(walk, path);
   return walk;
@@ -68,7 +68,7 @@ function useModule(walk: Walk, folder: string): void {
   follow(walk, texts.join('\n'), [folder, walk.root]);
 }
 
-/** A program may open anything in its folder. At the top of the repository that would be everything, so there only what its code names counts. */
+/** A Pulumi program may open any file in its folder. For a program at the repository root, only paths mentioned in its code count. */
 function useProgram(walk: Walk): void {
   if (walk.root !== '.') usePath(walk, walk.root);
   for (const path of walk.tree.gaps.size === 0 ? [] : matching(walk.tree, walk.root, '**'))
@@ -109,7 +109,7 @@ function useAs(walk: Walk, path: string, kind: Reference['kind']): void {
   else usePath(walk, path);
 }
 
-/** A file, or a folder with everything in it. */
+/** Marks a file, or a folder and all its contents, as used. */
 function usePath(walk: Walk, path: string): void {
   if (walk.tree.gaps.size === 0 || walk.used.has(path) || isGap(walk, path)) return;
   walk.used.add(path);

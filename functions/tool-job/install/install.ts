@@ -8,7 +8,7 @@ import { type Release, type ReleaseSites, releaseOf, releaseSites, usualVersions
 import { fileInZip } from './zip.ts';
 
 export interface InstallOptions {
-  /** Private to the job, and removed with it: nothing is kept for the next. */
+  /** The job's private folder. Downloads are not cached between jobs. */
   readonly folder: string;
   readonly ending: AbortSignal;
   readonly sites?: ReleaseSites;
@@ -17,14 +17,12 @@ export interface InstallOptions {
 
 const mostBytes = 512 * 1024 * 1024;
 const attempts = 3;
-/** Of one request with its answer, ms. */
 const longest = 180_000;
 
 /**
- * Fetches a tool from its own release site and unpacks it, if it is what the site's list of checksums says. Who signed that list is not looked at: it
- * is believed because of where it comes from, over TLS.
- *
- * @returns the folder it lies in, for the `PATH`.
+ * Downloads a tool from its official release site, verifies its checksum and unpacks it. The signature of the checksum list is not verified;
+ * the list is trusted because it is fetched from that site over TLS.
+ * @returns the folder to add to `PATH`.
  * @throws ToolFailed `tool-missing`
  */
 export async function installTool(
@@ -48,7 +46,7 @@ export async function installTool(
   }
 }
 
-/** `<sha-256>  <name>` a line. */
+/** Each line of the list has the form `<sha-256> <name>`. */
 function checksumIn(list: string, name: string): string | undefined {
   const line = list
     .split('\n')
@@ -79,7 +77,7 @@ async function bytesOf(address: string, what: string, ending: AbortSignal, pause
   }
 }
 
-/** A site may lead to another, but never to one that is not encrypted. */
+/** Follows redirects, but rejects one that ends at a plain HTTP URL. */
 async function once(address: string, ending: AbortSignal): Promise<Buffer | { readonly why: string; readonly again: boolean }> {
   try {
     const answer = await fetch(address, { signal: AbortSignal.any([ending, AbortSignal.timeout(longest)]) });

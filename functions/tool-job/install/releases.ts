@@ -1,9 +1,9 @@
 import type { Tool } from '../../../shared/stacks/tool-work.ts';
 
-/** What is fetched where a line pins no version: the newest that Lockkeeper was tried with when it was released. */
+/** Versions installed when none is pinned: the newest that this release of Lockkeeper was tested with. */
 export const usualVersions: Readonly<Record<Tool, string>> = { terraform: '1.11.4', tofu: '1.10.6', terragrunt: '1.0.6', pulumi: '3.259.0' };
 
-/** Addresses of the tools' own release sites. */
+/** Base URLs of the official release sites. */
 export interface ReleaseSites {
   readonly hashicorp: string;
   readonly github: string;
@@ -13,7 +13,7 @@ export const releaseSites: ReleaseSites = { hashicorp: 'https://releases.hashico
 
 /** One release of a tool for Linux on x86. */
 export interface Release {
-  /** Name of the archive, as the list of checksums has it. */
+  /** File name of the archive in the checksum list. */
   readonly name: string;
   readonly archive: string;
   readonly checksums: string;

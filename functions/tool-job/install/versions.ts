@@ -38,9 +38,8 @@ function versionFile(tree: SourceTree, { root }: Work, tool: Tool): VersionFile 
 }
 
 /**
- * What a job installs: the line's tool, and the one that Terragrunt runs. The line's `version` wins over a version file.
- *
- * @param savedPlan the file of the approved plan, if one is applied.
+ * Returns the tools to install: the line's tool and, for Terragrunt, the engine it runs. The line's `version` overrides a version file.
+ * @param savedPlan path of the approved plan, when applying.
  * @throws ToolFailed `wrong-version`, `tool-too-old`
  */
 export function versionsToInstall(tree: SourceTree, work: Work, savedPlan?: string): [Tool, string][] {

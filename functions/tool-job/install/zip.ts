@@ -1,6 +1,6 @@
 import { unzipSync } from 'fflate';
 
-/** One file of a zip archive. @throws Error if the archive cannot be read, or the file is missing or larger than `most` bytes. */
+/** Extracts one file from a zip archive. @throws Error if the archive is unreadable, or the file is missing or larger than `maxBytes`. */
 export function fileInZip(archive: Buffer, name: string, most: number): Buffer {
   let size = 0;
   let body: Uint8Array | undefined;

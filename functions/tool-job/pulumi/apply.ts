@@ -16,18 +16,17 @@ import { stackOf } from './prepare.ts';
 import { exported } from './state.ts';
 
 export interface Updating {
-  /** What was previewed, and is what was approved. */
+  /** The preview, which matches the approved changes. */
   readonly planned: Planned;
-  /** The saved plan that the update keeps to. */
+  /** Path of the saved plan that constrains the update. */
   readonly file?: string;
   readonly refresh: boolean;
-  /** It was previewed just now, in this job, for nobody's approval: it need not be played through once more. */
+  /** Set when this job has just run the preview, so Pulumi need not repeat it. */
   readonly skipPreview: boolean;
 }
 
 /**
- * The update, or the destroy, under the saved plan where there is one. What it did is compared with what was previewed.
- *
+ * Runs `pulumi up` or `pulumi destroy`, with the saved plan if there is one, and compares the result with the preview.
  * @throws ToolFailed `state-moved`, `busy`, `apply-failed`, `timed-out`, `stopped`, `not-understood`
  */
 export async function update(place: Workplace, updating: Updating): Promise<Applied> {
@@ -53,7 +52,7 @@ export async function update(place: Workplace, updating: Updating): Promise<Appl
   };
 }
 
-/** What was not written is no half of anything: a plan that no longer fits is the world having moved. */
+/** If Pulumi rejected the plan before writing anything, reports a stale plan instead of a partial apply. */
 async function updateFailed(place: Workplace, { steps }: Planned, end: ToolEnd, output: UpdateOutput): Promise<ToolFailed> {
   const what = place.work.destroys === true ? 'pulumi destroy' : 'pulumi up';
   const diagnostics = diagnosticsOf(output.said);

@@ -8,37 +8,36 @@ import type { Exited, ToolCall, ToolEnd } from '../run-tool.ts';
 import { ToolFailed } from '../tool-failed.ts';
 import { sourcePosition } from './source-position.ts';
 
-/** What a failed call is told as. */
 export interface Failing {
-  /** The call, as `pulumi preview`. */
+  /** The command, such as `pulumi preview`. */
   readonly what: string;
-  /** The cause where nothing says that it is another one. */
+  /** Used unless the output shows a more specific cause. */
   readonly cause: ToolFailureCause;
-  /** What the tool's events said before it failed. */
+  /** Diagnostic messages that Pulumi emitted before it failed. */
   readonly said?: readonly Said[];
   readonly more?: Pick<ToolFailure, 'done' | 'notDone' | 'planned' | 'drift'>;
 }
 
-/** Runs Pulumi in the stack's folder; what it says to people goes to the words. */
+/** Runs Pulumi in the stack's folder and appends its stderr to the tool output. */
 export async function pulumi(place: Workplace, args: readonly string[], more: Partial<ToolCall> = {}): Promise<ToolEnd> {
   const end = await place.run({ program: 'pulumi', args, ...more, environment: { ...undisturbed, ...more.environment } });
   if (end.end === 'exited' && end.stderr !== '') place.words.say(end.stderr);
   return end;
 }
 
-/** Words for the encrypted object that a person with access reads. */
+/** Appends a Pulumi diagnostic to the tool output. */
 export const heard =
   ({ words }: Workplace) =>
   ({ severity, message }: Said): void =>
     words.say(`${severity}: ${message.trimEnd()}`);
 
-/** @throws ToolFailed for every end but an exit of 0. */
+/** @throws ToolFailed unless the command exited with status 0. */
 export function succeeded(place: Workplace, end: ToolEnd, failing: Failing): Exited {
   if (end.end === 'exited' && end.exit === 0) return end;
   throw callFailed(place, end, failing);
 }
 
-/** Why a call did not do what it was for. */
+/** Builds the error for a failed Pulumi command. */
 export function callFailed(place: Workplace, end: ToolEnd, { what, cause, said = [], more = {} }: Failing): ToolFailed {
   const told = diagnosticsOf(said, (text) => sourcePosition(place, text));
   if (end.end === 'missing') return new ToolFailed({ cause: 'tool-missing', message: 'There is no pulumi where the stack is planned and applied.' });
@@ -63,7 +62,7 @@ export function callFailed(place: Workplace, end: ToolEnd, { what, cause, said =
 const masked = (place: Workplace, lock: ToolFailure['lock']): NonNullable<ToolFailure['lock']> =>
   Object.fromEntries(Object.entries(lock ?? {}).map(([name, text]) => [name, place.words.mask(text)]));
 
-/** What cannot be read is not gone by. @throws ToolFailed `not-understood`. */
+/** @throws ToolFailed `not-understood` if `read` cannot parse the command's output. */
 export function understood<T>(what: string, read: () => T): T {
   try {
     return read();

@@ -12,14 +12,13 @@ import type { Workplace } from '../driver.ts';
 import { callFailed, pulumi } from './call.ts';
 import { stackOf } from './prepare.ts';
 
-/** More single reads than this take longer than they are worth: the rest stays unobserved. */
+/** Limit on single-resource refreshes, which are slow. Further resources stay `not-observed`. */
 const mostTargets = 25;
 
 /**
- * What is live beside what is recorded (R2.11): right after the preview, in the same job and within its time (R2.8). A resource whose read
- * fails holds back only itself: those the read did not come to are read one by one (R3.22).
- *
- * @returns undefined where the read says nothing that can be gone by.
+ * Compares live resources with the state, within the job's time limit. One failing resource aborts a refresh, so the resources it did not
+ * reach are then refreshed one by one.
+ * @returns undefined if the refresh output is unusable.
  * @throws ToolFailed `timed-out`, `stopped`
  */
 export async function liveDrift(place: Workplace): Promise<readonly DriftRecord[] | undefined> {
@@ -35,7 +34,7 @@ export async function liveDrift(place: Workplace): Promise<readonly DriftRecord[
   return [...records.values()];
 }
 
-/** What somebody complained of failed by itself; what was not reached may be in order. */
+/** Only resources that the refresh did not reach are worth retrying. The others failed with their own error. */
 const isMissed = ({ status, unobserved }: DriftRecord): boolean => status === 'not-observed' && unobserved?.reason === 'not-reached';
 
 async function refreshed(place: Workplace, args: readonly string[]): Promise<readonly DriftRecord[] | undefined> {
@@ -62,7 +61,7 @@ function contextOf({ work, began }: Workplace): ReaderContext {
   };
 }
 
-/** What the state records, where nothing that is live could be looked at (R3.23): nobody says that it is in sync. */
+/** Fallback when live resources cannot be read: lists the state's resources as `recorded`, never as in sync. */
 export function recordedDrift(place: Workplace, state: Exported): readonly DriftRecord[] {
   const findings = managedIn(state).flatMap((urn): Finding[] => {
     const type = urnParts(urn)?.type;

@@ -18,8 +18,8 @@ interface Looked {
 }
 
 /**
- * Marks what does nothing but put drift back: what the preview says only when it is told to refresh, of what was edited outside or is gone. What
- * deletes or replaces is more than that.
+ * Marks changes that only revert drift: creates and updates of drifted or missing resources that appear only in a refreshing preview. Deletes
+ * and replacements never qualify.
  */
 function puttingBack(asked: readonly StackChange[], drift: readonly DriftRecord[]): (change: StackChange) => StackChange {
   const pending = new Set(asked.map(({ address }) => address));
@@ -32,10 +32,9 @@ function puttingBack(asked: readonly StackChange[], drift: readonly DriftRecord[
 
 const hasStrayed = ({ status }: DriftRecord): boolean => status === 'drifted' || status === 'missing';
 
-/** Pulumi: a stack of one project. */
 export function pulumiDriver(place: Workplace): ToolDriver {
   const { work } = place;
-  /** What this job has planned itself, and how. */
+  /** The plan that this job created, if any. */
   let own: { readonly planned: Planned; readonly refresh: boolean } | undefined;
 
   async function plan(version: string): Promise<StackPlan> {
@@ -47,7 +46,7 @@ export function pulumiDriver(place: Workplace): ToolDriver {
     return { changes: planned.changes, ...(planned.diff ? { diff: planned.diff } : {}), drift, ...savedPlan(planned), outputs: known, version };
   }
 
-  /** The preview, and right after it the look for drift (R2.8). It is put back only where this look found it (R2.24). */
+  /** Runs the preview, then the drift check. Plans a repair only if this check finds drift. */
   async function looked({ drift: looks, ...name }: { readonly drift: boolean; readonly save?: string }): Promise<Looked> {
     const planned = await preview(place, { refresh: false, ...name }).catch(fallenBack);
     if (work.destroys === true || (!looks && work.refresh !== true)) return { planned, drift: [], refresh: false };
@@ -59,8 +58,8 @@ export function pulumiDriver(place: Workplace): ToolDriver {
   }
 
   /**
-   * What is live. Where that cannot be read the work has failed, though its preview has not: nobody may take it for a stack that is in sync
-   * (R2.10, R2.22). What is recorded is told all the same, as that.
+   * Fails the job if live resources cannot be read, even though the preview succeeded, so that the stack is not taken to be in sync. The
+   * failure lists the resources in the state.
    */
   async function driftBeside(planned: Planned): Promise<readonly DriftRecord[]> {
     const live = await liveDrift(place);
@@ -80,7 +79,7 @@ export function pulumiDriver(place: Workplace): ToolDriver {
       throw thrown instanceof ToolFailed ? new ToolFailed({ ...thrown.failure, drift }) : thrown;
     };
 
-  /** Where there is no preview, nothing is looked at (R2.9); what is recorded is told as that (R3.23). */
+  /** After a failed preview, skips the drift check and attaches the state's resources to the error. */
   async function fallenBack(thrown: unknown): Promise<never> {
     if (!(thrown instanceof ToolFailed) || thrown.failure.cause !== 'plan-failed' || !work.drift) throw thrown;
     const state = await exported(place);

@@ -18,19 +18,18 @@ import { callFailed, heard, pulumi, understood } from './call.ts';
 import { stackOf } from './prepare.ts';
 import { hideStateSecrets } from './state.ts';
 
-/** A saved plan holds every input of every resource: beyond this the stack wants splitting. */
+/** A saved plan contains every input of every resource. Larger stacks must be split. */
 const mostPlanBytes = 16 * 1024 * 1024;
 
-/** A preview of what the work asks for, with the plan it saved where it saved one. */
+/** A preview, with the path of its saved plan if there is one. */
 export interface Planned extends Preview {
   readonly file?: string;
   readonly diff?: string;
 }
 
 /**
- * Previews an update, or with `work.destroys` a destroy, which Pulumi saves no plan of.
- *
- * @param refresh what is live counts: what it differs in is put back.
+ * Previews an update, or a destroy if `work.destroys` is set. Pulumi cannot save a destroy plan.
+ * @param refresh compare with live resources, so that the plan reverts drift.
  * @throws ToolFailed `plan-failed`, `busy`, `not-understood`, `output-too-large`, `timed-out`, `stopped`
  */
 export async function preview(place: Workplace, { refresh, save }: { readonly refresh: boolean; readonly save?: string }): Promise<Planned> {
@@ -41,7 +40,7 @@ export async function preview(place: Workplace, { refresh, save }: { readonly re
     return pulumi(place, args, { environment: streaming });
   };
   const first = await call(file);
-  // A release without saved plans: the fresh preview before the update is all there is.
+  // If this Pulumi version cannot save plans, the only safeguard is a fresh preview before the update.
   const savesNone = file === undefined || refusesFlag(first);
   const end = file !== undefined && savesNone ? await call(undefined) : first;
   const what = place.work.destroys === true ? 'pulumi destroy --preview-only' : 'pulumi preview';
@@ -61,7 +60,7 @@ export async function preview(place: Workplace, { refresh, save }: { readonly re
 
 const refusesFlag = (end: ToolEnd): boolean => end.end === 'exited' && end.exit !== 0 && kindOf(end.stderr) === 'unknown-flag';
 
-/** What it wrote, as far as it can be read: a preview that failed may have been cut off in the middle of a word. */
+/** Parses the preview output. Parse errors are ignored for a failed preview, whose output may be truncated. */
 function outputOf(place: Workplace, end: ToolEnd, what: string): PreviewOutput | undefined {
   if (end.end !== 'exited') return undefined;
   const read = (): PreviewOutput => previewOutput(end.stdout);
@@ -84,7 +83,7 @@ function planIn(file: string): Json {
   return parseJson(inputBytes(readFileSync(file)));
 }
 
-/** The saved plan as the outcome carries it. @throws ToolFailed `output-too-large` */
+/** Encodes the saved plan for the job's outcome. @throws ToolFailed `output-too-large` */
 export function savedPlan({ file }: Planned): Pick<StackPlan, 'saved'> {
   if (file === undefined) return {};
   if (statSync(file).size > mostPlanBytes)

@@ -22,16 +22,15 @@ export async function versionOf(place: Workplace): Promise<string> {
   return found ?? '';
 }
 
-/** The stack's name, as Pulumi takes it: `dev`, or with organization and project before it. */
+/** Returns the Pulumi stack name: `dev` or `organization/project/dev`. */
 export function stackOf({ work }: Workplace): string {
   if (work.root.stack === undefined) throw new ToolFailed({ cause: 'source-unusable', message: 'The line names no stack of the project.' });
   return work.root.stack;
 }
 
 /**
- * Packages and plugins of the program, and the configuration of the line in the private copy of the stack's settings. The backend is logged in
- * to by what policy puts into the environment, each time.
- *
+ * Installs packages and plugins, and writes the line's configuration to the job's copy of the stack settings. Backend credentials come from
+ * the environment that the policy defines.
  * @throws ToolFailed `source-unusable`, `init-failed`
  */
 export async function prepare(place: Workplace): Promise<void> {
@@ -45,7 +44,7 @@ export async function prepare(place: Workplace): Promise<void> {
   succeeded(place, installed, { what: 'pulumi install', cause: 'init-failed' });
   for (const [name, value] of Object.entries(work.variables)) {
     const args = configSetArgs(stack, name, work.secretVariables.includes(name) || Boolean(work.structured?.[name]?.secrets?.length));
-    // Pulumi takes one line break from the end.
+    // Pulumi strips one trailing newline.
     succeeded(place, await pulumi(place, args, { input: `${value}\n` }), { what: 'pulumi config set', cause: 'init-failed' });
   }
 }

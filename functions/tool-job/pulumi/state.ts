@@ -10,7 +10,7 @@ import { ToolFailed } from '../tool-failed.ts';
 import { pulumi } from './call.ts';
 import { stackOf } from './prepare.ts';
 
-/** What is recorded; undefined where it cannot be read. It is read back even when the job's time is up. */
+/** Exports the state, even after the job has timed out. Returns undefined if the state cannot be read. */
 export async function exported(place: Workplace): Promise<Exported | undefined> {
   const document = await documentOf(place, false);
   try {
@@ -31,8 +31,8 @@ async function documentOf(place: Workplace, secrets: boolean): Promise<Json | un
 }
 
 /**
- * Hides the secrets that the state alone knows from the words of a failure: a refusal of a saved plan prints the former value of a rotated one,
- * which nobody resolves any more. What cannot be asked for stays as it is.
+ * Masks the state's secrets in the tool output, if they can be read, and rethrows. When Pulumi rejects a saved plan it prints the old value of
+ * a rotated secret, which only the state still contains.
  */
 export async function withSecretsHidden(place: Workplace, thrown: unknown): Promise<never> {
   if (thrown instanceof ToolFailed && thrown.failure.diagnostics.length > 0 && place.work.root.stack !== undefined) await hideStateSecrets(place);

@@ -15,9 +15,9 @@ import { shownPlan } from './plan.ts';
 import { applyVariableFiles } from './variable-files.ts';
 
 /**
- * Exactly this saved plan, if the state is still the one that it was made of (R4.3), and then what it did, read back from the state.
- *
- * @throws ToolFailed `state-moved`, `plan-altered` and `busy`, with nothing written; `apply-failed`, `timed-out`, `stopped`, with what was done and what was not.
+ * Applies the saved plan if the state has not changed since planning, then reads the state to see what was applied.
+ * @throws ToolFailed `state-moved`, `plan-altered` or `busy` if nothing was written; `apply-failed`, `timed-out` or `stopped` with the
+ * completed and remaining changes.
  */
 export async function applyPlan(place: Workplace, calls: Calls, { file, changes, state }: PlanToApply & { readonly file: string }): Promise<Applied> {
   const { tool } = place.work;
@@ -58,7 +58,7 @@ async function runApply({ stream }: Calls, file: string, varFiles: readonly stri
   return did.diagnostics.some(({ summary }) => summary === "Can't set variables when applying a saved plan") ? stream(applyArgs(file)) : did;
 }
 
-/** People have seen what the plan's own job answered, and code of the commit ran beside that one: the file has the last word on what it does. */
+/** Approvers saw the changes that the plan job reported, and that job ran untrusted code. The plan file itself must match those changes. */
 const notAsShown = (unseen: readonly string[]): ToolFailed =>
   new ToolFailed({
     cause: 'plan-altered',
@@ -75,14 +75,14 @@ const stateMoved = (now: StateMark | undefined): ToolFailed =>
 
 const isNoWrite = ({ type, actions }: StackChange): boolean => type === 'output' || actions.every((action) => action === 'read');
 
-/** What the tool says to have finished and the state does not know is named: nobody else will find it. */
+/** Lists changes that the tool reported as finished but that are missing from the state, because they are recorded nowhere else. */
 function brokenOff({ message, diagnostics, ...failure }: ToolFailure, { done, notDone, unrecorded }: DoneAndNot, after: StateMark | undefined): ToolFailed {
   const lost = unrecorded.map((address) => ({ severity: 'error', kind: 'not-recorded', address }) as const);
   const says = lost.length === 0 ? message : `${message} Some finished changes are missing from the state.`;
   return new ToolFailed({ ...failure, message: says, diagnostics: [...lost, ...diagnostics], done, notDone, ...(after === undefined ? {} : { state: after }) });
 }
 
-/** What was written without having been in the plan. The tool promises that there is none. */
+/** Returns resources that were changed but not planned. The tool guarantees that there are none. */
 function beside(changes: readonly StackChange[], finished: ReadonlyMap<string, unknown>): string[] {
   const planned = new Set(changes.flatMap(({ address }) => [address, address.replace(/ \(deposed [0-9a-f]+\)$/, '')]));
   return [...finished.keys()].filter((address) => !planned.has(address));

@@ -5,17 +5,17 @@ import type { Words } from '../words.ts';
 import { diagnosticText, isStale, lockIn, toldOf } from './diagnostics.ts';
 import { diagnosticsInText, eventIn, type ToolDiagnostic } from './events.ts';
 
-/** A call whose output is a stream of events, and what of it counts. */
+/** The result of a command that emits JSON events. */
 export interface Streamed {
   readonly end: ToolEnd;
   readonly diagnostics: readonly ToolDiagnostic[];
-  /** What it reported to have finished, by address. */
+  /** Completed actions by resource address. */
   readonly finished: ReadonlyMap<string, readonly StackAction[]>;
 }
 
 const mostDiagnostics = 1000;
 
-/** Runs the call and takes its events as they come, so that memory stays bounded whatever the tool writes. */
+/** Runs a command and processes its events as they arrive, to bound memory use. */
 export async function streamed(run: (take: (line: string) => void) => Promise<ToolEnd>, words: Words): Promise<Streamed> {
   const diagnostics: ToolDiagnostic[] = [];
   const finished = new Map<string, StackAction[]>();
@@ -35,7 +35,7 @@ export async function streamed(run: (take: (line: string) => void) => Promise<To
   return { end, diagnostics, finished };
 }
 
-/** Why a call did not do what it was for. @param what the call, as `terraform plan`. */
+/** Builds the error for a failed command. @param what the command, such as `terraform plan`. */
 export function callFailed(end: ToolEnd, otherwise: ToolFailureCause, what: string, events: readonly ToolDiagnostic[] = [], words?: Words): ToolFailed {
   const diagnostics = [...events, ...(end.end === 'exited' ? diagnosticsInText(end.stderr) : [])];
   const told = toldOf(diagnostics);

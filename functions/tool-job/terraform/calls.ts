@@ -11,22 +11,21 @@ import { variableFiles } from './variable-files.ts';
 
 export type CallOptions = Pick<ToolCall, 'readsBack' | 'environment'>;
 
-/** How the parts of a job call the tool: in the root's workspace, with the variables that each command needs. */
+/** Runs the tool in the root module's workspace, with the variables that each command needs. */
 export interface Calls {
   /** The tool's data folder, absolute. */
   readonly data: string;
   readonly call: (args: readonly string[], more?: CallOptions) => Promise<ToolEnd>;
-  /** A call whose output is a stream of events. */
+  /** Runs a command that emits JSON events. */
   readonly stream: (args: readonly string[]) => Promise<Streamed>;
-  /**
-   * Lineage and serial of the state; undefined where there is none yet.
-   *
-   * @throws ToolFailed when it cannot be read, with `otherwise` as the cause.
-   */
+  /** Returns the state's lineage and serial, or undefined if there is no state yet. @throws ToolFailed if the state cannot be read. */
   pulled(otherwise: ToolFailureCause): Promise<StateMark | undefined>;
-  /** The same after the end, where it can be read. */
+  /** Like `pullState`, but also runs after an abort and returns undefined on failure. */
   pulledBack(): Promise<StateMark | undefined>;
-  /** What the state holds; undefined where it cannot be read: what happened before is told all the same. @param fellBackFrom the read that failed. */
+  /**
+   * Reads the state. Returns undefined on failure, so that earlier results can still be reported.
+   * @param fellBackFrom the failed read that this one replaces.
+   */
   recorded(fellBackFrom?: string): Promise<StateDocument | undefined>;
 }
 
@@ -62,5 +61,4 @@ export function terraformCalls(place: Workplace, version: string, dataDir: strin
   };
 }
 
-/** Whether a call did what it was for. */
 export const isDone = (end: ToolEnd): end is Extract<ToolEnd, { readonly end: 'exited' }> => end.end === 'exited' && end.exit === 0;

@@ -1,7 +1,7 @@
 import type { Diagnostic, ToolFailure } from '../../../shared/stacks/tool-work.ts';
 import type { ToolDiagnostic } from './events.ts';
 
-/** Kinds by the summaries that Terraform and OpenTofu print, which have not changed since 1.5. What is not known is `failed`. */
+/** Maps Terraform and OpenTofu error summaries, stable since 1.5, to diagnostic kinds. Unknown summaries map to `failed`. */
 const kinds: readonly (readonly [RegExp, string])[] = [
   [/^Error acquiring the state lock/, 'locked'],
   [/^Saved plan is stale/, 'stale-plan'],
@@ -63,7 +63,7 @@ export function diagnosticOf({ summary, detail: _detail, ...rest }: ToolDiagnost
   return { ...rest, kind, ...(titles.has(summary) ? { title: summary } : {}) };
 }
 
-/** A diagnostic as it stands in the tool output. */
+/** Formats a diagnostic for the tool output. */
 export const diagnosticText = ({ severity, summary, detail, address, file, line }: ToolDiagnostic): string =>
   [
     `${severity}: ${summary}`,
@@ -72,7 +72,6 @@ export const diagnosticText = ({ severity, summary, detail, address, file, line 
     detail,
   ].join('\n');
 
-/** As many as a person reads; errors first. */
 const most = 50;
 
 export const toldOf = (diagnostics: readonly ToolDiagnostic[]): Diagnostic[] =>
@@ -80,7 +79,7 @@ export const toldOf = (diagnostics: readonly ToolDiagnostic[]): Diagnostic[] =>
     .slice(0, most)
     .map(diagnosticOf);
 
-/** Who has the tool's lock, when that is what it says. Without the lock's own record it is another failure: the lock could not be asked for. */
+/** Returns the holder of the state lock. A lock error without a "Lock Info" block means that the lock request itself failed, and yields undefined. */
 export function lockIn(diagnostics: readonly ToolDiagnostic[]): ToolFailure['lock'] | undefined {
   const text = diagnostics.find(({ summary, detail }) => summary.startsWith('Error acquiring the state lock') && /^Lock Info:/m.test(detail))?.detail;
   if (text === undefined) return undefined;
@@ -104,7 +103,7 @@ export function lockIn(diagnostics: readonly ToolDiagnostic[]): ToolFailure['loc
   };
 }
 
-/** Go's own form, `2026-11-30 20:13:33.162355 +0000 UTC`. */
+/** Parses Go's time format, such as `2026-11-30 20:13:33.162355 +0000 UTC`. */
 function timeIn(created: string | undefined): string | undefined {
   const parts = /^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d)(?:\.(\d{1,9}))? \+0000 UTC$/.exec(created ?? '');
   return parts === null ? undefined : `${parts[1]}T${parts[2]}.${(parts[3] ?? '').padEnd(3, '0').slice(0, 3)}Z`;

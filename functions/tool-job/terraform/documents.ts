@@ -17,7 +17,7 @@ import type { StackChange, StackPlan } from '../../../shared/stacks/tool-work.ts
 import type { Workplace } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';
 
-/** What `show -json` of a plan comes to. */
+/** Parsed `show -json` output for a plan. */
 export interface PlanDocument {
   readonly json: Json;
   readonly changes: readonly StackChange[];
@@ -39,15 +39,15 @@ export function readPlan(bytes: Uint8Array, place: Workplace): PlanDocument {
 export const diffOf = ({ work, words }: Workplace, json: Json, changes: readonly StackChange[]): Pick<StackPlan, 'diff'> =>
   work.diff ? { diff: fullDiff(changes, valuesOfPlan(json), words.mask) } : {};
 
-/** What `show -json` of a state comes to. */
+/** Parsed `show -json` output for a state. */
 export interface StateDocument {
   readonly json: Json;
-  /** Each as recorded, and not looked at. */
+  /** One record per resource, with status `recorded`: live resources are not read. */
   readonly drift: readonly DriftFields[];
   readonly resources: readonly string[];
 }
 
-/** @param fellBackFrom the read that failed, in whose place this one is. @throws ToolFailed `not-understood` */
+/** @param fellBackFrom the failed read that this one replaces. @throws ToolFailed `not-understood` */
 export function readState(bytes: Uint8Array, place: Workplace, fellBackFrom?: string): StateDocument {
   return understood(() => {
     const json = parseJson(inputBytes(bytes));
@@ -59,7 +59,7 @@ export function readState(bytes: Uint8Array, place: Workplace, fellBackFrom?: st
   });
 }
 
-/** Whose records these are is for whoever knows the line to say; here, it is the stack's folder. */
+/** The job does not know the line's name, so records use the stack's folder as their member. The worker replaces it. */
 function contextOf({ work, began }: Workplace): ReaderContext & { readonly key: NonNullable<ReaderContext['key']> } {
   const { id, key } = work.fingerprintKey;
   const member = work.root.stack === undefined ? work.root.path : `${work.root.path}#${work.root.stack}`;
@@ -72,7 +72,7 @@ function contextOf({ work, began }: Workplace): ReaderContext & { readonly key: 
   };
 }
 
-/** The places are ours, the values the document's: only the former are told. */
+/** Converts parse errors to `ToolFailed`. Messages give positions in the document, never values. */
 function understood<T>(read: () => T): T {
   try {
     return read();

@@ -3,7 +3,7 @@ import { isMap, type Json, memberOf } from '../../../shared/drift/readers/json.t
 import { valueAt } from '../../../shared/drift/readers/paths.ts';
 import type { StackAction } from '../../../shared/stacks/tool-work.ts';
 
-/** What the tool reported, by its own words: secret, but for `severity` and what is read out of the others. */
+/** A raw diagnostic from the tool. Its text may contain secrets. */
 export interface ToolDiagnostic {
   readonly severity: 'error' | 'warning';
   readonly summary: string;
@@ -14,13 +14,13 @@ export interface ToolDiagnostic {
   readonly line?: number;
 }
 
-/** One line of the tool's JSON output ("Machine-Readable UI", 1.x) that a job has a use for. */
+/** A relevant line of Terraform's machine-readable UI output (format 1.x). */
 export type ToolEvent =
   | { readonly event: 'diagnostic'; readonly diagnostic: ToolDiagnostic }
   | { readonly event: 'begun' | 'done' | 'broken'; readonly address: string; readonly action: StackAction }
   | { readonly event: 'said'; readonly message: string };
 
-/** Undefined for a line that is none, as a provider's plain text between them. */
+/** Returns undefined for lines that are not JSON events, such as plain text from a provider. */
 export function eventIn(line: string): ToolEvent | undefined {
   const value = jsonIn(line);
   if (!isMap(value)) return undefined;

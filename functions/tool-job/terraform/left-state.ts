@@ -7,19 +7,18 @@ import type { Workplace } from '../driver.ts';
 import type { Calls } from './calls.ts';
 import { isDone } from './calls.ts';
 
-/** Where the tool leaves a state that it could not save: what it made is recorded nowhere else. */
+/** Terraform writes this file when it cannot save the state. It is then the only record of new resources. */
 const leftState = 'errored.tfstate';
 
-/** Before each attempt, ms: a backend that does not answer mostly does a little later. Who has asked the job to end waits two minutes for its answer. */
+/** Backend outages are usually brief. The total must fit in the two minutes that a worker waits after cancelling a job. */
 const pauses = [0, 5_000, 20_000];
 
-/** A file of that name in the commit is no state of this apply, and must not be pushed as one. */
+/** Removes a committed `errored.tfstate`, so that it is never pushed as the result of this apply. */
 export const removeLeftState = ({ root }: Workplace): void => rmSync(join(root, leftState), { force: true, recursive: true });
 
 /**
- * Saves the state that an apply left behind with `state push`, which refuses if the backend's state has moved.
- *
- * @returns the state if that fails, for the job's answer: the job's folder is about to be deleted.
+ * Uploads `errored.tfstate` with `state push`, which fails if the backend's state has changed.
+ * @returns the state if the push fails, so that the outcome preserves it when the job's folder is deleted.
  */
 export async function pushLeftState({ root, words, sleep, work }: Workplace, { call }: Pick<Calls, 'call'>): Promise<Pick<ToolFailure, 'unsavedState'>> {
   const file = join(root, leftState);

@@ -15,13 +15,13 @@ import { refuseRemoteExecution } from './hcp.ts';
 import type { SavePlan } from './saved-plan.ts';
 import { variableFiles } from './variable-files.ts';
 
-/** A saved plan has its configuration and its state in it: beyond this the stack wants splitting. */
+/** A saved plan contains the configuration and the state. Larger stacks must be split. */
 const mostPlanBytes = 16 * 1024 * 1024;
 
-/** @throws ToolFailed `plan-failed`, with what is recorded all the same, `busy`, `not-understood`, `output-too-large`, `timed-out`, `stopped` */
+/** @throws ToolFailed `plan-failed` (with the state's resources attached), `busy`, `not-understood`, `output-too-large`, `timed-out`, `stopped` */
 export async function makePlan(place: Workplace, calls: Calls, file: string, version: string, save?: SavePlan): Promise<StackPlan> {
   const { work } = place;
-  // Read before the plan is made: should it move meanwhile, the plan counts as the older one, which is the safe side.
+  // Read the serial before planning. If the state changes during the plan, the plan then counts as stale.
   const state = await calls.pulled('plan-failed');
   const made = await calls.stream(planArgs({ out: file, lock: work.lock, varFiles: variableFiles(place), destroys: work.destroys === true }));
   refuseRemoteExecution(place, made, file);
@@ -45,7 +45,7 @@ export async function makePlan(place: Workplace, calls: Calls, file: string, ver
   };
 }
 
-/** What a saved plan says. @throws ToolFailed `not-understood`, `output-too-large`, or `otherwise` */
+/** Parses a saved plan with `show -json`. @throws ToolFailed `not-understood`, `output-too-large`, or `defaultCause` */
 export async function shownPlan(place: Workplace, { call }: Calls, file: string, otherwise: 'plan-failed' | 'apply-failed'): Promise<PlanDocument> {
   const end = await call(showArgs(file));
   if (end.end === 'too-large') throw new ToolFailed({ cause: 'output-too-large', message: 'What the plan says is more than 32 MB: split the stack.' });
@@ -54,7 +54,7 @@ export async function shownPlan(place: Workplace, { call }: Calls, file: string,
   return readPlan(end.stdout, place);
 }
 
-/** The tool drops a value that nothing declares, with a warning at most: a misspelt name would apply the default. @throws ToolFailed `plan-failed` */
+/** Terraform ignores undeclared variables with at most a warning, so a misspelled name would apply the default. @throws ToolFailed `plan-failed` */
 function refuseUndeclared({ variables, root }: Workplace['work'], plan: PlanDocument['json']): void {
   const configured = inside(whole(plan), 'configuration');
   if (!isThere(configured)) return;
@@ -68,7 +68,7 @@ function refuseUndeclared({ variables, root }: Workplace['work'], plan: PlanDocu
 async function planFailed({ work: { tool }, words }: Workplace, calls: Calls, made: Streamed): Promise<ToolFailed> {
   const failed = callFailed(made.end, 'plan-failed', `${tool} plan`, made.diagnostics, words);
   if (made.end.end !== 'exited') return failed;
-  // The state needs no provider (R3.23). And it knows secrets that an error may have quoted.
+  // The state can be read without providers. Reading it also masks its secrets, which an error may have quoted.
   const drift = (await calls.recorded('plan'))?.drift;
   if (failed.failure.cause !== 'plan-failed') return failed;
   return new ToolFailed({ ...failed.failure, ...(drift === undefined ? {} : { drift }) });

@@ -37,7 +37,7 @@ export interface Prepared {
   readonly workspace: WorkspaceStatus;
 }
 
-/** Runs `init` in the private copy (R3.24) and opens the workspace. @throws ToolFailed `source-unusable`, `init-failed`, `no-backend` */
+/** Runs `init` in the job's checkout and selects the workspace. @throws ToolFailed `source-unusable`, `init-failed`, `no-backend` */
 export async function prepareRoot(place: Workplace, calls: Calls): Promise<Prepared> {
   const { root, environment } = place.work;
   if (!readdirSync(place.root).some(isConfigurationFile))

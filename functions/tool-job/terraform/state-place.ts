@@ -6,11 +6,9 @@ import { ToolFailed } from '../tool-failed.ts';
 import { workspaceOf } from './workspace.ts';
 
 /**
- * A state in the private copy goes away with the job, and with it all knowledge of what was made: each apply would make everything anew, and a
- * destroy find nothing to delete (I3, I8). A file elsewhere outlives the job on a person's own machine alone.
- *
+ * Rejects a state that would be deleted with the job: every apply would recreate all resources, and a destroy would find none. A local state
+ * file outside the checkout is accepted only on a user's own machine.
  * @param data the tool's data folder, after `init`.
- * @returns the backend, if it keeps the state.
  * @throws ToolFailed `no-backend`
  */
 export function refusePassingState(place: Pick<Workplace, 'work' | 'source' | 'machine'>, data: string): Backend {

@@ -5,10 +5,8 @@ import { flagIn, isThere, itemsIn, name, type Place, textOf, token, under, unrea
 import { type DriftReading, type Finding, type ReaderContext, readingOf } from './reading.ts';
 
 /**
- * `chant components status <env> --live --json` (R3.19): what is recorded as released against what is live, by component.
- *
- * From description: the field names are those that chant publishes; no recording was made for this project.
- *
+ * Reads `chant components status <env> --live --json`, which compares each component's recorded release with live state. Based on chant's
+ * documentation; not tested against real output.
  * @throws UnreadableError
  */
 export function readComponentStatus(document: Json, context: ReaderContext): DriftReading {

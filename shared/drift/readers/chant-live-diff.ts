@@ -7,11 +7,8 @@ import { isThere, itemsIn, mapIn, membersIn, name, type Place, textIn, textOf, t
 import { type DriftReading, type Finding, type ReaderContext, readingOf } from './reading.ts';
 
 /**
- * `chant lifecycle diff <env> --live --json` (R3.19): for each lexicon what is there, what was there at the last snapshot, and what is
- * declared, and over it the deep read of properties where a lexicon has one (R3.20).
- *
- * From description: the field names are those that chant publishes; no recording was made for this project.
- *
+ * Reads `chant lifecycle diff <env> --live --json`, which compares live, snapshot and declared resources per lexicon, optionally with a deep
+ * read of properties. Based on chant's documentation; not tested against real output.
  * @throws UnreadableError
  */
 export function readLiveDiff(document: Json, context: ReaderContext): DriftReading {
@@ -29,7 +26,7 @@ export function readLiveDiff(document: Json, context: ReaderContext): DriftReadi
   return readingOf([...findings.values()], { engine: 'chant', read: 'live-read', evidence, masking: createMasking() }, context);
 }
 
-/** The lists of one lexicon. An entity may stand in several: the first of these that has it says what it is. */
+/** If an entity appears in several of a lexicon's lists, the first list below determines its status. */
 function thinFindings(lexicon: Place, disclosure: Disclosure): Map<string, Finding> {
   const lists = under(lexicon, 'resources');
   const observed = under(lexicon, 'observed');
@@ -59,7 +56,7 @@ function entityRow(row: Place): { readonly address: string; readonly resourceTyp
   return { address: nameIn(under(row, 'name')), ...(type === undefined ? {} : { resourceType: type }) };
 }
 
-/** The reasons of chant's own that say something that ours say; every other one is a read that failed. */
+/** Maps chant's reasons to Lockkeeper's. All others become `read-failed`. */
 const reasons: Readonly<Record<string, UnobservedReason>> = {
   'not-reached': 'not-reached',
   filtered: 'filtered',
@@ -68,7 +65,7 @@ const reasons: Readonly<Record<string, UnobservedReason>> = {
   unsupported: 'cannot-read',
 };
 
-/** Its detail stays behind: it is a tool's text, which may hold anything. */
+/** Drops chant's free-text detail, which may contain secrets. */
 export function unobservedOf(place: Place): { readonly unobserved: Unobserved; readonly evidence: { readonly engineCode: string } } {
   const engineCode = textOf(under(place, 'reason'), token, 'a reason');
   return { unobserved: { reason: (Object.hasOwn(reasons, engineCode) ? reasons[engineCode] : undefined) ?? 'read-failed' }, evidence: { engineCode } };
@@ -93,12 +90,12 @@ function drifted(entity: { readonly address: string; readonly resourceType?: str
   return { ...entity, status: 'drifted', ...(attributes.length > 0 ? { attributes } : { attributesUnobserved: unseen }) };
 }
 
-/** A deep read changes what is known to be there: a property that differs or is gone is drift, and a hole leaves the status alone. */
+/** A changed or missing property marks a present resource as drifted. Unreadable properties leave its status unchanged. */
 function overlaid(thin: ReadonlyMap<string, Finding>, deep: Place, disclosure: Disclosure): Map<string, Finding> {
   const laid = new Map(thin);
   for (const row of itemsIn(under(deep, 'drifted'))) {
     const entity = entityRow(row);
-    // A property that nobody declares is the cloud's own business.
+    // Undeclared properties are managed by the cloud provider and are not drift.
     const changes = itemsIn(under(row, 'changes')).filter((change) => under(change, 'kind').value !== 'undeclared');
     const below = laid.get(entity.address);
     const isPresent = below === undefined || below.status === 'in-sync' || below.status === 'drifted';

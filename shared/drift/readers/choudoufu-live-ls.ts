@@ -6,12 +6,9 @@ import { type DriftReading, type Finding, type ReaderContext, readingOf } from '
 import { addressIn } from './terraform.ts';
 
 /**
- * `choudoufu live-ls -json`, alone or beside the live plan of the same root (R3.19): what carries the estate's mark and is declared by
- * nobody is undeclared, and a gap of the listing that the live plan does not answer was not observed.
- *
- * From description: the field names are those of choudoufu 0.15's published documents; no recording was made for this project.
- *
- * @param plan the live plan, where there is one: its answers come first.
+ * Reads `choudoufu live-ls -json`. A resource with the estate's marker but no declaration is `undeclared`; a gap in the listing is
+ * `not-observed`. Based on the choudoufu 0.15 documentation; not tested against real output.
+ * @param plan optional live plan of the same root, whose findings take precedence.
  * @throws UnreadableError
  */
 export function readLiveListing(document: Json, context: ReaderContext, plan?: Json): DriftReading {

@@ -6,10 +6,8 @@ import { type DriftReading, type Finding, type ReaderContext, readingOf } from '
 import { addressIn } from './terraform.ts';
 
 /**
- * `choudoufu live-plan -json` (R3.19): which live object each declared instance is bound to, by whose mark, and what it found beside them.
- *
- * From description: the field names are those of choudoufu 0.15's published documents; no recording was made for this project.
- *
+ * Reads `choudoufu live-plan -json`, which binds declared instances to live objects and lists their owners and any other objects found. Based
+ * on the choudoufu 0.15 documentation; not tested against real output.
  * @throws UnreadableError
  */
 export function readLivePlan(document: Json, context: ReaderContext): DriftReading {
@@ -29,7 +27,7 @@ export function livePlanEvidence(root: Place, command: string): { tool: string; 
   return { tool: 'choudoufu', ...(release === undefined ? {} : { version: release }), command: `choudoufu ${command}` };
 }
 
-/** The findings of a live plan, one for each address. What is claimed by nobody or by somebody else comes before what the omissions say of it. */
+/** Returns one finding per address. `unowned` and `adoptable` rows take precedence over `omissions`. */
 export function livePlanFindings(root: Place): Finding[] {
   for (const section of ['bound', 'omissions', 'unowned']) {
     if (!Object.hasOwn(mapIn(root), section)) throw unreadable(under(root, section), 'a live plan has this section');
@@ -76,13 +74,13 @@ function unownedRow(row: Place): readonly [Place, Finding] {
   return [row, { address: addressIn(under(row, 'addr')), resourceType: typeIn(row), status: 'unclaimed', ownership, evidence: { engineCode: 'UNOWNED' } }];
 }
 
-/** What a sweep matched by its content to a declaration that has no identity of its own. */
+/** A live object that choudoufu matched by content to a declaration without an identity. */
 function adoptableRow(row: Place): readonly [Place, Finding] {
   const ownership: Ownership = { verdict: 'adoptable', by: 'derived', markerOnObject: false, adopt: true };
   return [row, { address: addressIn(under(row, 'addr')), resourceType: typeIn(row), status: 'unclaimed', ownership }];
 }
 
-/** Why a reason of the engine's own is no answer. Nothing is absent but what it says is absent. */
+/** Maps omission reasons to `not-observed` reasons. Only `ABSENT` means that the resource does not exist. */
 const reasons: Readonly<Record<string, UnobservedReason>> = {
   VERIFIED_NOT_IMPORTABLE: 'read-failed',
   OUT_OF_SCOPE: 'filtered',
@@ -102,13 +100,12 @@ function omission(row: Place, address: string): Finding {
 
 const memberOfReasons = (code: string): UnobservedReason => (Object.hasOwn(reasons, code) ? reasons[code] : undefined) ?? 'read-failed';
 
-/** An object that no declaration names: it goes by its type and its identity, or by the address that its mark gives. */
 function beside(row: Place, status: 'undeclared' | 'runtime', ownership: Ownership): Finding {
   const type = typeIn(row);
   return { address: liveAddress(row, type, ['addr'], ['identity', 'live_id', 'id']), resourceType: type, status, ownership };
 }
 
-/** The address that something live goes by: the one that its mark gives, else `<type>["<identity>"]`. */
+/** Returns the address in a live object's marker, or else `<type>["<identity>"]`. */
 export function liveAddress(row: Place, type: string, addresses: readonly string[], identities: readonly string[]): string {
   const marked = addresses.map((field) => under(row, field)).find((place) => isThere(place) && place.value !== '');
   if (marked !== undefined) return addressIn(marked);

@@ -8,11 +8,8 @@ import { markChange, objectsIn } from './terraform.ts';
 import { differsIn } from './terraform-plan.ts';
 
 /**
- * A choudoufu live plan with the plan of the same root beside it (R3.19): an instance that is bound, and that the plan would update or
- * replace, is drifted, since what the plan starts from is what is live. Whose it is stays as the live plan says.
- *
- * From description; the plan is in the form of `show -json`.
- *
+ * Combines a choudoufu live plan with the `show -json` plan of the same root. That plan starts from live state, so a bound instance that it
+ * would update or replace has drifted. Ownership comes from the live plan. Not tested against real output.
  * @throws UnreadableError
  */
 export function readLivePlanWithPlan(livePlan: Json, plan: Json, context: ReaderContext): DriftReading {
@@ -33,7 +30,7 @@ function changesIt(change: Place): boolean {
   return actions.includes('update') || (actions.includes('create') && actions.includes('delete'));
 }
 
-/** The plan starts from what is live and ends at what is declared: expected is its end. */
+/** The plan goes from live to declared state, so `after` is the expected value. */
 function driftOf(finding: Finding, change: Place, type: string, disclosure: Disclosure): Finding {
   const attributes = attributesOf(differsIn(change, ['after', 'before']), type, disclosure);
   const unseen = { reason: 'cannot-read', detail: 'The plan changes it, and shows no attribute that differs.' } as const;

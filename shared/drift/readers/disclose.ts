@@ -6,23 +6,21 @@ import { ExactNumber, isList, isMap, type Json } from './json.ts';
 import { type Difference, pathText } from './paths.ts';
 import { mayShow, type Shown } from './show.ts';
 
-/** What of an input may be told, and how. */
+/** Controls which attribute values may be shown. */
 export interface Disclosure {
-  /** The attributes whose values may be shown. Every other one is its path alone, with fingerprints where there is a key. */
+  /** Attributes whose values may be shown. Others show only their path, plus fingerprints if `key` is set. */
   readonly show: readonly Shown[];
   readonly key?: FingerprintKey;
 }
 
-/** What differs, and whether the tool marked it. */
 export interface Differs extends Difference {
   readonly sensitive?: boolean;
 }
 
 /**
- * The attributes of one resource, one for each path. A value is told where the list says so; the
- * masking takes away what is marked somewhere, and `driftRecord` what has the name of a secret.
- *
- * @param type the resource's type, by which the list names attributes.
+ * Builds one attribute per path, with values only for paths listed in `show`. Masking and `driftRecord` later remove marked values and values
+ * with sensitive names.
+ * @param type the resource type, matched against `show`.
  */
 export function attributesOf(differs: readonly Differs[], type: string | undefined, disclosure: Disclosure): Attribute[] {
   const byPath = new Map<string, Attribute>();
@@ -49,14 +47,14 @@ function fingerprintsOf(before: Json | undefined, after: Json | undefined, key: 
   return { key: key.id, ...(was === undefined ? {} : { before: was }), ...(is === undefined ? {} : { after: is }) };
 }
 
-/** As JSON holds it: a number that needs it as its digits. */
+/** Converts each `ExactNumber` to a string of its digits. */
 export function plain(value: Json): unknown {
   if (value instanceof ExactNumber) return value.digits;
   if (isList(value)) return value.map(plain);
   return isMap(value) ? Object.fromEntries(Object.entries(value).map(([key, held]) => [key, plain(held)])) : value;
 }
 
-/** A record holds values of so many levels. */
+/** Keeps values within the nesting limit of a drift record. */
 const deepestShown = 60;
 
 function tooDeep(value: Json | undefined, depth = 0): boolean {

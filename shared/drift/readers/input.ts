@@ -1,15 +1,13 @@
 import { isUtf8 } from 'node:buffer';
 import { UnreadableError } from './unreadable.ts';
 
-/** A larger input is refused before it is read: MiB. Of 50 MB a process takes less than 512 MB in all. */
+/** Larger inputs are rejected before parsing. A 50 MB input needs less than 512 MB of memory. */
 const largest = 128;
-/** The same in bytes. */
 export const largestInput = largest * 1024 * 1024;
 
 /**
- * The bytes of an input: UTF-8, without the byte-order mark that it may have. They stay bytes, since a text of 50 MB takes twice as much.
- *
- * @throws UnreadableError for anything else, with the line on which it stops being text.
+ * Validates UTF-8 and strips a byte order mark. Returns bytes, because a string would need twice the memory.
+ * @throws UnreadableError with the first invalid line.
  */
 export function inputBytes(bytes: Uint8Array): Uint8Array {
   if (bytes.length > largestInput) throw new UnreadableError(`it is larger than ${largest} MiB`);
@@ -19,7 +17,7 @@ export function inputBytes(bytes: Uint8Array): Uint8Array {
   return bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf ? bytes.subarray(3) : bytes;
 }
 
-/** The first line that is no UTF-8 on its own: a line break is never part of a character. */
+/** Lines can be validated separately, because a newline byte is never part of a multi-byte character. */
 function lineOfBrokenText(bytes: Uint8Array): number {
   let line = 1;
   for (let start = 0; ; line++) {
@@ -29,13 +27,13 @@ function lineOfBrokenText(bytes: Uint8Array): number {
   }
 }
 
-/** A line of an input that is one JSON value a line, with its number. */
+/** A numbered line of NDJSON input. */
 export interface InputLine {
   readonly line: number;
   readonly bytes: Uint8Array;
 }
 
-/** The lines that are not empty, one after the other, so that a long stream never lies in memory twice. */
+/** Yields the non-blank lines without copying them. */
 export function* inputLines(bytes: Uint8Array): Generator<InputLine> {
   let line = 0;
   for (let start = 0; start < bytes.length; ) {

@@ -1,15 +1,13 @@
 import { ExactNumber, type Json } from './json.ts';
 import { UnreadableError } from './unreadable.ts';
 
-/** What is nested deeper is refused before anything recurses into it. No tool's document comes near. */
+/** Bounds the parser's recursion. Real tool output is far shallower. */
 export const deepest = 256;
 
 /**
- * Parses one JSON text, given as UTF-8 that was found to be UTF-8 (`inputBytes`). Stricter than `JSON.parse` where that would hide something: a key that
- * stands twice is refused, text that is not well formed is refused, and numbers keep every digit. Refusals name line and column, and nothing of
- * the content. Bytes, and no text: a large input lies in memory once, and short texts that stand often are kept once.
- *
- * @throws UnreadableError
+ * Parses JSON from bytes validated by `inputBytes`. Unlike `JSON.parse`, it rejects duplicate keys and lone surrogates, preserves every digit
+ * of numbers, and never quotes the input in errors. Short strings are interned to save memory.
+ * @throws UnreadableError with line and column.
  */
 export function parseJson(bytes: Uint8Array): Json {
   const parser = { bytes: Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), at: 0, kept: new Map<number, string>() };
@@ -21,7 +19,7 @@ export function parseJson(bytes: Uint8Array): Json {
 
 interface Parser extends Place {
   at: number;
-  /** Texts of ASCII that were read last, by their hash: keys, types, names of providers. One that stands there already takes no memory again. */
+  /** Recent short ASCII strings by hash, so that repeated keys and type names share memory. */
   readonly kept: Map<number, string>;
 }
 
@@ -137,7 +135,6 @@ function stringAt(parser: Parser): string {
 const unfinished = (bytes: Buffer, at: number): UnreadableError =>
   wrong({ bytes, at }, at >= bytes.length ? 'it ends in the middle of a text' : 'a control character stands in a text');
 
-/** How many are kept, and how long they are at most. */
 const mostKept = 4096;
 const longestKept = 64;
 
@@ -156,11 +153,10 @@ function isSame(text: string, bytes: Buffer, start: number, end: number): boolea
   return true;
 }
 
-/** What may follow a backslash, with it. */
 const sequence = /^\\(?:["\\/bfnrt]|u[0-9A-Fa-f]{4})/;
 const longestSequence = 6;
 
-/** A text with a backslash in it: where it ends is found here, and what it says by the platform's own parser. */
+/** Finds the end of a string that contains escapes, then decodes it with `JSON.parse`. */
 function escapedString(parser: Parser, start: number): string {
   const { bytes } = parser;
   let at = start;
@@ -180,7 +176,7 @@ function escapedString(parser: Parser, start: number): string {
 
 const number = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 
-/** Every double survives up to so many digits. */
+/** A double represents decimals with up to this many significant digits without loss. */
 const exactDigits = 15;
 
 /** Digits, signs, the point and the letter of an exponent. */

@@ -1,10 +1,10 @@
-/** JSON as a reader sees it: what `JSON.parse` gives, but a number that a double cannot hold keeps its digits. */
+/** A parsed JSON value. Numbers that a double cannot represent are `ExactNumber`. */
 export type Json = null | boolean | number | string | ExactNumber | readonly Json[] | JsonMap;
 export interface JsonMap {
   readonly [key: string]: Json;
 }
 
-/** A number as it was written. Two of them are the same number only if they are written alike. */
+/** A number kept as its source text, and compared by that text. */
 export class ExactNumber {
   readonly digits: string;
 
@@ -22,10 +22,10 @@ export const isMap = (value: Json | undefined): value is JsonMap =>
 
 export const isList = (value: Json | undefined): value is readonly Json[] => Array.isArray(value);
 
-/** A member of a map that stands in the map itself. */
+/** Reads an own property, ignoring the prototype. */
 export const memberOf = (map: JsonMap, key: string): Json | undefined => (Object.hasOwn(map, key) ? map[key] : undefined);
 
-/** Whether two values are the same, whatever the order of their keys. */
+/** Deep equality, ignoring key order. */
 export function same(a: Json | undefined, b: Json | undefined): boolean {
   if (a === b) return true;
   if (a instanceof ExactNumber || b instanceof ExactNumber) return a instanceof ExactNumber && b instanceof ExactNumber && a.digits === b.digits;

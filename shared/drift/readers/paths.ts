@@ -1,9 +1,9 @@
 import { isList, isMap, type Json, memberOf, same } from './json.ts';
 
-/** The way to one value inside another: keys of maps and positions in lists. */
+/** A path into a JSON value, as object keys and list indexes. */
 export type Way = readonly (string | number)[];
 
-/** `a.b`, `a["b.c"]`, `a[0]`: the form that every record uses. */
+/** Formats a path as `a.b`, `a["b.c"]` or `a[0]`. */
 export function pathText(way: Way): string {
   return way
     .map((step, index) => {
@@ -14,7 +14,7 @@ export function pathText(way: Way): string {
     .join('');
 }
 
-/** A path as tools and people write it; undefined for what is none. */
+/** Returns undefined for an invalid path. */
 export function wayOf(path: string): Way | undefined {
   const way: (string | number)[] = [];
   const step = /(?:^|(?<=.)\.)([^.[\]"]+)|\[(\d{1,9})\]|\[("(?:[^"\\]|\\.)*")\]/sy;
@@ -50,7 +50,7 @@ export function valueAt(value: Json | undefined, way: Way): Json | undefined {
   return found;
 }
 
-/** Where two values differ, as deep as both have something to compare. */
+/** A difference between two values, at the deepest path (`way`) where they can be compared. */
 export interface Difference {
   readonly way: Way;
   readonly before: Json | undefined;

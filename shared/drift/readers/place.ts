@@ -1,10 +1,7 @@
 import { isList, isMap, type Json, type JsonMap, memberOf } from './json.ts';
 import { UnreadableError } from './unreadable.ts';
 
-/**
- * A value of a document with the JSON pointer to it. Pointers are made of the names that a reader looks for and of numbers, never of keys
- * that the document chose: those may be secret.
- */
+/** A value with its JSON pointer, for error messages. Pointers contain only known field names and indexes, because user-defined keys may be secret. */
 export interface Place {
   readonly value: Json | undefined;
   readonly pointer: string;
@@ -12,15 +9,15 @@ export interface Place {
 
 export const whole = (value: Json): Place => ({ value, pointer: '' });
 
-/** A member of a map, there or not. */
+/** Returns a field, which may be absent. Throws if the node is not a map. */
 export function under(place: Place, key: string): Place {
   return { value: memberOf(mapIn(place), key), pointer: `${place.pointer}/${key}` };
 }
 
-/** A member of a map that need not be there either. */
+/** Like `childNode`, but the parent may be absent too. */
 export const inside = (place: Place, key: string): Place => (isThere(place) ? under(place, key) : { value: undefined, pointer: `${place.pointer}/${key}` });
 
-/** Says that what stands here is not what it has to be. */
+/** Builds a parse error that points at this node. */
 export const unreadable = ({ pointer }: Place, says: string, hint?: string): UnreadableError => new UnreadableError(says, { pointer }, hint);
 
 export const isThere = ({ value }: Place): boolean => value !== undefined && value !== null;
@@ -30,14 +27,14 @@ export function mapIn(place: Place): JsonMap {
   return place.value;
 }
 
-/** The items of a list; none where there is no list, which some tools write as null. */
+/** Returns a list's items. Null or absent counts as empty. */
 export function itemsIn(place: Place): readonly Place[] {
   if (!isThere(place)) return [];
   if (!isList(place.value)) throw unreadable(place, 'a list belongs here');
   return place.value.map((value, index) => ({ value, pointer: `${place.pointer}/${index}` }));
 }
 
-/** The members of a map whose keys the document chose, by their number in the pointer; none where there is no map. */
+/** Returns the entries of a map with user-defined keys; pointers use their index. Null or absent counts as empty. */
 export function membersIn(place: Place): readonly (readonly [string, Place])[] {
   if (!isThere(place)) return [];
   return Object.entries(mapIn(place)).map(([key, value], index) => [key, { value, pointer: `${place.pointer}/(member ${index + 1})` }]);
@@ -48,7 +45,7 @@ export function textIn(place: Place): string {
   return place.value;
 }
 
-/** A text of a form of its own, as a version or a type. */
+/** Reads a string that must match `pattern`. */
 export function textOf(place: Place, form: RegExp, what: string): string {
   const text = textIn(place);
   if (!form.test(text)) throw unreadable(place, `${what} belongs here`);
@@ -59,14 +56,13 @@ export function textOrNone(place: Place, form: RegExp, what: string): string | u
   return isThere(place) && place.value !== '' ? textOf(place, form, what) : undefined;
 }
 
-/** True or false; false where nothing stands. */
+/** Reads a boolean that defaults to false. */
 export function flagIn(place: Place): boolean {
   if (!isThere(place)) return false;
   if (typeof place.value !== 'boolean') throw unreadable(place, 'true or false belongs here');
   return place.value;
 }
 
-/** A count: a whole number from 0 on. */
 export function countIn(place: Place): number {
   if (typeof place.value !== 'number' || !Number.isSafeInteger(place.value) || place.value < 0) throw unreadable(place, 'a count belongs here');
   return place.value;
@@ -74,8 +70,8 @@ export function countIn(place: Place): number {
 
 const orNothing = ({ value }: Place): string => (value === undefined ? ', and nothing stands here' : '');
 
-/** A name that a person gave or an engine made: any text of one line, not too long. */
+/** Any single line of up to 2,048 characters. */
 export const name = /^[^\p{Cc}\p{Cs}\u2028\u2029]{1,2048}$/u;
-/** An engine's own word, as `UNOWNED` or `delete_because_no_module`. */
+/** An engine's enumerated value, such as `UNOWNED` or `delete_because_no_module`. */
 export const token = /^[A-Za-z][A-Za-z0-9_-]{0,79}$/;
 export const version = /^v?\d{1,6}\.\d{1,6}\.\d{1,6}(?:[-+][A-Za-z0-9.-]{1,40})?$/;

@@ -11,11 +11,9 @@ import { mayShow, type Shown } from './show.ts';
 import { UnreadableError } from './unreadable.ts';
 
 /**
- * `plunge drift --stream`, which is our own stream already (R3.19): its records keep their status and get our member and our place.
- *
- * From description: plunge writes the layout of the drift record; no recording was made for this project.
- *
- * @throws UnreadableError when it is no stream, or does not hang together.
+ * Reads `plunge drift --stream`, which already uses Lockkeeper's stream format. Records keep their status and get the caller's member and
+ * graph nodes. Based on plunge's documentation; not tested against real output.
+ * @throws UnreadableError if the stream is malformed or inconsistent.
  */
 export function readPlungeStream(bytes: Uint8Array, context: ReaderContext): DriftReading {
   const { records, doubts } = folded(bytes, context);
@@ -25,10 +23,7 @@ export function readPlungeStream(bytes: Uint8Array, context: ReaderContext): Dri
   return { engine: 'plunge', read: 'refresh', records: records.map((record) => ours(record, context)), notes };
 }
 
-/**
- * The record of one URN: `plunge drift --resource <urn> --stream`. Of a stream that says nothing of it, it was not reached; of one that does
- * not decode, the read failed.
- */
+/** Reads `plunge drift --resource <urn> --stream`. Reports `not-reached` if the stream omits the URN and `read-failed` if the stream is invalid. */
 export function readPlungeResource(bytes: Uint8Array, urn: string, context: ReaderContext): DriftRecord {
   const of = { member: context.member, engine: 'plunge', read: 'refresh', address: urn, observedAt: context.observedAt } as const;
   const none = (reason: 'not-reached' | 'read-failed'): DriftRecord =>
@@ -53,7 +48,7 @@ function folded(bytes: Uint8Array, { observedAt }: ReaderContext): ReturnType<ty
   }
 }
 
-/** Only what a record is made of is taken over, and a value only where the list says so. */
+/** Copies only known fields, and only the values listed in `show`. */
 function ours(record: DriftRecord, { member, graph, show }: ReaderContext): DriftRecord {
   const { address, resourceType, observedAt, read, status, unobserved, attributes, attributesUnobserved, ownership, evidence } = record;
   const fields: DriftFields = {

@@ -6,14 +6,11 @@ import { corruptNote, differsIn, drifted, isCustom, markState, outputsOf, type P
 import { type DriftReading, type Finding, type ReaderContext, readingOf } from './reading.ts';
 
 /**
- * `pulumi refresh --preview-only --json` as one document (R3.19). In this form every resource that was refreshed is a step `refresh` with
- * two equal states, drifted or not; only its summary counts them. So a step is in sync only where the summary leaves no doubt: where it
- * counts more changes than the steps show, or fewer resources than there are steps, those that could be meant were not observed. The event
- * stream says which they are: read that one wherever you can.
- *
- * Checked against recordings of Pulumi 3.259, and against examples made from its published types (`display.PreviewDigest`) of what those have not: paths
- * that the tool names, diagnostics, `import`, `read` and `discard-replaced`.
- *
+ * Reads the single-document form of `pulumi refresh --preview-only --json`. Drifted resources can appear there with two equal states and show
+ * only in the summary counts. A step therefore counts as in sync only if the counts match the steps; otherwise it is `not-observed`. Prefer
+ * the event stream, which identifies each resource.
+ * Tested against Pulumi 3.259 recordings. Named paths, diagnostics, `import`, `read` and `discard-replaced` are tested with examples built
+ * from `display.PreviewDigest`.
  * @throws UnreadableError
  */
 export function readPulumiDocument(document: Json, context: ReaderContext): DriftReading {
@@ -36,7 +33,7 @@ interface End {
   readonly op: 'refresh' | 'delete';
   readonly resource: PulumiResource;
   readonly custom: boolean;
-  /** What the step itself shows; undefined when both states are alike. */
+  /** The finding that the step alone supports. Undefined if both states are equal. */
   readonly shown: Finding | undefined;
 }
 
@@ -70,7 +67,7 @@ function countsIn(root: Place, ends: readonly End[]): Counts {
   return { update: counts.get('update') ?? 0, delete: counts.get('delete') ?? 0, all: [...counts.values()].reduce((sum, count) => sum + count, 0) };
 }
 
-/** The URNs of which an error was said. Its words are not read: they hold values. */
+/** Returns the URNs that have an error. Error messages are ignored because they may contain secrets. */
 function complaintsIn(root: Place): Set<unknown> {
   const errors = itemsIn(under(root, 'diagnostics')).filter((one) => under(one, 'severity').value === 'error');
   return new Set(errors.map((one) => under(one, 'urn').value));
@@ -87,7 +84,7 @@ function judged(ends: readonly End[], counts: Counts, complaints: ReadonlySet<un
   const findings = ends.map((end): Finding => {
     if (end.shown !== undefined) return end.shown;
     if (failed.includes(end)) return unread(end.resource, 'read-failed', 'Pulumi could not read it.');
-    // A component and the stack are in the state alone, and nothing outside can change them.
+    // Components and the root stack exist only in the state, so they cannot drift.
     if (fewerRead && end.custom) return unread(end.resource, 'read-failed', uncounted);
     return moreChanged && end.custom ? unread(end.resource, 'cannot-read', hidden) : plainly(end.resource, 'in-sync', end.op);
   });

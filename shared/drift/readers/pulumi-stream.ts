@@ -9,22 +9,18 @@ import { type DriftReading, type Finding, type ReaderContext, readingOf } from '
 import { UnreadableError } from './unreadable.ts';
 
 /**
- * `pulumi refresh --preview-only --json` with `PULUMI_ENABLE_STREAMING_JSON_PREVIEW=true` (R2.11, R2.12): one event a line. Of an event only
- * its operation, its URN, and the paths of its difference are kept.
- *
- * Refused: a line that is no event, a stream without a summary, one whose summary counts more than its events say (R2.13), and a stream of
- * anything but a refresh: a preview says `same` of what it never looked at.
- *
- * Checked against recordings of Pulumi 3.259, and against examples made from its published types (`apitype.EngineEvent`) of what those have not: policies,
- * progress, a resource that failed, a cancelled refresh, paths that the tool names, `import`, `read` and `discard-replaced`.
- *
- * @throws UnreadableError with the number of the line.
+ * Reads the event stream of `pulumi refresh --preview-only --json` with `PULUMI_ENABLE_STREAMING_JSON_PREVIEW=true`. Rejects invalid events, a
+ * missing summary, a summary that counts more changes than the events, and any operation but a refresh, because a preview reports `same`
+ * without reading the resource.
+ * Tested against Pulumi 3.259 recordings. Policy, progress, failure and cancellation events, named paths, `import`, `read` and
+ * `discard-replaced` are tested with examples built from `apitype.EngineEvent`.
+ * @throws UnreadableError with the line number.
  */
 export function readPulumiStream(bytes: Uint8Array, context: ReaderContext): DriftReading {
   const masking = createMasking();
   const stream: Stream = { begun: new Map(), ended: new Map(), complained: new Set(), summary: undefined };
   let last = 0;
-  // One event at a time: a long stream never lies in memory as a whole.
+  // Parse one event at a time to bound memory use.
   for (const line of inputLines(bytes)) {
     last = line.line;
     onLine(last, () => take(stream, eventOn(line), masking, context));
@@ -45,11 +41,11 @@ interface Summary {
   readonly line: number;
 }
 
-/** What the events came to so far. */
+/** State accumulated from the events so far. */
 interface Stream {
   readonly begun: Map<string, PulumiResource>;
   readonly ended: Map<string, Finding>;
-  /** URNs of which an error was said. */
+  /** URNs with a reported error. */
   readonly complained: Set<string>;
   summary: Summary | undefined;
 }
@@ -62,7 +58,7 @@ interface Event {
   readonly at: string | undefined;
 }
 
-/** An event has one key that says what it is. A kind that nothing is read of is passed over: what it could have said of a resource is counted by the summary. */
+/** Each event has one `*Event` key. Unknown kinds can be skipped, because the summary counts reveal any missed change. */
 function eventOn({ line, bytes }: InputLine): Event {
   const root = whole(parseJson(bytes));
   if (!isMap(root.value)) throw unreadable(root, 'an event belongs here');
@@ -74,7 +70,7 @@ function eventOn({ line, bytes }: InputLine): Event {
   return { line, kind, body: under(root, kind), at };
 }
 
-/** What is wrong with an event is wrong on its line, whoever finds it. */
+/** Adds the line number to parse errors thrown by `read`. */
 function onLine<T>(line: number, read: () => T): T {
   try {
     return read();
@@ -125,7 +121,7 @@ function unended({ begun, ended, complained }: Stream): Finding[] {
     );
 }
 
-/** The closing event of a resource. Older releases call every end `refresh`, and then the states tell. */
+/** Reads a resource's end event. Older Pulumi versions always report `refresh`, so the two states are compared instead. */
 function endOf(resource: PulumiResource, metadata: Place, disclosure: Disclosure): Finding {
   const op = textOf(under(metadata, 'op'), token, 'an operation');
   const [old, now] = [under(metadata, 'old'), under(metadata, 'new')];

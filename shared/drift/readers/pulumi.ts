@@ -1,4 +1,4 @@
-/** What the two forms of `pulumi refresh --preview-only --json` have in common: URNs, states, and how a difference shows in them. */
+/** Parsing shared by the document and stream forms of `pulumi refresh --preview-only --json`. */
 
 import type { Masking } from '../masking.ts';
 import { urnParts } from '../urn.ts';
@@ -8,7 +8,6 @@ import { differences, valueAt, type Way, wayOf } from './paths.ts';
 import { inside, isThere, itemsIn, mapIn, type Place, textIn, unreadable } from './place.ts';
 import type { Finding } from './reading.ts';
 
-/** What a reader of Pulumi takes, said where it was given something else of it. */
 export const refreshHint = 'Give what `pulumi refresh --preview-only --json` prints with PULUMI_ENABLE_STREAMING_JSON_PREVIEW=true.';
 
 export const corruptNote = 'Pulumi says that its state may be damaged.';
@@ -25,11 +24,11 @@ export function resourceAt(place: Place): PulumiResource {
   return { urn, type: parts.type };
 }
 
-/** The key under which Pulumi wraps what is not a plain value, and the signature of a secret. */
+/** Pulumi's signature key for special values, and the signature that denotes a secret. */
 const wrapKey = '4dabf18193072939515e22adb298388d';
 const secretSignature = '1b47061264138c4ac30d75fd1eb44270';
 
-/** A secret as a stream wraps it, and as a document writes it. */
+/** Recognizes both the stream's and the document's encoding of a secret. */
 export const isSecret = (value: Json | undefined): boolean =>
   value === '[secret]' || (isMap(value) && (memberOf(value, wrapKey) === secretSignature || memberOf(value, 'ciphertext') === '[secret]'));
 
@@ -48,7 +47,7 @@ export function holdsSecret(value: Json | undefined): boolean {
   return isMap(value) && Object.values(value).some(holdsSecret);
 }
 
-/** What a wrapper of a secret holds in clear text, as a run with `--show-secrets` writes it, is marked. */
+/** Registers the plaintext secrets in a state written with `--show-secrets`. */
 export function markState(state: Place, masking: Pick<Masking, 'mark'>): void {
   const walk = (value: Json | undefined): void => {
     if (isList(value)) value.forEach(walk);
@@ -60,14 +59,13 @@ export function markState(state: Place, masking: Pick<Masking, 'mark'>): void {
   walk(state.value);
 }
 
-/** Whether a state can have drifted at all: a component and the stack itself are nothing outside. */
+/** Only custom resources can drift. Components and the root stack exist only in the state. */
 export const isCustom = (state: Place): boolean => isThere(state) && memberOf(mapIn(state), 'custom') === true;
 
 /**
- * What differs: the paths that the tool names, else where the outputs of both states do. A drifted secret looks the same on both sides, so
- * that there may be no path although there is drift.
- *
- * @param named the tool's `detailedDiff`, whose keys are paths, and its `diffs`, names of properties; either may be null.
+ * Returns differences at the paths Pulumi reports, or else compares the outputs of both states. The result can be empty despite drift, because
+ * secrets look equal.
+ * @param named Pulumi's `detailedDiff` (keyed by path) and `diffs` (property names); either may be null.
  */
 export function differsIn(old: Place, now: Place, named: readonly [Place, Place]): Differs[] {
   const [before, after] = [outputsOf(old), outputsOf(now)];
@@ -76,7 +74,6 @@ export function differsIn(old: Place, now: Place, named: readonly [Place, Place]
   return found.map((one) => (secretBetween(before, one.way) || secretBetween(after, one.way) ? { ...one, sensitive: true } : one));
 }
 
-/** The outputs of a state; a state without any has none. */
 export function outputsOf(state: Place): JsonMap {
   const outputs = inside(state, 'outputs');
   return isThere(outputs) ? mapIn(outputs) : {};
@@ -88,7 +85,6 @@ function namedWays([detailed, names]: readonly [Place, Place]): Way[] {
   return [...new Set(texts)].map((text) => wayOf(text) ?? [text]);
 }
 
-/** A resource that drifted, with what can be said of where. */
 export function drifted({ urn, type }: PulumiResource, differs: readonly Differs[], disclosure: Disclosure): Finding {
   const attributes = attributesOf(differs, type, disclosure);
   const unseen = { reason: 'cannot-read', detail: 'Pulumi says that it differs, and both states look the same: a secret does.' } as const;

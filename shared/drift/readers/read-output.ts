@@ -14,25 +14,24 @@ import { readTerraformPlan } from './terraform-plan.ts';
 import { readTerraformState } from './terraform-state.ts';
 import { UnreadableError } from './unreadable.ts';
 
-/** A tool's output (`inputBytes`), and what the caller knows of it. */
+/** A tool's output, validated by `inputBytes`. */
 export interface ToolOutput {
   readonly bytes: Uint8Array;
-  /** A second document of the same root, where a reader takes two. */
+  /** A second document for the same root, for readers that combine two. */
   readonly beside?: Uint8Array;
-  /** The engine, where the document does not say it, or where another one is a mistake. */
+  /** The expected engine. Used if the document names none; a mismatch is an error. */
   readonly engine?: Engine;
 }
 
-/** What the output was, in words, and what it came to. */
+/** The detected input kind and its drift records. */
 export interface ReadOutput {
   readonly kind: InputKind;
   readonly reading: DriftReading;
 }
 
 /**
- * Reads the output of whatever tool it is of. Nothing is guessed: what is no whole document or stream of a kind that is known is refused,
- * with where it stops being one. All of it is read, and everything in it that is marked is known, before the first record is made.
- *
+ * Detects the tool and reads its output. Unknown or incomplete input is rejected with the position of the error. All sensitive values are
+ * registered before any record is built.
  * @throws UnreadableError
  */
 export function readToolOutput({ bytes, beside, engine }: ToolOutput, context: ReaderContext): ReadOutput {
@@ -60,7 +59,7 @@ const ofDocument: Readonly<Record<DocumentKind, DocumentReader>> = {
   'a chant component status': (document, context) => readComponentStatus(document, context),
 };
 
-/** The pairs that one reader takes together, in either order. */
+/** Reads a supported pair of documents, in either order. */
 function together(one: Input, other: Input, context: ReaderContext): DriftReading {
   const documents = new Map<InputKind, Json>();
   for (const input of [one, other]) if ('document' in input) documents.set(input.kind, input.document);

@@ -4,7 +4,7 @@ import { parseJson } from './json-text.ts';
 import { refreshHint } from './pulumi.ts';
 import { UnreadableError } from './unreadable.ts';
 
-/** A document that was parsed, or the bytes of a stream, of a kind that some reader reads. */
+/** A parsed document or an unparsed stream of a supported kind. */
 export type Input = { readonly kind: DocumentKind; readonly document: Json } | { readonly kind: StreamKind; readonly stream: Uint8Array };
 
 export type StreamKind = 'a Pulumi event stream' | 'a plunge stream';
@@ -18,23 +18,19 @@ export type DocumentKind =
   | 'a chant component status';
 export type InputKind = StreamKind | DocumentKind;
 
-/**
- * Says what an input is, by the names at its top.
- *
- * @throws UnreadableError for what no reader reads. What is like it and known is named, with what to give instead.
- */
+/** Detects the kind of input from its top-level keys. @throws UnreadableError for unsupported input, with a hint for common mistakes. */
 export function recognised(bytes: Uint8Array): Input {
   if (!bytes.some(isSolid)) throw instead('it is empty', 'Look at what the tool said: whoever writes nothing has failed.');
   const first = firstOfSeveral(bytes);
   if (first !== undefined) return { kind: streamKind(first), stream: bytes };
   const document = parseJson(bytes);
   if (!isMap(document)) throw new UnreadableError('it is JSON and no map, as every document that is known is', { pointer: '' });
-  // One event alone is a stream that was cut: its reader says so.
+  // A single event is a truncated stream, which its reader will report.
   if (isLine(document)) return { kind: streamKind(document), stream: bytes };
   return { kind: documentKind(document), document };
 }
 
-/** The first line as a map, where there are several lines and it is whole in itself. A document that is laid out over lines begins with half a map. */
+/** Returns the first line of multi-line input if it is a complete JSON object. This distinguishes NDJSON from pretty-printed JSON. */
 function firstOfSeveral(bytes: Uint8Array): JsonMap | undefined {
   const lines = inputLines(bytes);
   const one = lines.next();

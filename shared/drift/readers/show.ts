@@ -23,7 +23,7 @@ export const shownText = ({ type, way }: Shown): string => `${type}#${pathText(w
 /** Whether an entry applies to resources of this type. */
 export const coversType = (entry: Shown, type: string | undefined): boolean => type !== undefined && matches(entry.type, type);
 
-/** Whether the values at `way` of a resource of this type may be shown: they are listed, or lie in something that is. */
+/** Whether `list` allows showing the value at this path, directly or through an ancestor. */
 export const mayShow = (list: readonly Shown[], type: string | undefined, way: Way): boolean =>
   list.some((entry) => coversType(entry, type) && coversPath(entry, way));
 

@@ -21,13 +21,13 @@ export function declaredBlocks(document: Json): ReadonlySet<string> {
   return blocks;
 }
 
-/** Whether the block that an address is an instance of is among these. */
+/** Whether the address belongs to one of these blocks. */
 export function isDeclared(blocks: ReadonlySet<string>, address: string): boolean {
   const place = placeOf(address);
   return place !== undefined && blocks.has(place.instanceOf ?? place.node);
 }
 
-/** A root's graph as a plan of it tells it: what no block declares any more stands nowhere (R3.17). */
+/** Builds a root module's graph from a plan. Resources without a declaring block have no node. */
 export function graphOfPlan(document: Json, member: string): MemberGraph {
   const blocks = declaredBlocks(document);
   const below = `${member}/${member}/`;

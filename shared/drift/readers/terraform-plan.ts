@@ -21,13 +21,11 @@ import {
 import { declaredBlocks, isDeclared } from './terraform-graph.ts';
 
 /**
- * `terraform show -json <plan>` (R3.19): what the plan's own refresh found. A row of `resource_drift` is drifted or missing; one that would
- * be created is pending; one that would be deleted or forgotten, and that no block declares any more, is undeclared; one that would be
- * imported is unclaimed; the others are in sync, whatever the plan wants to change of them. What the plan left out was not observed.
- *
- * Checked against recordings of Terraform 1.11 and OpenTofu 1.12. A plan made with `-refresh=false` read nothing, and its document does not
- * say so: whoever makes it must not ask for drift with it.
- *
+ * Reads drift from `terraform show -json <plan>`. `resource_drift` rows are `drifted` or `missing`; creates are `pending`; imports are
+ * `unclaimed`; deletes and forgets without a declaration are `undeclared`. Other planned resources are `in-sync`, and resources the plan
+ * skipped are `not-observed`.
+ * Tested against Terraform 1.11 and OpenTofu 1.12 recordings. Do not pass a plan created with `-refresh=false`: it has no drift data and
+ * cannot be detected.
  * @throws UnreadableError
  */
 export function readTerraformPlan(document: Json, context: ReaderContext, { engine: given }: { readonly engine?: Engine } = {}): DriftReading {
@@ -53,7 +51,7 @@ function* walkModules(module: Place): Generator<Place> {
 
 const modulesIn = (module: Place): Place[] => (isThere(module) ? [...walkModules(module)].map((one) => under(one, 'resources')) : []);
 
-/** Everything that the document marks, wherever: a value that is marked in one place stands unmarked in others. */
+/** Registers every sensitive value in the plan, because a value marked in one place can appear unmarked in another. */
 export function markPlan(root: Place, masking: Pick<Masking, 'mark'>): void {
   for (const list of ['resource_drift', 'resource_changes']) for (const row of itemsIn(under(root, list))) markChange(under(row, 'change'), masking);
   for (const row of itemsIn(under(root, 'deferred_changes'))) markChange(under(under(row, 'resource_change'), 'change'), masking);
@@ -65,7 +63,7 @@ export function markPlan(root: Place, masking: Pick<Masking, 'mark'>): void {
   }
 }
 
-/** What the refresh found first, then what the plan says of the rest, then what neither speaks of. */
+/** In order of precedence: refresh results, planned changes, deferred changes, then the rest of the prior state. */
 function findingsIn(root: Place, disclosure: Disclosure): Finding[] {
   const rows = under(root, 'resource_changes');
   const drifted = objectsIn(under(root, 'resource_drift'), 'deposed').map((object) => driftOf(object, disclosure));
@@ -91,7 +89,7 @@ function driftOf(object: TerraformObject, disclosure: Disclosure): Finding {
   const change = under(object.at, 'change');
   const actions = actionsIn(change);
   if (actions === 'delete') return finding(object, 'missing', 'delete');
-  // A row for what moved and did not change: its new address is known, and that is all.
+  // A no-op drift row means that the resource only moved to a new address.
   if (actions === 'no-op') return finding(object, 'in-sync', undefined);
   if (actions !== 'update') throw unreadable(under(change, 'actions'), 'what drifted was updated or deleted');
   const attributes = attributesOf(differsIn(change), object.type, disclosure);
@@ -100,7 +98,7 @@ function driftOf(object: TerraformObject, disclosure: Disclosure): Finding {
 
 const nowhereShown = { reason: 'cannot-read', detail: 'The tool says that it differs, and shows no attribute that does.' } as const;
 
-/** Expected is what the last apply recorded, found is what the refresh read. */
+/** By default, compares the state after the last apply (`before`) with the refreshed state (`after`). */
 export function differsIn(change: Place, [expected, found]: readonly [string, string] = ['before', 'after']): Differs[] {
   const marks = ['before_sensitive', 'after_sensitive'].map((name) => under(change, name).value);
   return differences(mapIn(under(change, expected)), mapIn(under(change, found))).map((one) =>
@@ -117,7 +115,7 @@ function plannedOf(object: TerraformObject, declared: boolean): Finding {
   }
   if (actions === 'create') return finding(object, 'pending', reason);
   if (actions === 'forget' || actions === 'delete') {
-    // A plan that destroys everything gives no reason, and its blocks are still there.
+    // In a destroy plan, deletes have no reason and their blocks are still declared.
     const going = object.address !== object.current || reason !== undefined || !declared;
     return going ? finding(object, 'undeclared', reason ?? actions) : finding(object, 'in-sync', undefined);
   }
@@ -133,7 +131,7 @@ function actionsIn(change: Place): string {
   return actions;
 }
 
-/** What has to wait until something else is there: it was not compared. */
+/** Deferred resources were not compared with live state. */
 function deferredOf(row: Place): Finding[] {
   const object = objectAt(under(row, 'resource_change'), 'deposed');
   if (object === undefined) return [];
@@ -145,7 +143,7 @@ function deferredOf(row: Place): Finding[] {
 function restOf(object: TerraformObject, root: Place, isWholePlan: boolean): Finding {
   const failed = { reason: 'read-failed', detail: 'The plan broke off before it had looked at everything.' } as const;
   if (flagIn(under(root, 'errored'))) return finding(object, 'not-observed', undefined, { unobserved: failed });
-  // A plan that only refreshes has no rows for what did not change; any other one has a row for everything that it looked at.
+  // A refresh-only plan omits unchanged resources. Other plans have a row for every resource they examined.
   const leftOut = isWholePlan || under(root, 'complete').value === false;
   return leftOut ? finding(object, 'not-observed', undefined, { unobserved: targeted }) : finding(object, 'in-sync', undefined);
 }

@@ -7,11 +7,8 @@ import { engineOf, evidenceOf, markState, objectsOfState } from './terraform.ts'
 import { UnreadableError } from './unreadable.ts';
 
 /**
- * `terraform show -json` of a state (R3.19): what is in it was recorded by the last apply, and nothing is said of what is live (R3.9). What
- * is declared and not in it is told by a plan alone: the document of a state does not say what is declared.
- *
- * Checked against recordings of Terraform 1.11 and OpenTofu 1.12.
- *
+ * Reads `terraform show -json` of a state. All resources are `recorded`, because a state describes neither live nor declared resources. Tested
+ * against Terraform 1.11 and OpenTofu 1.12 recordings.
  * @throws UnreadableError
  */
 export function readTerraformState(document: Json, context: ReaderContext, { engine: given }: { readonly engine?: Engine } = {}): DriftReading {

@@ -1,7 +1,4 @@
-/**
- * What the two documents of `terraform show -json` and `tofu show -json` have in common: their head, their resources, what they mark.
- * The format is HashiCorp's "JSON Output Format", 1.x, and what OpenTofu made of it; both only add to it.
- */
+/** Parsing shared by the plan and state output of `terraform show -json` and `tofu show -json` (JSON Output Format 1.x). */
 import { placeOf } from '../address.ts';
 import type { Masking } from '../masking.ts';
 import type { Engine, Evidence } from '../record.ts';
@@ -10,7 +7,7 @@ import { markBy } from './marks.ts';
 import { isThere, itemsIn, membersIn, type Place, textIn, textOf, textOrNone, token, under, unreadable, version } from './place.ts';
 import { deposedAddress } from './reading.ts';
 
-/** The engine when neither caller nor document says: a plan that uses nothing but built-in providers names no registry. */
+/** Uses the caller's engine or infers it from provider registries. Defaults to Terraform, because built-in providers name no registry. */
 export function engineOf(root: Place, given: Engine | undefined, providers: Iterable<string>): Engine {
   if (given === 'terraform' || given === 'tofu' || given === 'choudoufu') return given;
   if (given !== undefined) throw unreadable(root, `this is Terraform's or OpenTofu's, and not ${given}'s`);
@@ -20,7 +17,7 @@ export function engineOf(root: Place, given: Engine | undefined, providers: Iter
 
 const newerHint = 'A newer tool than this version knows: update Lockkeeper.';
 
-/** The tool and its version, after the document has said that it is of a format that is known. */
+/** Validates the format version and returns the tool's name and version. */
 export function evidenceOf(root: Place, engine: Engine, command: string): Evidence {
   const format = textIn(under(root, 'format_version'));
   if (!/^(?:0\.[12]|1\.\d{1,4})$/.test(format)) throw unreadable(under(root, 'format_version'), 'the format is 0.1, 0.2 or 1.x', newerHint);
@@ -28,20 +25,20 @@ export function evidenceOf(root: Place, engine: Engine, command: string): Eviden
   return { tool: engine, ...(tool === undefined ? {} : { version: tool }), command: `${engine} ${command}` };
 }
 
-/** One row of the document about one managed object. Data sources are read, and what is ephemeral is opened, and neither is deployed: they have no records. */
+/** A managed resource instance. Data sources and ephemeral resources are not deployed, so they get no records. */
 export interface TerraformObject {
   readonly at: Place;
-  /** With the key of the object behind it, where a replacement left one behind. */
+  /** Includes the deposed key, if any. */
   readonly address: string;
   readonly type: string;
-  /** The address without anything behind it. */
+  /** The address without the deposed key. */
   readonly current: string;
 }
 
 const typeForm = /^[A-Za-z_][A-Za-z0-9_-]{0,255}$/;
 const keyForm = /^[0-9a-f]{1,32}$/;
 
-/** @param deposed the field in which this document names an object that was left behind. */
+/** @param deposed name of the field that holds the deposed key in this document type. */
 export function objectAt(at: Place, deposed: 'deposed' | 'deposed_key'): TerraformObject | undefined {
   const mode = textOf(under(at, 'mode'), token, 'a mode');
   if (mode === 'data' || mode === 'ephemeral') return undefined;
@@ -58,12 +55,12 @@ export function addressIn(place: Place): string {
   return address;
 }
 
-/** The objects of a list, each address once. */
+/** Parses a list of resources and rejects duplicate addresses. */
 export function objectsIn(list: Place, deposed: 'deposed' | 'deposed_key'): TerraformObject[] {
   return eachOnce(itemsIn(list).flatMap((at) => objectAt(at, deposed) ?? []));
 }
 
-/** The objects of a state: those of the root module and of every module in it, at any depth. */
+/** Returns the managed resources of all modules in a state. */
 export function objectsOfState(values: Place): TerraformObject[] {
   const found: TerraformObject[] = [];
   const walk = (module: Place): void => {
@@ -84,7 +81,7 @@ function eachOnce(objects: TerraformObject[]): TerraformObject[] {
   return objects;
 }
 
-/** Marks what a state's resources and outputs mark. */
+/** Registers the sensitive values of a state's resources and outputs. */
 export function markState(values: Place, masking: Pick<Masking, 'mark'>): void {
   for (const { at } of objectsOfState(values)) markBy(masking, under(at, 'values').value, under(at, 'sensitive_values').value);
   markOutputs(under(values, 'outputs'), masking);
@@ -94,13 +91,13 @@ export function markOutputs(outputs: Place, masking: Pick<Masking, 'mark'>): voi
   for (const [, output] of membersIn(outputs)) if (under(output, 'sensitive').value === true) masking.mark(under(output, 'value').value);
 }
 
-/** Marks both sides of every change of a list or of the outputs. */
+/** Registers the sensitive `before` and `after` values of a change. */
 export function markChange(change: Place, masking: Pick<Masking, 'mark'>): void {
   if (!isThere(change)) return;
   for (const side of ['before', 'after']) markBy(masking, under(change, side).value, under(change, `${side}_sensitive`).value);
 }
 
-/** Marks the values of the variables that the configuration calls sensitive. */
+/** Registers the values and defaults of sensitive variables. */
 export function markVariables(root: Place, masking: Pick<Masking, 'mark'>): void {
   const module = under(root, 'configuration').value;
   const declared = isMap(module) ? memberOf(module, 'root_module') : undefined;
@@ -115,7 +112,7 @@ export function markVariables(root: Place, masking: Pick<Masking, 'mark'>): void
   }
 }
 
-/** The names of the providers of all rows, for whoever wants to know whose document it is. */
+/** Yields each row's provider name, for engine detection. */
 export function* providersIn(lists: readonly Place[]): Generator<string> {
   for (const list of lists) {
     for (const row of itemsIn(list)) {

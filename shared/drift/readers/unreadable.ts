@@ -1,19 +1,16 @@
 import { LockkeeperError } from '../../errors/error.ts';
 
-/** Where in an input: a JSON pointer, or a line (1-based) of a stream and a pointer in it, or a line and a column of a text that is no JSON. */
+/** A position in the input: a JSON pointer, a 1-based stream line with a pointer, or the line and column of a syntax error. */
 export interface InputPosition {
   readonly pointer?: string;
   readonly line?: number;
   readonly column?: number;
 }
 
-/**
- * An input that is not what a reader reads, or is broken. Says where and what is wrong with the form, and never what stands there: the
- * input of every reader holds values in clear text.
- */
+/** Malformed or unsupported input. The message gives the position and the problem but never the content, which may include secrets. */
 export class UnreadableError extends LockkeeperError {
   readonly at: InputPosition;
-  /** What is wrong, without the place. */
+  /** The problem, without the position. */
   readonly says: string;
 
   constructor(says: string, at: InputPosition = {}, hint?: string) {
@@ -27,7 +24,7 @@ export class UnreadableError extends LockkeeperError {
     this.says = says;
   }
 
-  /** The same, of something that stands on a line of a stream. */
+  /** Returns a copy of this error with a line number. */
   onLine(line: number): UnreadableError {
     return new UnreadableError(this.says, { ...this.at, line }, this.problem.hint);
   }

@@ -6,7 +6,7 @@ import { holdsSensitive, isSensitiveKey, isSensitivePath, jsonInside } from '../
 import type { StackChange } from '../tool-work.ts';
 import { type AttributeDiff, attributeDiffs, isWithin, type Mask, maskValue, type ResourceValues } from './attributes.ts';
 
-/** What comments, checks and Slack may say about the values of one change: those that policy lists, and why others are missing. */
+/** Selects the values of a change that comments, checks and Slack may show under the policy, and records why the others are withheld. */
 export function publicValues(
   { type, paths }: Pick<StackChange, 'type' | 'paths'>,
   values: ResourceValues,
@@ -16,7 +16,7 @@ export function publicValues(
   const leaves = attributeDiffs(values)
     .filter(({ changed }) => changed)
     .map((leaf) => ({ ...leaf, path: pathText(leaf.way), listed: mayShow(show, type, leaf.way) }));
-  // A new block that is listed in part also names its other attributes, or it would look complete.
+  // If the policy shows only part of a new block, list the other attribute names too, or the block would look complete.
   const expanded = paths.filter((parent) => leaves.some(({ path, listed }) => listed && isWithin(path, parent)));
   const named = leaves
     .filter(
@@ -41,10 +41,10 @@ export function publicValues(
   return { ...(shown.length === 0 ? {} : { shown }), ...(withheld.length === 0 ? {} : { withheld }) };
 }
 
-/** A job's answer with a longer path would be unreadable. */
+/** The outcome schema rejects longer paths. */
 const longestPath = 4096;
 
-/** Tools mark too little, so names and contents count as well, as does the name in a pair like `{ name: "DB_PASSWORD", value: … }`. */
+/** Tools do not mark every secret, so also check names, contents and pairs like `{ name: "DB_PASSWORD", value: … }`. */
 function looksSecret({ way, before, after }: AttributeDiff, values: ResourceValues, mask: Mask): boolean {
   const names =
     way.at(-1) === 'value' ? [values.before, values.after].flatMap((side) => ['name', 'key'].map((key) => valueAt(side, [...way.slice(0, -1), key]))) : [];
@@ -53,7 +53,7 @@ function looksSecret({ way, before, after }: AttributeDiff, values: ResourceValu
   return isSensitivePath(pathText(way)) || names.some((name) => typeof name === 'string' && isSensitiveKey(name)) || [before, after].some(holdsSecret);
 }
 
-/** The same pair inside one value, such as the JSON text of a container definition. */
+/** Finds a secret name/value pair nested in a value, such as the JSON text of a container definition. */
 function holdsSecretPair(value: unknown): boolean {
   if (typeof value === 'string') return holdsSecretPair(jsonInside(value));
   if (typeof value !== 'object' || value === null) return false;

@@ -1,4 +1,4 @@
-/** What is live beside what plunge recorded, as a stream of drift records: of one resource, or of all. From description. */
+/** Arguments that stream drift records for one resource or all. Based on plunge's documentation. */
 export const driftArgs = (stack: string, resource?: string): string[] => [
   'drift',
   ...(resource === undefined ? [] : ['--resource', resource]),

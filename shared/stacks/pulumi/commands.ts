@@ -1,11 +1,11 @@
-/** How Pulumi is called: arguments and variables of its environment. Pure: nothing is run here. */
+/** Arguments and environment variables for Pulumi commands. */
 
 export const versionArgs: readonly string[] = ['version'];
 
-/** What every call has: it asks nobody, and its output is the same on every screen. Names a stack, so that never the one somebody selected is meant. */
+/** Disables prompts and color, and names the stack so that the currently selected one is never used. */
 const quiet = (stack: string): string[] => ['--non-interactive', '--color', 'never', '--stack', stack];
 
-/** What is live beside what is recorded, as a stream of events ({@link streaming}). Takes no lock (R2.11). */
+/** Compares live resources with the state without taking a lock. Use with {@link streamingEnvironment}. */
 export const refreshArgs = (stack: string, target?: string): string[] => [
   'refresh',
   '--preview-only',
@@ -14,10 +14,10 @@ export const refreshArgs = (stack: string, target?: string): string[] => [
   ...(target === undefined ? [] : ['--target', target]),
 ];
 
-/** Makes a plugin or a package that the program needs be there. */
+/** Installs the program's plugins and packages. */
 export const installArgs: readonly string[] = ['install', '--non-interactive', '--color', 'never'];
 
-/** Sets one value of the configuration, which comes by standard input: an argument can be read by every process. */
+/** The value is passed on stdin, because any process can read another's arguments. */
 export const configSetArgs = (stack: string, name: string, secret: boolean): string[] => [
   'config',
   'set',
@@ -28,13 +28,13 @@ export const configSetArgs = (stack: string, name: string, secret: boolean): str
 ];
 
 export interface PulumiPreviewCall {
-  /** The file that the plan goes to; absent: none is saved. */
+  /** Path to save the plan to, if any. */
   readonly savePlan?: string;
-  /** What is live counts, and not what is recorded: with it an update puts drift back. */
+  /** Compare with live resources instead of the state, so that the update reverts drift. */
   readonly refresh: boolean;
 }
 
-/** What an update would do, as a stream of events ({@link streaming}). */
+/** Use with {@link streamingEnvironment}. */
 export const previewArgs = (stack: string, { savePlan, refresh }: PulumiPreviewCall): string[] => [
   'preview',
   '--json',
@@ -44,14 +44,14 @@ export const previewArgs = (stack: string, { savePlan, refresh }: PulumiPreviewC
 ];
 
 export interface UpCall {
-  /** The saved plan, to which the update keeps. */
+  /** Path of the saved plan that constrains the update. */
   readonly plan?: string;
   readonly refresh: boolean;
-  /** Without it Pulumi first plays the plan through, and refuses before anything is written what no longer fits. */
+  /** Unless skipped, Pulumi's preview rejects an outdated plan before anything is written. */
   readonly skipPreview: boolean;
 }
 
-/** An update, which writes its events to standard output, behind one document of its preview where it makes one. */
+/** `pulumi up` prints its preview, if any, as one JSON document, followed by events. */
 export const upArgs = (stack: string, { plan, refresh, skipPreview }: UpCall): string[] => [
   'up',
   '--yes',
@@ -66,7 +66,6 @@ export const destroyPreviewArgs = (stack: string): string[] => ['destroy', '--pr
 
 export const destroyArgs = (stack: string): string[] => ['destroy', '--yes', '--skip-preview', '--json', ...quiet(stack)];
 
-/** The outputs of the stack as they are recorded. */
 export const outputArgs = (stack: string, { secrets }: { readonly secrets: boolean }): string[] => [
   'stack',
   'output',
@@ -75,7 +74,7 @@ export const outputArgs = (stack: string, { secrets }: { readonly secrets: boole
   ...(secrets ? ['--show-secrets'] : []),
 ];
 
-/** What is recorded, its secrets encrypted or in clear. Takes no lock, and asks no provider. */
+/** Exports the state without taking a lock or calling providers. */
 export const exportArgs = (stack: string, { secrets }: { readonly secrets: boolean }): string[] => [
   'stack',
   'export',
@@ -83,11 +82,9 @@ export const exportArgs = (stack: string, { secrets }: { readonly secrets: boole
   ...(secrets ? ['--show-secrets'] : []),
 ];
 
-/** Nothing is looked for on the net that the call is not for. */
 export const undisturbed: Readonly<Record<string, string>> = { PULUMI_SKIP_UPDATE_CHECK: 'true' };
 
-/** Makes `--json` of a preview a stream of events (R2.12): the one document does not say what drifted. */
+/** Makes a preview's `--json` emit events. The default single document does not identify drifted resources. */
 export const streaming: Readonly<Record<string, string>> = { PULUMI_ENABLE_STREAMING_JSON_PREVIEW: 'true', PULUMI_SKIP_UPDATE_CHECK: 'true' };
 
-/** The exit of a call that names a stack that is not there. */
 export const noSuchStack = 6;

@@ -3,10 +3,7 @@ import type { PulumiStep } from './event.ts';
 import { folded } from './fold.ts';
 import { cameTrue } from './state.ts';
 
-/**
- * Where an update did something else than its preview foretold, by address. Values that nobody could know before come true whatever they are.
- * What it did not come to is no difference: it is not done.
- */
+/** Returns the addresses where an update deviated from its preview. Unknown values match anything, and steps that never ran are ignored. */
 export function differsFrom(foretold: readonly PulumiStep[], done: readonly PulumiStep[]): string[] {
   const expected = new Map(folded(foretold).map((one) => [one.address, one]));
   return folded(done)

@@ -6,10 +6,10 @@ import type { PulumiStep } from './event.ts';
 import { type Folded, folded } from './fold.ts';
 import { cameTrue, type PulumiState, stateAt } from './state.ts';
 
-/** What `pulumi stack export` says of a stack: what it records, and what it does not know to have ended. */
+/** Parsed output of `pulumi stack export`. */
 export interface Exported {
   readonly resources: readonly PulumiState[];
-  /** URNs of operations that had begun when an update was cut off. */
+  /** URNs of operations that were in progress when an update was interrupted. */
   readonly pending: ReadonlySet<string>;
 }
 
@@ -24,7 +24,7 @@ export function exportedState(document: Json): Exported {
   return { resources: itemsIn(under(deployment, 'resources')).flatMap((one) => stateAt(one) ?? []), pending: new Set(pending) };
 }
 
-/** What is managed, by URN: all but the stack itself and its providers, which are nothing outside. */
+/** URNs of all current resources except the root stack and providers. */
 export const managedIn = ({ resources }: Exported): string[] => [
   ...new Set(resources.filter(({ urn, leftBehind }) => !leftBehind && isManaged(urn)).map(({ urn }) => urn)),
 ];
@@ -34,16 +34,14 @@ function isManaged(urn: string): boolean {
   return type !== undefined && type !== rootType && !type.startsWith('pulumi:providers:');
 }
 
-/** What of a plan is done, and what is not. */
 export interface DoneAndNot {
   readonly done: readonly string[];
   readonly notDone: readonly string[];
 }
 
 /**
- * What an update that broke off has done of what was foretold, by what it said and by what the state holds now.
- *
- * @param state absent where it could not be read: then what the update said is all there is.
+ * Splits the planned changes into completed and remaining, using the update's events and the current state.
+ * @param state undefined if unreadable; only the events count then.
  */
 export function doneOf(foretold: readonly PulumiStep[], ended: readonly PulumiStep[], state: Exported | undefined): DoneAndNot {
   const changes = folded(foretold).filter(({ step, actions }) => step.type !== rootType && actions.some((action) => action !== 'read' && action !== 'none'));
@@ -60,7 +58,7 @@ function saysDone({ address, actions }: Folded, ended: readonly PulumiStep[]): b
   return found !== undefined && found.actions.join() === actions.join();
 }
 
-/** Half a replacement is no change that can be folded: it is not done. */
+/** A half-finished replacement cannot be folded, and counts as not done. */
 function tolerant(steps: readonly PulumiStep[]): Folded[] {
   try {
     return folded(steps);

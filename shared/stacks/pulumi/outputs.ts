@@ -7,9 +7,8 @@ import type { StackOutput } from '../tool-work.ts';
 import { holdsUnknown } from './state.ts';
 
 /**
- * The outputs of a stack, out of `pulumi stack output --json` without and with `--show-secrets`: one that is hidden in the first, as a whole
- * or in part, is sensitive. A list or a map is JSON text, since an output of a line is one value.
- *
+ * Combines `pulumi stack output --json` without and with `--show-secrets`. An output that is even partly masked in the former is sensitive.
+ * Lists and maps become JSON text, because line outputs are scalars.
  * @throws UnreadableError
  */
 export function outputsIn(shown: Json, inClear: Json): Record<string, StackOutput> {
@@ -22,7 +21,7 @@ export function outputsIn(shown: Json, inClear: Json): Record<string, StackOutpu
   );
 }
 
-/** Those that a preview knows already: neither secret nor in part unknown. */
+/** Returns the preview's outputs that contain no secret or unknown value. */
 export function knownOutputs(outputs: JsonMap): Record<string, StackOutput> {
   const known = Object.entries(outputs).filter(([, value]) => !holdsSecret(value) && !holdsUnknown(value));
   return Object.fromEntries(known.map(([name, value]) => [name, { ...outputValue(value), sensitive: false }]));

@@ -4,8 +4,8 @@ import { noSuchStack } from './commands.ts';
 import type { Said } from './event.ts';
 
 /**
- * What kind of complaint it is, by words that Pulumi's releases have in common. Of a complaint only this, its resource and a property's path
- * are told: a refusal of a saved plan prints values, even a former secret that nobody resolves any more.
+ * Classifies errors by phrases that are stable across Pulumi versions. Only the kind, resource and property path are published, because a plan
+ * violation prints values, including old secrets that Lockkeeper no longer knows.
  */
 const kinds: readonly (readonly [kind: string, words: RegExp])[] = [
   ['violates-plan', /\bviolates plan\b/],
@@ -28,13 +28,12 @@ const kinds: readonly (readonly [kind: string, words: RegExp])[] = [
   ['configuration', /\bon \S+\.yaml line \d|\bcould not (?:unmarshal|validate)\b/],
 ];
 
-/** The kind of a text of Pulumi's; `failed` for one that is not known. */
+/** Unrecognized messages map to `failed`. */
 export const kindOf = (text: string): string => kinds.find(([, words]) => words.test(text))?.[0] ?? 'failed';
 
-/** As many as a person reads. */
 const most = 50;
 
-/** What is shown of what Pulumi said, each once, errors first. */
+/** Returns the publishable diagnostics without duplicates, errors first. */
 export function diagnosticsOf(said: readonly Said[], positionIn?: (text: string) => Pick<Diagnostic, 'file' | 'line'>): Diagnostic[] {
   const told = [...said.filter(({ severity }) => severity === 'error'), ...said.filter(({ severity }) => severity === 'warning')];
   const all = told.slice(0, most).map(({ severity, urn, message }): Diagnostic => {
@@ -50,7 +49,7 @@ export function diagnosticsOf(said: readonly Said[], positionIn?: (text: string)
   });
 }
 
-/** What is shown of standard error and of the exit, where no event says more. */
+/** Fallback for a failure without an error event. */
 export function diagnosticOfExit(exit: number | null, stderr: string): Diagnostic {
   return { severity: 'error', kind: exit === noSuchStack ? 'no-stack' : kindOf(stderr) };
 }
@@ -60,17 +59,16 @@ const addressIn = (urn: string | undefined, message: string): string | undefined
   return named !== undefined && urnParts(named) !== undefined && named.length <= 2048 && !/\p{Cc}/u.test(named) ? named : undefined;
 };
 
-/** The first property that a refused plan names. What follows it are values, among which nothing is looked for. */
+/** Extracts only the first property of a plan violation, because the text after it contains values. */
 const pathIn = (message: string): string | undefined => /\bviolates plan: properties changed: (?:~~|\+\+|--)([\w$./:-]{1,200})\[/.exec(message)?.[1];
 
-/** The cause of a failure, by what was said: a lock, a plan that no longer fits, or what a failure at that place usually is. */
 export function causeOf(diagnostics: readonly Diagnostic[], otherwise: ToolFailureCause): ToolFailureCause {
   const has = (kind: string): boolean => diagnostics.some((one) => one.severity === 'error' && one.kind === kind);
   if (has('locked')) return 'busy';
   return otherwise;
 }
 
-/** Who has the stack, and since when, out of the words of a backend of one's own; Pulumi Cloud says neither. */
+/** Parses the lock holder from a self-managed backend's error. Pulumi Cloud does not report one. */
 export function lockIn(text: string): ToolFailure['lock'] {
   const [, id, who, since] = /([\w-]+)\.json: created by (\S{1,200}) \(pid \d+\) at (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:Z|[+-]\d\d:\d\d))/.exec(text) ?? [];
   if (who === undefined || since === undefined) return {};

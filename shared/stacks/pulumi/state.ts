@@ -6,22 +6,22 @@ import { isSecret } from '../../drift/readers/pulumi.ts';
 import { type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../../secrets/keys.ts';
 
-/** What Pulumi knows of a resource at one time. Secrets in it are `[secret]`, whatever stood there. */
+/** A snapshot of a Pulumi resource, with every secret replaced by `[secret]`. */
 export interface PulumiState {
   readonly urn: string;
   readonly id: string;
   readonly custom: boolean;
-  /** What the program asks for. */
+  /** Properties set by the program. */
   readonly inputs: JsonMap;
-  /** What the provider has answered. */
+  /** Properties returned by the provider. */
   readonly outputs: JsonMap;
   /** A copy that a replacement left behind, to be deleted. */
   readonly leftBehind: boolean;
-  /** A deletion takes it out of the state alone. */
+  /** `retainOnDelete`: a delete only removes the resource from the state. */
   readonly retained: boolean;
 }
 
-/** The state of an event, a document or an export, all of which name its parts alike; undefined where there is none. */
+/** Parses a resource state from an event, document or export. Returns undefined if it is absent. */
 export function stateAt(place: Place): PulumiState | undefined {
   if (!isThere(place)) return undefined;
   const state = mapIn(place);
@@ -39,7 +39,7 @@ export function stateAt(place: Place): PulumiState | undefined {
 
 const propertiesAt = (place: Place): JsonMap => (isThere(place) ? (withoutSecrets(mapIn(place)) as JsonMap) : {});
 
-/** A document writes a secret as a text, a stream and an export wrap it: here they are one. */
+/** Normalizes the different encodings of secrets in documents, streams and exports. */
 function withoutSecrets(value: Json): Json {
   if (isSecret(value)) return '[secret]';
   if (isList(value)) return value.map(withoutSecrets);
@@ -47,7 +47,7 @@ function withoutSecrets(value: Json): Json {
   return Object.fromEntries(Object.entries(value).map(([key, held]) => [key, withoutSecrets(held)]));
 }
 
-/** What stands for a value that is known when it is applied, for each type of value. */
+/** Pulumi's placeholders for values known only after the update, one per value type. */
 const unknowns: ReadonlySet<unknown> = new Set([
   '1c4a061d-8072-4f0a-a4cb-0ff528b18fe7',
   '3eeb2bf0-c639-47a8-9e75-3b44932eb421',
@@ -65,7 +65,7 @@ export function holdsUnknown(value: Json): boolean {
   return isMap(value) ? Object.values(value).some(holdsUnknown) : isUnknown(value);
 }
 
-/** Whether what was done is what was foretold, of which some may have been unknown. */
+/** Deep equality in which an unknown planned value matches anything. */
 export function cameTrue(foretold: Json | undefined, done: Json | undefined): boolean {
   if (isUnknown(foretold)) return true;
   if (isList(foretold)) return isList(done) && foretold.length === done.length && foretold.every((one, index) => cameTrue(one, done[index]));
@@ -73,9 +73,8 @@ export function cameTrue(foretold: Json | undefined, done: Json | undefined): bo
   return [...new Set([...Object.keys(foretold), ...Object.keys(done)])].every((key) => cameTrue(memberOf(foretold, key), memberOf(done, key)));
 }
 
-/** Of what is there: its id, what was asked for, and what the provider holds. */
 export const fingerprintBefore = (key: FingerprintKey, { id, inputs, outputs }: PulumiState): Fingerprint =>
   fingerprint(key, canonicalJson(plain({ id, inputs, outputs })));
 
-/** Of what is to be: what the program asks for. What the provider will answer, nobody knows before. */
+/** Covers inputs only, because outputs are unknown before the update. */
 export const fingerprintAfter = (key: FingerprintKey, { inputs }: PulumiState): Fingerprint => fingerprint(key, canonicalJson(plain({ inputs })));

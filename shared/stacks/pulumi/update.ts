@@ -2,21 +2,21 @@ import { UnreadableError } from '../../drift/readers/unreadable.ts';
 import { eventOf, type PulumiStep, type Said, type Summary } from './event.ts';
 import { readValues } from './values.ts';
 
-/** What an update or a destroy has written so far. */
+/** The parsed output of an update or destroy so far. */
 export interface UpdateOutput {
-  /** Steps that ended well, in their order: not those that only look, nor any of a refresh or a preview before the update. */
+  /** Successful write steps, in order. Excludes reads, refreshes and preview steps. */
   readonly done: readonly PulumiStep[];
-  /** URNs of what failed, and of what had begun and not ended. */
+  /** URNs of steps that failed or never finished. */
   readonly failed: ReadonlySet<string>;
-  /** Whether anything was begun that is more than a look. */
+  /** Whether any write may have started. */
   readonly wrote: boolean;
   readonly said: readonly Said[];
   readonly summary: Summary | undefined;
-  /** What could not be read; the update went on all the same, and what it did has to be looked for. */
+  /** Part of the output could not be parsed, so the state must be checked for changes. */
   readonly unread: boolean;
 }
 
-/** Takes what `pulumi up --json` or `pulumi destroy --json` writes, line by line, so that no length of it ends an update half way. */
+/** Parses `pulumi up --json` or `pulumi destroy --json` line by line, so that long output never aborts an update. */
 export interface ReadUpdate {
   take(line: string): void;
   sofar(): UpdateOutput;
@@ -24,10 +24,9 @@ export interface ReadUpdate {
 
 const looks: ReadonlySet<string> = new Set(['same', 'read', 'read-replacement', 'refresh']);
 
-/** Of errors and warnings; what is beyond stands in the words alone. */
+/** Further errors and warnings appear only in the tool output. */
 const mostSaid = 1000;
 
-/** @param say takes the words of it as they come. */
 export function readUpdate(say: (said: Said) => void): ReadUpdate {
   const done: PulumiStep[] = [];
   const refreshed: PulumiStep[] = [];
@@ -80,7 +79,7 @@ export function readUpdate(say: (said: Said) => void): ReadUpdate {
   return { take, sofar };
 }
 
-/** A summary that counts more than was told: something was done that nobody can name. What a refresh found may be counted or not. */
+/** Whether the summary counts changes that no event identified. The summary may or may not include refresh results. */
 function countsMore({ counts }: Summary, ended: readonly PulumiStep[]): boolean {
   const told = (op: string): number => ended.filter((step) => step.op === op).length;
   const toldOf = (op: string): number => (op === 'replace' ? Math.max(told(op), told('create-replacement'), told('import-replacement')) : told(op));

@@ -4,20 +4,18 @@ import { parseJson } from '../../drift/readers/json-text.ts';
 import { UnreadableError } from '../../drift/readers/unreadable.ts';
 
 export interface ReadValues {
-  /** The next line of what the tool writes. */
+  /** Feeds the next line of output. */
   take(line: string): void;
-  /** @throws UnreadableError when it ended in the middle of a value. */
+  /** @throws UnreadableError if the output ended inside a value. */
   end(): void;
 }
 
-/** What nobody can review is not kept in memory either. */
+/** Bounds memory use. A larger plan could not be reviewed anyway. */
 const largest = 32_000_000;
 
 /**
- * Cuts what Pulumi writes into JSON values: a document over many lines, events one to a line, and events over many lines behind a document
- * (`up --json` without the switch for streams) all are values that begin and end with a brace on a line of their own.
- *
- * @throws UnreadableError from `take`, with the number of the line, for what belongs to no value.
+ * Splits Pulumi's output into JSON values by tracking nesting depth. Pulumi mixes single-line events with multi-line documents and events.
+ * @throws UnreadableError from `take`, with the line number, for invalid JSON.
  */
 export function readValues(onValue: (value: Json, line: number) => void): ReadValues {
   let [line, start, depth, size] = [0, 0, 0, 0];
@@ -49,7 +47,6 @@ export function readValues(onValue: (value: Json, line: number) => void): ReadVa
   };
 }
 
-/** The values of an output that is there as a whole. */
 export function valuesIn(output: Uint8Array): Json[] {
   const values: Json[] = [];
   const reader = readValues((value) => values.push(value));
@@ -58,7 +55,7 @@ export function valuesIn(output: Uint8Array): Json[] {
   return values;
 }
 
-/** A text holds no line break in JSON, so that every line can be counted by itself. */
+/** Returns a line's net change in depth. JSON strings cannot contain newlines, so each line can be scanned alone. */
 function nesting(line: string): number {
   let depth = 0;
   for (let at = 0, inText = false; at < line.length; at++) {

@@ -2,7 +2,7 @@ import { isThere, itemsIn, type Place, textIn, textOrNone, under } from '../../d
 import { NotUnderstoodError } from '../not-understood.ts';
 import type { StackAction } from '../tool-work.ts';
 
-/** What a plan of Terraform 1.5 to 1.14 and OpenTofu 1.6 to 1.12 may say of one object, in the order in which it is done. */
+/** The action lists used by Terraform 1.5 to 1.14 and OpenTofu 1.6 to 1.12, in execution order. */
 const known: Readonly<Record<string, readonly StackAction[]>> = {
   'no-op': [],
   create: ['create'],
@@ -17,10 +17,8 @@ const known: Readonly<Record<string, readonly StackAction[]>> = {
 };
 
 /**
- * The actions of one row of `resource_changes`; none when the row wants nothing. What is taken into the state first counts as `import`, and
- * a resource that only gets another address as `none`.
- *
- * @throws NotUnderstoodError for an action that is not known, with the address.
+ * Returns the actions of a `resource_changes` row: empty for a no-op, prefixed with `import` for an import, and `none` for a pure move.
+ * @throws UnsupportedPlanError for an unknown action.
  */
 export function actionsOf(row: Place, address: string): readonly StackAction[] {
   const change = under(row, 'change');

@@ -14,7 +14,10 @@ const locationKeys: ReadonlySet<string> = new Set([
 
 export const locatesState = (setting: string): boolean => locationKeys.has(setting);
 
-/** A short digest of the file paths and locating values. Undefined if there are none: credentials and locking options are no part of an identity. */
+/**
+ * A short digest of the backend files and the settings that select the state, or undefined if there are none. Credentials and locking options
+ * do not affect a stack's identity.
+ */
 export function backendId(config: BackendConfig): string | undefined {
   const files = config.flatMap((part) => (typeof part === 'string' ? [posix.normalize(part)] : []));
   const values = config.flatMap((part) => (typeof part === 'string' ? [] : Object.entries(part))).filter(([name]) => locatesState(name));

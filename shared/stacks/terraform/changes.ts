@@ -26,16 +26,14 @@ export interface ChangeContext {
 }
 
 /**
- * What a plan would do, by `show -json` of it: one change an object and one a root output, sorted by address. What stays as it is has none.
- * What a replacement left behind is an object of its own.
- *
- * @throws NotUnderstoodError for an action, or a part of the document that stands for work, that is not known.
- * @throws UnreadableError when it is not a whole plan.
+ * Converts a plan's `show -json` output to one change per changed resource, deposed object or root output, sorted by address.
+ * @throws UnsupportedPlanError for unknown actions or unsupported work.
+ * @throws UnreadableError if the document is not a complete plan.
  */
 export function changesOfPlan(document: Json, context: ChangeContext): StackChange[] {
   const root = whole(document);
   evidenceOf(root, 'terraform', 'show -json <plan>');
-  // A state looks like a plan that does nothing.
+  // Require `planned_values`, or a state document would pass as an empty plan.
   mapIn(under(root, 'planned_values'));
   refuseOtherWork(root);
   const masking = createMasking();
@@ -71,7 +69,7 @@ export function valuesOfPlan(document: Json): Map<string, ResourceValues> {
   ]);
 }
 
-/** Work that stands elsewhere in the document would be done without having been shown to anybody. */
+/** Work outside `resource_changes` would be applied without being shown to approvers. */
 function refuseOtherWork(root: Place): void {
   if (flagIn(under(root, 'errored'))) throw new NotUnderstoodError('The plan broke off, so that it is no whole plan.');
   for (const part of ['deferred_changes', 'action_invocations', 'deferred_action_invocations']) {
@@ -84,7 +82,7 @@ function refuseOtherWork(root: Place): void {
 }
 
 function resourceChange(row: Place, key: FingerprintKey, drifted: Drifted): StackChange | undefined {
-  // Opened for as long as the tool runs, and in no state.
+  // Ephemeral resources exist only while the tool runs and are never in the state.
   if (textOf(under(row, 'mode'), token, 'a mode') === 'ephemeral') return undefined;
   const address = addressOf(row);
   const actions = actionsOf(row, address);
@@ -111,13 +109,13 @@ function addressOf(row: Place): string {
   return deposed === undefined ? current : deposedAddress(current, deposed);
 }
 
-/** What was recorded of each object that the plan's refresh found edited outside, or gone. */
+/** The values in the state for each resource that the refresh found changed or deleted. */
 type Drifted = ReadonlyMap<string, Json | undefined>;
 
 const driftedIn = (root: Place): Drifted =>
   new Map(itemsIn(under(root, 'resource_drift')).map((row) => [addressOf(row), under(under(row, 'change'), 'before').value]));
 
-/** Whether all that a plan knows of what will be is as it was recorded, where it differs from what is there. */
+/** Whether every known changed value returns to the value recorded in the state. */
 function putsBack(actions: readonly StackAction[], change: Place, recorded: Json | undefined): boolean {
   if (!isMap(recorded) || actions.length !== 1) return false;
   const [before, after] = [under(change, 'before').value, under(change, 'after').value];
@@ -126,7 +124,7 @@ function putsBack(actions: readonly StackAction[], change: Place, recorded: Json
   return moved.every(({ way }) => isUnknown(under(change, 'after_unknown').value, way) || same(valueAt(recorded, way), valueAt(after, way)));
 }
 
-/** Where something that is there differs from what it is to be. What is made or goes away is named as a whole. */
+/** Returns the changed attribute paths. Creates and deletes list none. */
 function pathsOf(change: Place): string[] {
   const [before, after] = [under(change, 'before'), under(change, 'after')];
   if (!isThere(before) || !isThere(after)) return [];
@@ -140,7 +138,10 @@ function replacePathsOf(change: Place): string[] {
   return [...new Set(ways.map(pathText))].sort();
 }
 
-/** What is there as a whole, and what is to be, with what the provider decides told apart from what is known. Secrets count: a rotated one is a change. */
+/**
+ * Fingerprints the whole resource before and after, keeping unknown values distinct from known ones. Secrets are included, so a rotation
+ * counts as a change.
+ */
 function sidesOf(change: Place, key: FingerprintKey): { readonly before?: Fingerprint; readonly after?: Fingerprint } {
   const [before, after, unknown] = ['before', 'after', 'after_unknown'].map((name) => under(change, name).value);
   const left = unknownIn(unknown);
@@ -160,7 +161,7 @@ function sidesOf(change: Place, key: FingerprintKey): { readonly before?: Finger
 
 const outputActions: Readonly<Record<string, StackAction>> = { create: 'create', update: 'update', delete: 'delete' };
 
-/** An output of the root is no resource, and is applied all the same: later lines use it. */
+/** Output changes must be applied too, because later lines may depend on them. */
 function outputChange(name: string, change: Place, key: FingerprintKey): StackChange | undefined {
   const actions = under(change, 'actions').value;
   const action = isList(actions) && actions.length === 1 ? String(actions[0]) : '';

@@ -1,33 +1,30 @@
-/**
- * How Terraform and OpenTofu are called: arguments and variables of their environment, the same for a tool job and for a read in a person's
- * folder. Both take the same. Pure: nothing is run here.
- */
+/** Arguments and environment variables for Terraform and OpenTofu, shared by tool jobs and local drift reads. */
 import type { StackRoot } from '../tool-work.ts';
 
 export const versionArgs: readonly string[] = ['version', '-json'];
 
-/** In a private copy alone: in a folder that is a person's, nothing is ever initialised (R3.24). */
+/** Only for a job's private checkout. Lockkeeper never runs `init` in a user's folder. */
 export const initArgs: readonly string[] = ['init', '-input=false', '-no-color'];
 
-/** The names of the workspaces, one a line; the one that is selected has a `*` before it. Asked without `TF_WORKSPACE`, which it would list as one. */
+/** Run this without `TF_WORKSPACE`, or that workspace is listed even if it does not exist. */
 export const workspaceListArgs: readonly string[] = ['workspace', 'list', '-no-color'];
 
 export const statePullArgs: readonly string[] = ['state', 'pull'];
 
-/** Saves a state that an apply could not save. Refused where the present one is newer, or another's. */
+/** The tool rejects the push if the backend's state is newer or has another lineage. */
 export const statePushArgs = (file: string): string[] => ['state', 'push', '-no-color', file];
 
 export interface PlanCall {
-  /** The file the plan goes to. */
+  /** Path to save the plan to. */
   readonly out: string;
-  /** Whether the tool's own lock is taken. What only looks takes none (R2.11). */
+  /** Whether to lock the state. Drift scans do not. */
   readonly lock: boolean;
-  /** Files with values of variables, in this order: the root's own, and one of ours last, whose values win. */
+  /** Later files win, so the file with the line's variables comes last. */
   readonly varFiles: readonly string[];
   readonly destroys?: boolean;
 }
 
-/** A plan as a stream of events, which looks at what is live whatever the surroundings say: arguments win over `TF_CLI_ARGS`. */
+/** Passes `-refresh=true` explicitly so that `TF_CLI_ARGS` cannot disable the refresh. */
 export const planArgs = ({ out, lock, varFiles, destroys = false }: PlanCall): string[] => [
   'plan',
   '-input=false',
@@ -40,16 +37,12 @@ export const planArgs = ({ out, lock, varFiles, destroys = false }: PlanCall): s
   ...varFiles.map((file) => `-var-file=${file}`),
 ];
 
-/** What a plan file holds, or what is recorded, as one document. Takes no lock. */
+/** Prints a plan file, or the state if none is given. Takes no lock. */
 export const showArgs = (planFile?: string): string[] => ['show', '-json', '-no-color', ...(planFile === undefined ? [] : [planFile])];
 
-/** Exactly this saved plan, as a stream of events. */
 export const applyArgs = (planFile: string): string[] => ['apply', '-input=false', '-no-color', '-json', planFile];
 
-/**
- * Variables that the tool goes by: it asks nobody, phones nobody, and works in the root's workspace. That one is named by its variable, since
- * `workspace select` would write into the folder.
- */
+/** Disables prompts and update checks. Selects the workspace with `TF_WORKSPACE`, because `workspace select` would write to the folder. */
 export const variablesOf = ({ stack }: Pick<StackRoot, 'stack'>): Record<string, string> => ({
   TF_IN_AUTOMATION: '1',
   TF_INPUT: '0',
@@ -57,14 +50,14 @@ export const variablesOf = ({ stack }: Pick<StackRoot, 'stack'>): Record<string,
   ...(stack === undefined ? {} : { TF_WORKSPACE: stack }),
 });
 
-/** The names in what `workspace list` prints. */
+/** Parses the output of `workspace list`. */
 export const workspacesIn = (printed: string): string[] =>
   printed
     .split('\n')
     .map((line) => line.replace(/^[* ] /, '').trim())
     .filter((name) => name !== '');
 
-/** The version in what `version -json` prints, which OpenTofu calls `terraform_version`, too; undefined when it is none. */
+/** Parses `version -json`, where OpenTofu also uses the key `terraform_version`. Returns undefined for invalid output. */
 export function versionIn(printed: string): string | undefined {
   try {
     const { terraform_version: version } = JSON.parse(printed) as { readonly terraform_version?: unknown };

@@ -5,21 +5,21 @@ import { objectsOfState } from '../../drift/readers/terraform.ts';
 import type { StackAction, StackChange } from '../tool-work.ts';
 import { unknownIn } from './unknown.ts';
 
-/** What the tool reported to have finished, by address, in its order. */
+/** Actions that the tool reported as complete, by address and in order. */
 export type Finished = ReadonlyMap<string, readonly StackAction[]>;
 
 export interface DoneAndNot {
   readonly done: readonly string[];
   readonly notDone: readonly string[];
-  /** Of `notDone`: what the tool reported to have finished. It may be there, and the state does not know it. */
+  /** The subset of `notDone` that the tool reported as complete. These resources may exist without being in the state. */
   readonly unrecorded: readonly string[];
 }
 
 /**
- * What an apply that broke off has done of its plan, and what it has not: read back from the state as it is now, since the tool may have died
- * before it said so. Where the state tells no difference, what the tool reported counts. Reads and outputs are neither.
- *
- * @param plan `show -json` of the plan file. @param state `show -json` of the state after it; undefined when it cannot be read: then the reports count alone.
+ * Splits the planned writes into completed and remaining. The state decides, because the tool may have crashed before reporting; the tool's
+ * events decide where the state is inconclusive.
+ * @param plan `show -json` of the plan.
+ * @param state `show -json` of the state after the apply, or undefined if unreadable.
  */
 export function doneOf(changes: readonly StackChange[], plan: Json, state: Json | undefined, finished: Finished): DoneAndNot {
   const planned = new Map(itemsIn(under(whole(plan), 'resource_changes')).map((row) => [addressOf(row), under(row, 'change')] as const));
@@ -69,19 +69,19 @@ function isInState(
   if (previousAddress !== undefined && there.has(previousAddress)) return false;
   const made = actions.some((action) => action === 'create');
   const replaced = made && actions.length > 1;
-  // The new one is there before the old one goes.
+  // A create-before-destroy replacement is unfinished while its deposed object remains.
   if (replaced && [...there.keys()].some((key) => key.startsWith(`${address} (deposed `))) return false;
   if ((made && !replaced) || actions.every((action) => action === 'none' || action === 'import')) return true;
   return reported || (change !== undefined && hasBecome(change, now.values));
 }
 
-/** Whether what is recorded is what was to be, and no longer what was: both can be told only by what the plan knows. */
+/** Whether the state has changed from the old values and matches the known planned values. */
 function hasBecome(change: Place, values: Json | undefined): boolean {
   const [before, after, unknown] = ['before', 'after', 'after_unknown'].map((name) => under(change, name).value);
   return !same(before, values) && holds(values, after, unknownIn(unknown));
 }
 
-/** Whether a value has everything that is known of another. */
+/** Whether `value` matches every known part of the planned value. */
 function holds(value: Json | undefined, known: Json | undefined, unknown: Json | undefined): boolean {
   if (unknown === true || known === undefined) return true;
   if (isMap(known) && isMap(value)) {

@@ -8,7 +8,7 @@ import { unknownIn } from './unknown.ts';
 /** The root's outputs in `show -json` of a state. */
 export const outputsOfState = (document: Json): Record<string, StackOutput> => outputsIn(inside(inside(whole(document), 'values'), 'outputs'));
 
-/** Those that a plan knows before anything is applied; what is unknown, or partly so, is not among them. */
+/** Returns the outputs whose values are fully known at plan time. */
 export function outputsOfPlan(document: Json): Record<string, StackOutput> {
   const root = whole(document);
   const changes = new Map(membersIn(under(root, 'output_changes')));

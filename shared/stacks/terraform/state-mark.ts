@@ -1,6 +1,6 @@
 import type { StateMark } from '../tool-work.ts';
 
-/** Lineage and serial of what `state pull` prints; undefined when there is no state yet, which prints nothing, or when it is none. */
+/** Extracts lineage and serial from `state pull`. Returns undefined for empty output (no state yet) or invalid output. */
 export function markOf(pulled: string): StateMark | undefined {
   try {
     const { lineage, serial } = JSON.parse(pulled) as { readonly lineage?: unknown; readonly serial?: unknown };
@@ -10,6 +10,6 @@ export function markOf(pulled: string): StateMark | undefined {
   }
 }
 
-/** Whether the plan's state is still the present one. A plan for no state yet is of one that has none. */
+/** Two absent states count as the same. */
 export const sameState = (one: StateMark | undefined, other: StateMark | undefined): boolean =>
   one?.lineage === other?.lineage && one?.serial === other?.serial;

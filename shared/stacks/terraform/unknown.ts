@@ -2,7 +2,7 @@ import { isList, isMap, type Json } from '../../drift/readers/json.ts';
 import { markAt } from '../../drift/readers/marks.ts';
 import type { Way } from '../../drift/readers/paths.ts';
 
-/** The parts of a plan's `after_unknown` that are unknown, without the many that it says are not: what the provider decides when it is applied. */
+/** Prunes a plan's `after_unknown` tree to its unknown parts. Returns undefined if everything is known. */
 export function unknownIn(marks: Json | undefined): Json | undefined {
   if (marks === true) return true;
   if (isList(marks)) {
@@ -17,5 +17,5 @@ export function unknownIn(marks: Json | undefined): Json | undefined {
   return parts.length === 0 ? undefined : Object.fromEntries(parts);
 }
 
-/** Whether what lies at this way is left to the provider. */
+/** Whether the value at this path is known only after the apply. */
 export const isUnknown = (marks: Json | undefined, way: Way): boolean => markAt(marks, way) === true;

@@ -1,9 +1,9 @@
 import type { Json } from '../../drift/readers/json.ts';
 import { valueAt } from '../../drift/readers/paths.ts';
 
-/** What may be told of why Terraform or OpenTofu failed: never its words, which hold values. */
+/** The publishable facts about a Terraform or OpenTofu failure. Excludes the error text, which may contain secrets. */
 export interface WhyFailed {
-  /** It asks for `init`: a module, a provider or the backend is not there as the configuration wants it. */
+  /** The tool asks for `init` because a module, provider or backend is not initialized. */
   readonly needsInit: boolean;
   /** The resource that an error is about. */
   readonly address?: string;
@@ -11,11 +11,11 @@ export interface WhyFailed {
   readonly position?: string;
 }
 
-/** @param printed events of a run with `-json`, and text for people among them. */
+/** @param printed `-json` events, possibly mixed with plain text. */
 export function whyFailed(printed: string): WhyFailed {
   const errors = printed.split('\n').flatMap(errorOn);
   const about = errors.find((error) => error.address ?? error.position);
-  // Text for people is framed and broken into lines anywhere.
+  // Plain-text errors have box-drawing borders and can wrap anywhere.
   const plain = printed.replace(/[│╷╵\s]+/g, ' ');
   return { needsInit: /\b(?:terraform|tofu) init\b/.test(plain), ...about };
 }
