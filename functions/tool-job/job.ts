@@ -43,8 +43,11 @@ export async function doWork(work: ToolWork, surroundings: JobSurroundings): Pro
     const done = await inWorkplace(work, surroundings, words, (warning) => warnings.push(warning));
     return { format: 1, words: words.told(), ...warned(), ...done };
   } catch (error) {
-    const failed = error instanceof ToolFailed ? error : new ToolFailed({ cause: causeOf(work), message: 'The job failed before the tool had ended.' });
-    if (!(error instanceof ToolFailed)) words.say(error instanceof Error ? (error.stack ?? error.message) : 'Something was thrown that is no error.');
+    const failed =
+      error instanceof ToolFailed
+        ? error
+        : new ToolFailed({ cause: causeOf(work), message: 'The tool job failed unexpectedly. See the tool output for details.' });
+    if (!(error instanceof ToolFailed)) words.say(error instanceof Error ? (error.stack ?? error.message) : 'A value that is not an Error was thrown.');
     const diagnostics = failed.failure.diagnostics.map((one) => publicDiagnostic(one, work.root.path, words));
     return { format: 1, words: words.told(), ...warned(), ...withoutSecrets(work, failed.failure), diagnostics };
   } finally {
@@ -110,7 +113,7 @@ function refuseBeside({ approved, only }: ToolWork, plan: StackPlan, words: Word
   const diagnostics = beside.map((address) => ({ severity: 'error', kind: 'not-approved', address }) as const);
   throw new ToolFailed({
     cause: 'not-approved',
-    message: 'A fresh plan has changes that nobody has approved: nothing was applied.',
+    message: 'The new plan contains unapproved changes. Nothing was applied.',
     diagnostics,
     planned: plan,
   });
@@ -124,7 +127,7 @@ function refuseSecretAddresses(work: ToolWork, { changes }: StackPlan): void {
   const carrying = changes.map(({ address }) => address).filter((address) => mask(address) !== address);
   if (carrying.length === 0) return;
   const diagnostics = carrying.map((address) => ({ severity: 'error', kind: 'secret-in-address', address: mask(address) }) as const);
-  throw new ToolFailed({ cause: 'plan-failed', message: 'The address of a resource would carry a secret value: nothing was applied.', diagnostics });
+  throw new ToolFailed({ cause: 'plan-failed', message: 'A resource address would contain a secret value. Nothing was applied.', diagnostics });
 }
 
 async function appliedAtOnce(driver: ToolDriver, plan: StackPlan): Promise<Applied> {
@@ -149,14 +152,14 @@ async function approvedPlan(work: ToolWork, surroundings: JobSurroundings, folde
 
 async function opened(sealed: SealedObject, surroundings: JobSurroundings, cause: 'plan-altered' | 'source-unusable', what: string): Promise<Buffer> {
   const body = await bodyOf(sealed.object, surroundings, what);
-  if (body === undefined) throw new ToolFailed({ cause, message: `The object with ${what} is not there.` });
+  if (body === undefined) throw new ToolFailed({ cause, message: `The stored object for ${what} is missing.` });
   let bytes: Buffer;
   try {
     bytes = openObject(body, sealed);
   } catch {
-    throw new ToolFailed({ cause, message: `The object with ${what} cannot be opened: it was altered.` });
+    throw new ToolFailed({ cause, message: `The stored object for ${what} was altered and cannot be decrypted.` });
   }
-  if (sha256Of(bytes) !== sealed.sha256) throw new ToolFailed({ cause, message: `The object holds another thing than ${what}: it was altered.` });
+  if (sha256Of(bytes) !== sealed.sha256) throw new ToolFailed({ cause, message: `The stored object for ${what} was altered and does not match its checksum.` });
   return bytes;
 }
 
@@ -168,7 +171,7 @@ async function bodyOf(name: string, { object, sleep }: JobSurroundings, what: st
     try {
       return await object(name);
     } catch {
-      if (attempt === tries) throw new ToolFailed({ cause: 'init-failed', message: `The bucket did not answer for ${what}: nothing was run.` });
+      if (attempt === tries) throw new ToolFailed({ cause: 'init-failed', message: `Cannot read ${what} from the bucket. Nothing was run.` });
       await sleep(1000 * attempt);
     }
   }

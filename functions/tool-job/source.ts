@@ -70,8 +70,9 @@ export function pathInSource(source: string, from: string, path: string, is: 'fo
   const wanted = resolve(from, path);
   const named = relative(source, wanted) || '.';
   const found = isInside(wanted, source) && existsSync(wanted) ? realPath(wanted) : undefined;
-  if (found === undefined || !isInside(found, realPath(source))) throw unusable(`there is no ${is} ${named.startsWith('..') ? 'of that name' : named} in them`);
+  if (found === undefined || !isInside(found, realPath(source)))
+    throw unusable(`there is no ${is} ${named.startsWith('..') ? 'of that name' : named} in the commit`);
   const there = statSync(found);
-  if (is === 'folder' ? !there.isDirectory() : !there.isFile()) throw unusable(`${named} is no ${is}`);
+  if (is === 'folder' ? !there.isDirectory() : !there.isFile()) throw unusable(`${named} is not a ${is}`);
   return found;
 }

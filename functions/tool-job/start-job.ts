@@ -28,7 +28,7 @@ export async function startJob(times?: ProgramOptions['times']): Promise<void> {
       ...(times ? { times } : {}),
     });
   } catch (error) {
-    console.error(`The job ended without an answer: ${error instanceof Error ? error.name : 'no error'}.`);
+    console.error(`The tool job exited without reporting an outcome: ${error instanceof Error ? error.name : 'unknown error'}.`);
     process.exitCode = 1;
   }
 }

@@ -50,12 +50,12 @@ export function foldDriftLines(lines: Iterable<NumberedLine>, at: string): Folde
     else if (line.type === 'drift-record') tell(open, line.record, line.number);
     else {
       const read = open.get(readKey(line));
-      if (read === undefined) throw invalidLine(line.number, 'it settles a read that has not begun');
+      if (read === undefined) throw invalidLine(line.number, '`drift-settle` has no matching `drift-start`');
       if (!agree(line, read)) doubts.push({ what: 'miscounted', line: line.number });
       close(readKey(line), read, line.at ?? read.start.at ?? at);
     }
   }
-  if (last === 0) throw invalidLine(1, 'there is none');
+  if (last === 0) throw invalidLine(1, 'the stream is empty');
   if (open.size > 0) doubts.push({ what: 'cut', line: last });
   for (const [key, read] of [...open]) close(key, read, read.start.at ?? at);
   return { records: sortedOnce(records), doubts };
@@ -64,7 +64,7 @@ export function foldDriftLines(lines: Iterable<NumberedLine>, at: string): Folde
 const readKey = ({ member, engine, read }: ReadOf): string => JSON.stringify([member, engine, read]);
 
 function begin(open: Map<string, Open>, start: DriftStart & { readonly number: number }): void {
-  if (open.has(readKey(start))) throw invalidLine(start.number, 'it starts a read that has begun and not settled');
+  if (open.has(readKey(start))) throw invalidLine(start.number, '`drift-start` repeats a read that is still open');
   open.set(readKey(start), { start, records: new Map() });
 }
 
@@ -72,7 +72,7 @@ function begin(open: Map<string, Open>, start: DriftStart & { readonly number: n
 function tell(open: Map<string, Open>, record: DriftRecord, number: number): void {
   const ofMember = [...open.values()].filter(({ start }) => start.member === record.member);
   const read = ofMember.find(({ start }) => start.read === record.read && start.engine === record.engine) ?? ofMember.at(-1);
-  if (read === undefined) throw invalidLine(number, 'it is a record of a read that has not begun, or is over');
+  if (read === undefined) throw invalidLine(number, 'the record is not between `drift-start` and `drift-settle`');
   read.records.set(JSON.stringify([record.address, record.read]), record);
 }
 

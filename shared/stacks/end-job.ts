@@ -10,7 +10,8 @@ export interface ToolEnd extends WorkerEnd {
 
 /** A finished job's outcome, or the reason why it has none. */
 export type Ended = { readonly outcome: ToolOutcome } | { readonly lost: Lost };
-export type Ending = Ended | { readonly atWork: true /** Time since the first stop request. The job may still be writing. */; readonly forMs: number };
+/** `atWork`: the job may still be writing, `forMs` after the first stop request. */
+export type Ending = Ended | { readonly atWork: true; readonly forMs: number };
 
 /** Time that a cancelled tool gets to exit. Terraform first finishes its current operations. */
 const patience = 2 * 60_000;

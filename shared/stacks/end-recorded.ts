@@ -29,7 +29,7 @@ export async function endRecorded(world: EndsJobs, scope: string, fence: number,
   const waits = await inBatches(lines, (line) => endOne(world, scope, fence, line));
   const longest = Math.max(0, ...waits);
   // mutation-point: tool-job.wait-for-end
-  if (longest > 0) throw new Again('an infrastructure tool that nobody hears any more is not at its end yet', longest);
+  if (longest > 0) throw new Again('waiting for an abandoned tool job to stop', longest);
 }
 
 /**

@@ -52,7 +52,7 @@ export async function openJobMailbox({ objects, job, random }: JobEnd, box: Mail
     },
     isCancelled: async () => (await objects.get(letterKey(box, 'cancel'))) !== undefined,
     async answer(outcome) {
-      if (worker === undefined) throw new Error('nobody has asked anything of this job');
+      if (worker === undefined) throw new Error('cannot send an outcome before receiving input');
       const place = letterKey(box, 'result');
       const sealed = seal(letterSeal(box, 'result', own, worker, nonce), JSON.stringify(outcome), place);
       await objects.put(place, JSON.stringify({ format: 1, sealed }), { ifAbsent: true });

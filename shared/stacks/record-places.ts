@@ -58,7 +58,7 @@ export function planPlace(world: PlaceWorld, line: RunLine): RecordPlace {
     const sameWork = all(equal('round', line.round), equal('phase', line.phase), lacks('result'), tries);
     const unseen = tool.job === undefined ? lacks('tool') : has('tool');
     const saved = await write(world, lineKey(line.run, line.spec.id), { set: { tool } }, all(sameWork, unseen));
-    if (!saved.won) throw new Again(`line ${line.spec.id} is being planned already`, 1);
+    if (!saved.won) throw new Again(`line ${line.spec.id} is already being planned`, 1);
     return planPlace(world, { ...line, tool });
   }
   const place: RecordPlace = {

@@ -44,4 +44,4 @@ export function openObject(body: string, { object, key }: Pick<SealedObject, 'ob
 export const sha256Of = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex');
 
 const unreadable = (object: string) =>
-  new LockkeeperError({ code: 'SEAL_UNREADABLE', message: `The encrypted object ${object} cannot be opened: another key, or it was changed.` });
+  new LockkeeperError({ code: 'SEAL_UNREADABLE', message: `Cannot decrypt object ${object}: the key is wrong or the object was altered.` });

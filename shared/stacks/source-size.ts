@@ -4,4 +4,4 @@ import { LockkeeperError } from '../errors/error.ts';
 export const largestSourceBytes = 64 * 1024 * 1024;
 
 export const sourceTooLarge = (): LockkeeperError =>
-  new LockkeeperError({ code: 'SOURCE_TOO_LARGE', message: `The repository's files are more than ${largestSourceBytes / 1024 / 1024} MB, packed.` });
+  new LockkeeperError({ code: 'SOURCE_TOO_LARGE', message: `The repository's files exceed ${largestSourceBytes / 1024 / 1024} MB when compressed.` });

@@ -196,7 +196,8 @@ export interface StackPlan {
 
 /** The result that a tool job writes to its mailbox, encrypted for the worker. */
 export type ToolOutcome = {
-  readonly format: 1 /** Masked tool output, stored encrypted for authorized users. */;
+  readonly format: 1;
+  /** Masked tool output, stored encrypted for authorized users. */
   readonly words: string;
   readonly warnings?: readonly ToolWarning[];
 } & (

@@ -44,7 +44,7 @@ export function sourceTree({ files, gaps, commit }: Checkout): SourceTree {
   return tree;
 }
 
-const duplicate = (): TarError => new TarError('the archive has one name twice and cannot be unpacked');
+const duplicate = (): TarError => new TarError('the archive contains a duplicate path and cannot be unpacked');
 
 function addName({ files, folders }: SourceTree, path: string): void {
   let folder = '.';

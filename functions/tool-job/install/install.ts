@@ -31,18 +31,18 @@ export async function installTool(
   { folder, ending, sites = releaseSites, pauseMs = 2_000 }: InstallOptions,
 ): Promise<string> {
   const version = pinned ?? usualVersions[tool];
-  if (!/^\d+\.\d+\.\d+(-[0-9A-Za-z.]+)?$/.test(version)) throw missing(`${JSON.stringify(version)} is no version of ${tool}.`);
+  if (!/^\d+\.\d+\.\d+(-[0-9A-Za-z.]+)?$/.test(version)) throw missing(`${JSON.stringify(version)} is not a valid version of ${tool}.`);
   const release = releaseOf(tool, version, sites);
   const fetched = (address: string): Promise<Buffer> => bytesOf(address, `${tool} ${version}`, ending, pauseMs);
   const wanted = checksumIn((await fetched(release.checksums)).toString('utf8'), release.name);
-  if (wanted === undefined) throw missing(`The list of checksums of ${tool} ${version} does not name ${release.name}.`);
+  if (wanted === undefined) throw missing(`The checksum list of ${tool} ${version} has no entry for ${release.name}.`);
   const archive = await fetched(release.archive);
   if (createHash('sha256').update(archive).digest('hex') !== wanted)
-    throw missing(`What was fetched as ${tool} ${version} is not what its checksum says: it was not run.`);
+    throw missing(`The download of ${tool} ${version} does not match its checksum and was not run.`);
   try {
     return unpacked(archive, release, tool, folder);
   } catch (error) {
-    throw missing(`${tool} ${version} cannot be unpacked: ${error instanceof Error ? error.message : 'no reason is known'}.`);
+    throw missing(`${tool} ${version} cannot be unpacked: ${error instanceof Error ? error.message : 'unknown error'}.`);
   }
 }
 
@@ -71,8 +71,8 @@ async function bytesOf(address: string, what: string, ending: AbortSignal, pause
   for (let attempt = 1; ; attempt += 1) {
     const answer = await once(address, ending);
     if (Buffer.isBuffer(answer)) return answer;
-    if (ending.aborted) throw new ToolFailed({ cause: ending.reason, message: `The job was ended while it fetched ${what}.` });
-    if (!answer.again || attempt === attempts) throw missing(`${what} cannot be fetched from ${new URL(address).host}: ${answer.why}.`);
+    if (ending.aborted) throw new ToolFailed({ cause: ending.reason, message: `The job was stopped while downloading ${what}.` });
+    if (!answer.again || attempt === attempts) throw missing(`Cannot download ${what} from ${new URL(address).host}: ${answer.why}.`);
     await new Promise((resolve) => setTimeout(resolve, pauseMs * attempt));
   }
 }
@@ -82,11 +82,11 @@ async function once(address: string, ending: AbortSignal): Promise<Buffer | { re
   try {
     const answer = await fetch(address, { signal: AbortSignal.any([ending, AbortSignal.timeout(longest)]) });
     if (new URL(address).protocol === 'https:' && new URL(answer.url).protocol !== 'https:')
-      return { why: 'it leads to a place that is not encrypted', again: false };
-    if (!answer.ok) return { why: `it answered ${answer.status}`, again: answer.status >= 500 || answer.status === 429 };
+      return { why: 'the server redirected to a URL without HTTPS', again: false };
+    if (!answer.ok) return { why: `the server returned HTTP ${answer.status}`, again: answer.status >= 500 || answer.status === 429 };
     return await bounded(answer);
   } catch {
-    return { why: 'it could not be reached, or broke off', again: true };
+    return { why: 'the connection failed or was interrupted', again: true };
   }
 }
 
@@ -95,7 +95,7 @@ async function bounded({ body }: Response): Promise<Buffer | { readonly why: str
   let size = 0;
   for await (const part of body ?? []) {
     size += part.byteLength;
-    if (size > mostBytes) return { why: 'it is more than any release is', again: false };
+    if (size > mostBytes) return { why: 'the download is larger than 512 MB', again: false };
     parts.push(part);
   }
   return Buffer.concat(parts);

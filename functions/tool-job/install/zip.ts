@@ -12,8 +12,8 @@ export function fileInZip(archive: Buffer, name: string, most: number): Buffer {
       },
     })[name];
   } catch (cause) {
-    throw new Error('it is no zip archive, or is damaged', { cause });
+    throw new Error('the file is not a valid zip archive', { cause });
   }
-  if (body === undefined) throw new Error(size > most ? `${name} is too large` : `it has no ${name}`);
+  if (body === undefined) throw new Error(size > most ? `${name} is too large` : `the archive does not contain ${name}`);
   return Buffer.from(body.buffer, body.byteOffset, body.length);
 }

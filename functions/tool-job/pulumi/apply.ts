@@ -58,10 +58,15 @@ async function updateFailed(place: Workplace, { steps }: Planned, end: ToolEnd, 
   const diagnostics = diagnosticsOf(output.said);
   const refused = diagnostics.some(({ kind }) => kind === 'violates-plan' || kind === 'expected-change-not-seen');
   if (refused && !output.wrote)
-    return new ToolFailed({ cause: 'state-moved', message: 'Pulumi refuses the saved plan: it no longer fits. Nothing was applied.', diagnostics });
+    return new ToolFailed({ cause: 'state-moved', message: 'Pulumi rejected the saved plan as out of date. Nothing was applied.', diagnostics });
   const more = doneOf(steps, output.done, await exported(place));
   if (end.end === 'exited' && end.exit === 0)
-    return new ToolFailed({ cause: 'not-understood', message: `What ${what} wrote is not understood; what it did stands in the state.`, diagnostics, ...more });
+    return new ToolFailed({
+      cause: 'not-understood',
+      message: `Cannot parse the output of ${what}. Check the stack's state to see what changed.`,
+      diagnostics,
+      ...more,
+    });
   return callFailed(place, end, { what, cause: 'apply-failed', said: output.said, more });
 }
 

@@ -40,12 +40,12 @@ export function succeeded(place: Workplace, end: ToolEnd, failing: Failing): Exi
 /** Builds the error for a failed Pulumi command. */
 export function callFailed(place: Workplace, end: ToolEnd, { what, cause, said = [], more = {} }: Failing): ToolFailed {
   const told = diagnosticsOf(said, (text) => sourcePosition(place, text));
-  if (end.end === 'missing') return new ToolFailed({ cause: 'tool-missing', message: 'There is no pulumi where the stack is planned and applied.' });
+  if (end.end === 'missing') return new ToolFailed({ cause: 'tool-missing', message: 'pulumi was not found. Install it and add it to the PATH.' });
   if (end.end === 'too-large')
-    return new ToolFailed({ cause: 'output-too-large', message: `${what} wrote more than is read: split the stack.`, diagnostics: told, ...more });
+    return new ToolFailed({ cause: 'output-too-large', message: `The output of ${what} is too large. Split the stack.`, diagnostics: told, ...more });
   if (end.end === 'timed-out')
     return new ToolFailed({ cause: 'timed-out', message: `${what} reached its time limit and was interrupted.`, diagnostics: told, ...more });
-  if (end.end !== 'exited') return new ToolFailed({ cause: 'stopped', message: `${what} was asked to stop.`, diagnostics: told, ...more });
+  if (end.end !== 'exited') return new ToolFailed({ cause: 'stopped', message: `${what} was cancelled.`, diagnostics: told, ...more });
   const errors = told.some(({ severity }) => severity === 'error');
   const text = [end.stderr, ...said.map(({ message }) => message)].join('\n');
   const reported = errors ? told : [...told, diagnosticOfExit(end.exit, end.stderr)];
@@ -53,7 +53,7 @@ export function callFailed(place: Workplace, end: ToolEnd, { what, cause, said =
   const first = reported.some(({ file }) => file !== undefined) ? undefined : reported.find(({ severity }) => severity === 'error');
   const diagnostics = reported.map((one) => (one === first ? { ...one, ...sourcePosition(place, text) } : one));
   if (causeOf(diagnostics, cause) === 'busy') {
-    return new ToolFailed({ cause: 'busy', message: 'Somebody else is at this stack.', diagnostics, lock: masked(place, lockIn(text)) });
+    return new ToolFailed({ cause: 'busy', message: 'The stack is locked by another operation.', diagnostics, lock: masked(place, lockIn(text)) });
   }
   const how = end.exit === null ? 'was killed' : 'failed';
   return new ToolFailed({ cause, message: `${what} ${how}.`, diagnostics, ...more });
@@ -68,6 +68,6 @@ export function understood<T>(what: string, read: () => T): T {
     return read();
   } catch (thrown) {
     if (!(thrown instanceof UnreadableError)) throw thrown;
-    throw new ToolFailed({ cause: 'not-understood', message: `What ${what} wrote is not understood: ${thrown.says}.` });
+    throw new ToolFailed({ cause: 'not-understood', message: `Cannot parse the output of ${what}: ${thrown.says}.` });
   }
 }

@@ -67,7 +67,7 @@ export function pulumiDriver(place: Workplace): ToolDriver {
     const state = await exported(place);
     throw new ToolFailed({
       cause: 'plan-failed',
-      message: 'What is live could not be read.',
+      message: 'Cannot check for drift: Pulumi could not read the live resources.',
       planned: { changes: planned.changes, drift: [], outputs: {}, version: '' },
       ...(state === undefined ? {} : { drift: recordedDrift(place, state) }),
     });
@@ -96,7 +96,7 @@ export function pulumiDriver(place: Workplace): ToolDriver {
     const { actions, values } = compareChanges(changes, planned.changes);
     if (actions.length > 0 || values.length > 0) {
       const fresh = { changes: planned.changes, drift, outputs: {}, version: '' };
-      throw new ToolFailed({ cause: 'state-moved', message: 'What an update would do is not what was approved: nothing was applied.', planned: fresh });
+      throw new ToolFailed({ cause: 'state-moved', message: 'The planned changes no longer match what was approved. Nothing was applied.', planned: fresh });
     }
     return update(place, { planned, refresh, skipPreview: false, ...(file === undefined ? {} : { file }) });
   }

@@ -79,7 +79,7 @@ function told(place: Workplace, output: PreviewOutput): PreviewOutput {
 
 /** @throws UnreadableError */
 function planIn(file: string): Json {
-  if (!existsSync(file)) throw new UnreadableError('it was to save a plan, and there is none');
+  if (!existsSync(file)) throw new UnreadableError('Pulumi did not write the plan file');
   return parseJson(inputBytes(readFileSync(file)));
 }
 

@@ -13,18 +13,19 @@ export async function versionOf(place: Workplace): Promise<string> {
   if (end.end !== 'exited') throw callFailed(place, end, { what: 'pulumi version', cause: 'tool-missing' });
   const found = /^v?(\d+\.\d+\.\d+\S*)\s*$/.exec(end.stdout.toString('utf8'))?.[1];
   const fault = versionFault('pulumi', found, work.version);
-  if (fault === 'wrong') throw new ToolFailed({ cause: 'wrong-version', message: `The line wants pulumi ${work.version}, and there is ${found}.` });
+  if (fault === 'wrong') throw new ToolFailed({ cause: 'wrong-version', message: `The line requires pulumi ${work.version}, but ${found} is installed.` });
   if (fault !== undefined)
     throw new ToolFailed({
       cause: 'tool-too-old',
-      message: `pulumi has to be ${leastVersions.pulumi} or newer, and there is ${found ?? 'one that does not say its version'}.`,
+      message: `pulumi ${leastVersions.pulumi} or newer is required, but ${found ?? 'an unknown version'} is installed.`,
     });
   return found ?? '';
 }
 
 /** Returns the Pulumi stack name: `dev` or `organization/project/dev`. */
 export function stackOf({ work }: Workplace): string {
-  if (work.root.stack === undefined) throw new ToolFailed({ cause: 'source-unusable', message: 'The line names no stack of the project.' });
+  if (work.root.stack === undefined)
+    throw new ToolFailed({ cause: 'source-unusable', message: 'The line does not name a Pulumi stack. Set `stack` on the line.' });
   return work.root.stack;
 }
 

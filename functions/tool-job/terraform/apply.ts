@@ -38,7 +38,7 @@ export async function applyPlan(place: Workplace, calls: Calls, { file, changes,
     throw ['busy', 'state-moved'].includes(failed.failure.cause) ? failed : brokenOff({ ...failed.failure, ...unsaved }, done, after);
   }
   if (now === undefined) {
-    const message = `${tool} apply says that it succeeded, and what it recorded cannot be read back.`;
+    const message = `${tool} apply succeeded, but the resulting state cannot be read.`;
     throw brokenOff({ did: 'failed', cause: 'apply-failed', message, diagnostics: [] }, done, after);
   }
   // Approved changes carry names and fingerprints only; the saved plan also has the values to show.
@@ -62,14 +62,14 @@ async function runApply({ stream }: Calls, file: string, varFiles: readonly stri
 const notAsShown = (unseen: readonly string[]): ToolFailed =>
   new ToolFailed({
     cause: 'plan-altered',
-    message: 'The saved plan would do something else than was approved: nothing was applied.',
+    message: 'The saved plan does not match the approved changes. Nothing was applied.',
     diagnostics: unseen.map((address) => ({ severity: 'error', kind: 'not-approved', address }) as const),
   });
 
 const stateMoved = (now: StateMark | undefined): ToolFailed =>
   new ToolFailed({
     cause: 'state-moved',
-    message: 'The state has moved since the plan was made: nothing was applied.',
+    message: 'The state has changed since the plan was created. Nothing was applied.',
     ...(now === undefined ? {} : { state: now }),
   });
 

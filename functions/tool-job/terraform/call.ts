@@ -43,17 +43,17 @@ export function callFailed(end: ToolEnd, otherwise: ToolFailureCause, what: stri
   const lock = lockIn(diagnostics);
   if (lock !== undefined) {
     const masked = Object.fromEntries(Object.entries(lock).map(([name, text]) => [name, words?.mask(text) ?? text]));
-    return new ToolFailed({ cause: 'busy', message: "Somebody else has the state's lock.", diagnostics: told, lock: masked });
+    return new ToolFailed({ cause: 'busy', message: 'The state is locked by another operation.', diagnostics: told, lock: masked });
   }
   if (isStale(diagnostics))
-    return new ToolFailed({ cause: 'state-moved', message: 'The tool refuses the saved plan: the state has moved.', diagnostics: told });
+    return new ToolFailed({ cause: 'state-moved', message: 'The saved plan is stale because the state has changed.', diagnostics: told });
   const how = end.exit === null ? 'was killed' : 'failed';
   return new ToolFailed({ cause: otherwise, message: `${what} ${how}.`, diagnostics: told });
 }
 
 function endedEarly(end: Exclude<ToolEnd['end'], 'exited'>, what: string, diagnostics: readonly Diagnostic[]): ToolFailed {
   if (end === 'timed-out') return new ToolFailed({ cause: 'timed-out', message: `${what} reached its time limit and was interrupted.`, diagnostics });
-  if (end === 'stopped') return new ToolFailed({ cause: 'stopped', message: `${what} was asked to stop.`, diagnostics });
-  if (end === 'too-large') return new ToolFailed({ cause: 'output-too-large', message: `${what} wrote more than is read: split the stack.` });
-  return new ToolFailed({ cause: 'tool-missing', message: `There is nothing to run as ${what}.` });
+  if (end === 'stopped') return new ToolFailed({ cause: 'stopped', message: `${what} was cancelled.`, diagnostics });
+  if (end === 'too-large') return new ToolFailed({ cause: 'output-too-large', message: `The output of ${what} is too large. Split the stack.` });
+  return new ToolFailed({ cause: 'tool-missing', message: `Cannot run ${what}: the program was not found on the PATH.` });
 }

@@ -81,7 +81,7 @@ function understood<T>(read: () => T): T {
       const diagnostics = error.address === undefined ? [] : [{ severity: 'error', kind: 'not-understood', address: error.address } as const];
       throw new ToolFailed({ cause: 'not-understood', message: error.message, diagnostics });
     }
-    if (error instanceof UnreadableError) throw new ToolFailed({ cause: 'not-understood', message: `The tool's document cannot be read. ${error.message}` });
+    if (error instanceof UnreadableError) throw new ToolFailed({ cause: 'not-understood', message: `Cannot parse the tool's JSON output. ${error.message}` });
     throw error;
   }
 }

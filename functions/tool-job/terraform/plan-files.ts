@@ -90,7 +90,7 @@ function targetOf(place: Folders, file: PlanFile): string {
   const path = withRealParent(resolve(place.root, file.path));
   const isValid = isAbsolute(file.path) ? file.kind === 'file' && !isInside(path, jobFolder(place)) : watched(place).some((folder) => isInside(path, folder));
   if (isValid) return path;
-  throw new ToolFailed({ cause: 'plan-altered', message: 'The saved plan holds a file that lies outside the checkout. Nothing was applied.' });
+  throw new ToolFailed({ cause: 'plan-altered', message: 'The saved plan contains a file outside the checkout. Nothing was applied.' });
 }
 
 function withRealParent(path: string): string {

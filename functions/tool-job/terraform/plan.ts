@@ -48,7 +48,7 @@ export async function makePlan(place: Workplace, calls: Calls, file: string, ver
 /** Parses a saved plan with `show -json`. @throws ToolFailed `not-understood`, `output-too-large`, or `defaultCause` */
 export async function shownPlan(place: Workplace, { call }: Calls, file: string, otherwise: 'plan-failed' | 'apply-failed'): Promise<PlanDocument> {
   const end = await call(showArgs(file));
-  if (end.end === 'too-large') throw new ToolFailed({ cause: 'output-too-large', message: 'What the plan says is more than 32 MB: split the stack.' });
+  if (end.end === 'too-large') throw new ToolFailed({ cause: 'output-too-large', message: 'The JSON form of the plan is larger than 32 MB: split the stack.' });
   if (end.end === 'exited' && end.exit !== 0) place.words.say(end.stderr);
   if (!isDone(end)) throw callFailed(end, otherwise, `${place.work.tool} show`);
   return readPlan(end.stdout, place);

@@ -18,7 +18,7 @@ import { noWorkspace, openWorkspace, type WorkspaceStatus, workspaceOf } from '.
 export async function usedVersion(place: Workplace): Promise<string> {
   const { tool } = place.work;
   const end = await place.run({ program: tool, args: versionArgs, environment: variablesOf({}) });
-  if (end.end === 'missing') throw new ToolFailed({ cause: 'tool-missing', message: `There is no ${tool} where the stack is planned and applied.` });
+  if (end.end === 'missing') throw new ToolFailed({ cause: 'tool-missing', message: `${tool} was not found. Install it and add it to the PATH.` });
   if (end.end !== 'exited') throw callFailed(end, 'plan-failed', `${tool} version`);
   return checkedVersion(place, versionIn(end.stdout.toString('utf8')));
 }
@@ -26,10 +26,10 @@ export async function usedVersion(place: Workplace): Promise<string> {
 /** @throws ToolFailed `tool-too-old`, `wrong-version` */
 export function checkedVersion({ work: { tool, version: pinned } }: Workplace, found: string | undefined): string {
   const fault = versionFault(tool, found, pinned);
-  if (fault === 'wrong') throw new ToolFailed({ cause: 'wrong-version', message: `The line wants ${tool} ${pinned}, and there is ${found}.` });
+  if (fault === 'wrong') throw new ToolFailed({ cause: 'wrong-version', message: `The line requires ${tool} ${pinned}, but ${found} is installed.` });
   if (fault === undefined) return found ?? '';
-  const there = fault === 'unknown' ? 'one that does not say its version' : found;
-  throw new ToolFailed({ cause: 'tool-too-old', message: `${tool} has to be ${leastVersions[tool]} or newer, and there is ${there}.` });
+  const there = fault === 'unknown' ? 'an unknown version' : found;
+  throw new ToolFailed({ cause: 'tool-too-old', message: `${tool} ${leastVersions[tool]} or newer is required, but ${there} is installed.` });
 }
 
 export interface Prepared {

@@ -13,11 +13,11 @@ import { workspaceOf } from './workspace.ts';
  */
 export function refusePassingState(place: Pick<Workplace, 'work' | 'source' | 'machine'>, data: string): Backend {
   const refusal = (why: string): ToolFailed =>
-    new ToolFailed({ cause: 'no-backend', message: `The state of ${place.work.root.path} would go away with the job: ${why}.` });
+    new ToolFailed({ cause: 'no-backend', message: `The state of ${place.work.root.path} would be lost when the job ends: ${why}.` });
   const file = join(data, 'terraform.tfstate');
-  if (!existsSync(file)) throw refusal('its root declares no backend');
+  if (!existsSync(file)) throw refusal('the root module declares no backend');
   const backend = recordedBackend(readFileSync(file, 'utf8'));
-  if (backend === undefined) throw refusal('what its tool has noted of the backend cannot be read');
+  if (backend === undefined) throw refusal('the backend settings written by `init` cannot be read');
   const why = whyItPasses(place, backend);
   if (why !== undefined) throw refusal(why);
   return backend;
@@ -25,7 +25,7 @@ export function refusePassingState(place: Pick<Workplace, 'work' | 'source' | 'm
 
 function whyItPasses({ work, source, machine }: Pick<Workplace, 'work' | 'source' | 'machine'>, backend: Backend): string | undefined {
   if (backend.type !== 'local') return undefined;
-  if (machine === 'passing') return 'its backend is `local`, and the machine that the job runs on goes away, too';
+  if (machine === 'passing') return 'its backend is `local`, and the job runs on a temporary machine';
   const name = workspaceOf({ work }) === undefined ? 'path' : 'workspace_dir';
   const path = backend.config?.[name];
   const isKept = typeof path === 'string' && isAbsolute(path) && relative(dirname(source), path).startsWith('..');

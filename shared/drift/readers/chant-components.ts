@@ -14,7 +14,7 @@ export function readComponentStatus(document: Json, context: ReaderContext): Dri
   const seen = new Set<string>();
   const findings = rows.map((row) => {
     const finding = componentOf(row);
-    if (seen.has(finding.address)) throw unreadable(row, 'this component has a row already');
+    if (seen.has(finding.address)) throw unreadable(row, 'duplicate component');
     seen.add(finding.address);
     return finding;
   });
@@ -22,8 +22,8 @@ export function readComponentStatus(document: Json, context: ReaderContext): Dri
   return readingOf(findings, { engine: 'chant', read: 'live-read', evidence, masking: createMasking() }, context);
 }
 
-const unseen = { reason: 'cannot-read', detail: 'A component is known by its presence, and not by what it holds.' } as const;
-const notAsked = { reason: 'filtered', detail: 'Nobody asked for what is live.' } as const;
+const unseen = { reason: 'cannot-read', detail: 'chant reports whether a component exists, but not its attributes.' } as const;
+const notAsked = { reason: 'filtered', detail: 'Live state was not requested.' } as const;
 
 function componentOf(row: Place): Finding {
   const address = textOf(under(row, 'component'), name, 'the name of a component');
@@ -34,7 +34,7 @@ function componentOf(row: Place): Finding {
   if (engineCode === 'drifted') return drifted;
   if (engineCode === 'stale') return { address, status: 'missing', evidence };
   if (engineCode === 'unrecorded') return flagIn(under(row, 'live')) ? drifted : { address, status: 'pending', evidence };
-  if (engineCode !== 'unknown') throw unreadable(under(row, 'reconciliation'), 'the verdict is reconciled, drifted, stale, unrecorded or unknown');
+  if (engineCode !== 'unknown') throw unreadable(under(row, 'reconciliation'), 'expected reconciled, drifted, stale, unrecorded or unknown');
   const reason = under(row, 'unobserved');
   return { address, status: 'not-observed', unobserved: isThere(reason) ? unobservedOf(reason).unobserved : notAsked, evidence };
 }

@@ -18,7 +18,7 @@ export function readLiveDiff(document: Json, context: ReaderContext): DriftReadi
     const thin = isThere(under(lexicon, 'resources')) ? thinFindings(lexicon, context) : new Map<string, Finding>();
     const laid = isThere(under(lexicon, 'deep')) ? overlaid(thin, under(lexicon, 'deep'), context) : thin;
     for (const [address, finding] of laid) {
-      if (findings.has(address)) throw unreadable(lexicon, 'two lexicons have an entity of one name');
+      if (findings.has(address)) throw unreadable(lexicon, 'the same entity name appears in two lexicons');
       findings.set(address, finding);
     }
   }
@@ -86,7 +86,7 @@ function differs(change: Place, before: string, after: string): Differs {
 
 function drifted(entity: { readonly address: string; readonly resourceType?: string }, changes: readonly Differs[], disclosure: Disclosure): Finding {
   const attributes = attributesOf(changes, entity.resourceType, disclosure);
-  const unseen = { reason: 'cannot-read', detail: 'chant says that it drifted, and shows no property that did.' } as const;
+  const unseen = { reason: 'cannot-read', detail: 'chant reports drift but names no changed property.' } as const;
   return { ...entity, status: 'drifted', ...(attributes.length > 0 ? { attributes } : { attributesUnobserved: unseen }) };
 }
 

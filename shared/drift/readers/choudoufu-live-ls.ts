@@ -18,10 +18,12 @@ export function readLiveListing(document: Json, context: ReaderContext, plan?: J
   const answered = new Set(findings.keys());
   for (const [row, finding] of listed(root)) {
     if (answered.has(finding.address)) continue;
-    if (findings.has(finding.address)) throw unreadable(row, 'this address has a row already');
+    if (findings.has(finding.address)) throw unreadable(row, 'duplicate address');
     findings.set(finding.address, finding);
   }
-  const notes = isThere(under(root, 'gaps_skipped')) ? ['The listing was not compared with the declared instances: what is missing in it is not known.'] : [];
+  const notes = isThere(under(root, 'gaps_skipped'))
+    ? ['The listing was not compared with the declared instances, so missing resources are not reported.']
+    : [];
   const evidence = livePlanEvidence(plan === undefined ? root : whole(plan), plan === undefined ? 'live-ls -json' : 'live-plan -json, live-ls -json');
   return readingOf([...findings.values()], { engine: 'choudoufu', read: 'ownership', evidence, masking: createMasking(), notes }, context);
 }
@@ -30,7 +32,7 @@ function listed(root: Place): (readonly [Place, Finding])[] {
   const items = itemsIn(under(root, 'items'));
   const compared = isThere(under(root, 'config_dir')) && under(root, 'config_dir').value !== '';
   if (!compared && items.length > 0)
-    throw unreadable(under(root, 'config_dir'), 'the listing was made without a directory, so that it does not know what is declared');
+    throw unreadable(under(root, 'config_dir'), 'the listing was created without a configuration directory, so declared resources are unknown');
   return [...items.flatMap(itemRow), ...itemsIn(under(root, 'gaps')).map(gapRow)];
 }
 
@@ -45,6 +47,6 @@ function itemRow(row: Place): (readonly [Place, Finding])[] {
 
 function gapRow(row: Place): readonly [Place, Finding] {
   const engineCode = textOf(under(row, 'rung'), token, 'a rung');
-  const unobserved = { reason: 'cannot-read', detail: 'The listing goes by marks, and this carries none.' } as const;
+  const unobserved = { reason: 'cannot-read', detail: 'The listing finds resources by their ownership marker, and this resource has none.' } as const;
   return [row, { address: addressIn(under(row, 'address')), status: 'not-observed', unobserved, evidence: { engineCode } }];
 }

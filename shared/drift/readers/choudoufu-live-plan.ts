@@ -30,7 +30,7 @@ export function livePlanEvidence(root: Place, command: string): { tool: string; 
 /** Returns one finding per address. `unowned` and `adoptable` rows take precedence over `omissions`. */
 export function livePlanFindings(root: Place): Finding[] {
   for (const section of ['bound', 'omissions', 'unowned']) {
-    if (!Object.hasOwn(mapIn(root), section)) throw unreadable(under(root, section), 'a live plan has this section');
+    if (!Object.hasOwn(mapIn(root), section)) throw unreadable(under(root, section), 'a required section of the live plan is missing');
   }
   const findings = new Map<string, Finding>();
   const unclaimed = [...itemsIn(under(root, 'unowned')).map(unownedRow), ...itemsIn(under(root, 'adoptable')).map(adoptableRow)];
@@ -39,7 +39,7 @@ export function livePlanFindings(root: Place): Finding[] {
   const seen = new Set<string>();
   for (const row of itemsIn(under(root, 'omissions'))) {
     const address = addressIn(under(row, 'addr'));
-    if (seen.has(address) || findings.get(address)?.status === 'in-sync') throw unreadable(row, 'this address has a row already');
+    if (seen.has(address) || findings.get(address)?.status === 'in-sync') throw unreadable(row, 'duplicate address');
     seen.add(address);
     if (!findings.has(address)) findings.set(address, omission(row, address));
   }
@@ -49,7 +49,7 @@ export function livePlanFindings(root: Place): Finding[] {
 }
 
 function addOnce(findings: Map<string, Finding>, row: Place, finding: Finding): void {
-  if (findings.has(finding.address)) throw unreadable(row, 'this address has a row already');
+  if (findings.has(finding.address)) throw unreadable(row, 'duplicate address');
   findings.set(finding.address, finding);
 }
 
@@ -59,7 +59,7 @@ const sources = ['marker', 'derived', 'record', 'cache'] as const;
 
 function boundRow(row: Place): Finding {
   const by = sources.find((one) => one === under(row, 'source').value);
-  if (by === undefined) throw unreadable(under(row, 'source'), `the source is ${sources.join(', ')}`);
+  if (by === undefined) throw unreadable(under(row, 'source'), `expected one of ${sources.join(', ')}`);
   const ownership: Ownership = { verdict: 'owned', by, markerOnObject: by === 'marker' };
   return { address: addressIn(under(row, 'addr')), resourceType: typeIn(row), status: 'in-sync', ownership };
 }
@@ -93,8 +93,8 @@ function omission(row: Place, address: string): Finding {
   if (engineCode === 'ABSENT') return { address, status: 'pending', evidence: { engineCode } };
   const detail =
     engineCode === 'UNOWNED'
-      ? 'Something is there, and the document does not say what holds it.'
-      : 'choudoufu left it out, and gives the reason that is the engine’s code here.';
+      ? 'The resource exists, but the live plan does not name its owner.'
+      : 'choudoufu omitted this resource. See `evidence.engineCode` for the reason.';
   return { address, status: 'not-observed', unobserved: { reason: memberOfReasons(engineCode), detail }, evidence: { engineCode } };
 }
 

@@ -33,6 +33,6 @@ function changesIt(change: Place): boolean {
 /** The plan goes from live to declared state, so `after` is the expected value. */
 function driftOf(finding: Finding, change: Place, type: string, disclosure: Disclosure): Finding {
   const attributes = attributesOf(differsIn(change, ['after', 'before']), type, disclosure);
-  const unseen = { reason: 'cannot-read', detail: 'The plan changes it, and shows no attribute that differs.' } as const;
+  const unseen = { reason: 'cannot-read', detail: 'The plan changes this resource but shows no changed attribute.' } as const;
   return { ...finding, status: 'drifted', ...(attributes.length > 0 ? { attributes } : { attributesUnobserved: unseen }) };
 }

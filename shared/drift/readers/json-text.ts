@@ -13,7 +13,7 @@ export function parseJson(bytes: Uint8Array): Json {
   const parser = { bytes: Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), at: 0, kept: new Map<number, string>() };
   const value = valueAt(parser, 0);
   skipSpace(parser);
-  if (parser.at < bytes.length) throw wrong(parser, 'something follows the end of the JSON value');
+  if (parser.at < bytes.length) throw wrong(parser, 'unexpected text after the JSON value');
   return value;
 }
 
@@ -52,7 +52,7 @@ function valueAt(parser: Parser, depth: number): Json {
   if (code === openMap) return mapAt(parser, depth);
   if (code === openList) return listAt(parser, depth);
   if (code === quote) return stringAt(parser);
-  if (code === undefined) throw wrong(parser, 'it ends in the middle of a JSON value');
+  if (code === undefined) throw wrong(parser, 'unexpected end of JSON input');
   for (const [word, value] of words) {
     if (code === word.charCodeAt(0) && parser.bytes.toString('latin1', parser.at, parser.at + word.length) === word) {
       parser.at += word.length;
@@ -77,7 +77,7 @@ function mapAt(parser: Parser, depth: number): Json {
     if (parser.bytes[parser.at] !== quote) throw wrong(parser, missing(parser, 'a key'));
     const start = parser.at;
     const key = stringAt(parser);
-    if (Object.hasOwn(map, key)) throw wrong({ ...parser, at: start }, 'a key stands twice in one map');
+    if (Object.hasOwn(map, key)) throw wrong({ ...parser, at: start }, 'duplicate key');
     skipSpace(parser);
     if (parser.bytes[parser.at] !== colonSign) throw wrong(parser, missing(parser, 'a colon'));
     parser.at++;
@@ -112,7 +112,7 @@ function comma(parser: Parser): void {
   parser.at++;
 }
 
-const missing = ({ bytes, at }: Place, what: string): string => (at >= bytes.length ? 'it ends in the middle of a JSON value' : `${what} is missing`);
+const missing = ({ bytes, at }: Place, what: string): string => (at >= bytes.length ? 'unexpected end of JSON input' : `${what} is missing`);
 
 function stringAt(parser: Parser): string {
   const { bytes } = parser;
@@ -133,7 +133,7 @@ function stringAt(parser: Parser): string {
 }
 
 const unfinished = (bytes: Buffer, at: number): UnreadableError =>
-  wrong({ bytes, at }, at >= bytes.length ? 'it ends in the middle of a text' : 'a control character stands in a text');
+  wrong({ bytes, at }, at >= bytes.length ? 'unterminated string' : 'control character in a string');
 
 const mostKept = 4096;
 const longestKept = 64;
@@ -165,12 +165,12 @@ function escapedString(parser: Parser, start: number): string {
     if (code < 0x20) throw unfinished(bytes, at);
     if (code !== backslash) continue;
     const found = sequence.exec(bytes.toString('latin1', at, at + longestSequence))?.[0];
-    if (found === undefined) throw wrong({ bytes, at }, 'a backslash is followed by what JSON does not know');
+    if (found === undefined) throw wrong({ bytes, at }, 'invalid escape sequence');
     at += found.length - 1;
   }
   parser.at = at + 1;
   const text = JSON.parse(bytes.toString('utf8', start - 1, at + 1)) as string;
-  if (!text.isWellFormed()) throw wrong({ bytes, at: start - 1 }, 'a text holds half a character');
+  if (!text.isWellFormed()) throw wrong({ bytes, at: start - 1 }, 'lone surrogate in a string');
   return text;
 }
 
@@ -188,7 +188,7 @@ function numberAt(parser: Parser): Json {
   while (isNumberSign(parser.bytes[end])) end++;
   number.lastIndex = 0;
   const digits = number.exec(parser.bytes.toString('latin1', parser.at, end))?.[0];
-  if (digits === undefined) throw wrong(parser, 'this is no JSON value');
+  if (digits === undefined) throw wrong(parser, 'expected a JSON value');
   parser.at += digits.length;
   const value = Number(digits);
   const mantissa = digits

@@ -23,14 +23,14 @@ export const unreadable = ({ pointer }: Place, says: string, hint?: string): Unr
 export const isThere = ({ value }: Place): boolean => value !== undefined && value !== null;
 
 export function mapIn(place: Place): JsonMap {
-  if (!isMap(place.value)) throw unreadable(place, `a map belongs here${orNothing(place)}`);
+  if (!isMap(place.value)) throw unreadable(place, `expected a map${orNothing(place)}`);
   return place.value;
 }
 
 /** Returns a list's items. Null or absent counts as empty. */
 export function itemsIn(place: Place): readonly Place[] {
   if (!isThere(place)) return [];
-  if (!isList(place.value)) throw unreadable(place, 'a list belongs here');
+  if (!isList(place.value)) throw unreadable(place, 'expected a list');
   return place.value.map((value, index) => ({ value, pointer: `${place.pointer}/${index}` }));
 }
 
@@ -41,14 +41,14 @@ export function membersIn(place: Place): readonly (readonly [string, Place])[] {
 }
 
 export function textIn(place: Place): string {
-  if (typeof place.value !== 'string' || place.value === '') throw unreadable(place, `a text belongs here${orNothing(place)}`);
+  if (typeof place.value !== 'string' || place.value === '') throw unreadable(place, `expected a non-empty string${orNothing(place)}`);
   return place.value;
 }
 
 /** Reads a string that must match `pattern`. */
 export function textOf(place: Place, form: RegExp, what: string): string {
   const text = textIn(place);
-  if (!form.test(text)) throw unreadable(place, `${what} belongs here`);
+  if (!form.test(text)) throw unreadable(place, `expected ${what}`);
   return text;
 }
 
@@ -59,16 +59,16 @@ export function textOrNone(place: Place, form: RegExp, what: string): string | u
 /** Reads a boolean that defaults to false. */
 export function flagIn(place: Place): boolean {
   if (!isThere(place)) return false;
-  if (typeof place.value !== 'boolean') throw unreadable(place, 'true or false belongs here');
+  if (typeof place.value !== 'boolean') throw unreadable(place, 'expected true or false');
   return place.value;
 }
 
 export function countIn(place: Place): number {
-  if (typeof place.value !== 'number' || !Number.isSafeInteger(place.value) || place.value < 0) throw unreadable(place, 'a count belongs here');
+  if (typeof place.value !== 'number' || !Number.isSafeInteger(place.value) || place.value < 0) throw unreadable(place, 'expected a non-negative integer');
   return place.value;
 }
 
-const orNothing = ({ value }: Place): string => (value === undefined ? ', and nothing stands here' : '');
+const orNothing = ({ value }: Place): string => (value === undefined ? ', but the field is missing' : '');
 
 /** Any single line of up to 2,048 characters. */
 export const name = /^[^\p{Cc}\p{Cs}\u2028\u2029]{1,2048}$/u;

@@ -18,8 +18,8 @@ import { UnreadableError } from './unreadable.ts';
 export function readPlungeStream(bytes: Uint8Array, context: ReaderContext): DriftReading {
   const { records, doubts } = folded(bytes, context);
   const [foreign] = records.filter(({ engine }) => engine !== 'plunge');
-  if (foreign !== undefined) throw new UnreadableError('it is a drift stream of another engine than plunge: it is what this command would print');
-  const notes = doubts.some(({ what }) => what === 'cut') ? ['The stream was cut: what it did not come to was not observed.'] : [];
+  if (foreign !== undefined) throw new UnreadableError('it is already a drift stream, from an engine other than plunge');
+  const notes = doubts.some(({ what }) => what === 'cut') ? ['The stream is truncated. The remaining resources were not observed.'] : [];
   return { engine: 'plunge', read: 'refresh', records: records.map((record) => ours(record, context)), notes };
 }
 
@@ -39,12 +39,12 @@ export function readPlungeResource(bytes: Uint8Array, urn: string, context: Read
 function folded(bytes: Uint8Array, { observedAt }: ReaderContext): ReturnType<typeof foldDriftLines> {
   try {
     const lines = [...decodeDriftLines(new TextDecoder().decode(bytes))];
-    if (!lines.some(({ type }) => type === 'drift-start')) throw new UnreadableError('no read begins in it', { line: lines.length + 1 });
+    if (!lines.some(({ type }) => type === 'drift-start')) throw new UnreadableError('the stream has no `drift-start` line', { line: lines.length + 1 });
     return foldDriftLines(lines, observedAt);
   } catch (thrown) {
     const line = thrown instanceof LockkeeperError ? thrown.problem.details?.['line'] : undefined;
     if (typeof line !== 'number' || thrown instanceof UnreadableError) throw thrown;
-    throw new UnreadableError('this is no line of a drift stream', { line });
+    throw new UnreadableError('invalid drift stream line', { line });
   }
 }
 

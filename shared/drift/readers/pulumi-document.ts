@@ -21,7 +21,7 @@ export function readPulumiDocument(document: Json, context: ReaderContext): Drif
   const seen = new Set<string>();
   const ends = steps.map((step) => endOf(step, seen, context));
   if (ends.length > 0 && !ends.some(({ op }) => op === 'refresh')) {
-    throw unreadable(under(root, 'steps'), 'no step is a refresh: this is a preview or an update, which says nothing of what is live');
+    throw unreadable(under(root, 'steps'), 'no step is a refresh, and a preview or update does not describe live resources');
   }
   const { findings, notes: told } = judged(ends, countsIn(root, ends), complaintsIn(root));
   const notes = flagIn(under(root, 'maybeCorrupt')) ? [...told, corruptNote] : told;
@@ -40,12 +40,12 @@ interface End {
 function endOf(step: Place, seen: Set<string>, disclosure: Disclosure): End {
   const op = textOf(under(step, 'op'), token, 'an operation');
   const resource = resourceAt(under(step, 'urn'));
-  if (seen.has(resource.urn)) throw unreadable(under(step, 'urn'), 'this resource has a step already: a refresh has one of each', refreshHint);
+  if (seen.has(resource.urn)) throw unreadable(under(step, 'urn'), 'duplicate step for one resource', refreshHint);
   seen.add(resource.urn);
   const [old, now] = [under(step, 'oldState'), under(step, 'newState')];
   const custom = isCustom(old) || isCustom(now);
   if (op === 'delete') return { op, resource, custom, shown: plainly(resource, 'missing', op) };
-  if (op !== 'refresh') throw unreadable(under(step, 'op'), 'this is no refresh: each of its steps is a refresh or a delete', refreshHint);
+  if (op !== 'refresh') throw unreadable(under(step, 'op'), 'expected a refresh or delete step', refreshHint);
   if (!isThere(now)) return { op, resource, custom, shown: plainly(resource, 'missing', op) };
   const named = [under(step, 'detailedDiff'), under(step, 'diffReasons')] as const;
   const differs = isThere(old) && same(outputsOf(old), outputsOf(now)) && !named.some(isThere) ? [] : differsIn(old, now, named);
@@ -60,10 +60,10 @@ interface Counts {
 
 function countsIn(root: Place, ends: readonly End[]): Counts {
   const summary = under(root, 'changeSummary');
-  if (!isThere(summary) && ends.length > 0) throw unreadable(summary, 'a refresh has a summary, and without one nothing is known');
+  if (!isThere(summary) && ends.length > 0) throw unreadable(summary, 'the refresh summary is missing');
   const counts = new Map(membersIn(summary).map(([op, count]) => [op, countIn(count)]));
   for (const op of counts.keys())
-    if (!['same', 'update', 'delete', 'refresh'].includes(op)) throw unreadable(summary, 'a refresh counts nothing but same, update and delete');
+    if (!['same', 'update', 'delete', 'refresh'].includes(op)) throw unreadable(summary, 'a refresh summary may only count same, update and delete');
   return { update: counts.get('update') ?? 0, delete: counts.get('delete') ?? 0, all: [...counts.values()].reduce((sum, count) => sum + count, 0) };
 }
 
@@ -73,8 +73,8 @@ function complaintsIn(root: Place): Set<unknown> {
   return new Set(errors.map((one) => under(one, 'urn').value));
 }
 
-const hidden = 'The summary counts more changes than the document shows, and it does not say which they are. The event stream does.';
-const uncounted = 'The refresh broke off, and the document does not say what it had read.';
+const hidden = 'The summary counts more changes than the document identifies. Use the event stream to see which resources changed.';
+const uncounted = 'The refresh ended early, and the document does not show which resources were read.';
 
 function judged(ends: readonly End[], counts: Counts, complaints: ReadonlySet<unknown>): { findings: Finding[]; notes: string[] } {
   const failed = ends.filter(({ resource, shown }) => shown === undefined && complaints.has(resource.urn));
@@ -83,13 +83,13 @@ function judged(ends: readonly End[], counts: Counts, complaints: ReadonlySet<un
   const fewerRead = counts.all < ends.length - failed.length;
   const findings = ends.map((end): Finding => {
     if (end.shown !== undefined) return end.shown;
-    if (failed.includes(end)) return unread(end.resource, 'read-failed', 'Pulumi could not read it.');
+    if (failed.includes(end)) return unread(end.resource, 'read-failed', 'Pulumi could not read this resource.');
     // Components and the root stack exist only in the state, so they cannot drift.
     if (fewerRead && end.custom) return unread(end.resource, 'read-failed', uncounted);
     return moreChanged && end.custom ? unread(end.resource, 'cannot-read', hidden) : plainly(end.resource, 'in-sync', end.op);
   });
   return {
     findings,
-    notes: [...(moreChanged ? [hidden] : []), ...(fewerRead || failed.length > 0 ? ['The refresh failed: what it did not come to was not observed.'] : [])],
+    notes: [...(moreChanged ? [hidden] : []), ...(fewerRead || failed.length > 0 ? ['The refresh failed. The remaining resources were not observed.'] : [])],
   };
 }

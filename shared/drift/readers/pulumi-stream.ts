@@ -28,8 +28,8 @@ export function readPulumiStream(bytes: Uint8Array, context: ReaderContext): Dri
   const { counts, failed, corrupt, line } = summaryIn(stream, last);
   const told = (status: string): number => [...stream.ended.values()].filter((finding) => finding.status === status).length;
   if ((counts.get('update') ?? 0) > told('drifted') || (counts.get('delete') ?? 0) > told('missing'))
-    throw new UnreadableError('the summary counts more of one operation than the events tell', { line });
-  const notes = [...(failed ? ['The refresh failed: what it did not come to was not observed.'] : []), ...(corrupt ? [corruptNote] : [])];
+    throw new UnreadableError('the summary counts more changes than the events contain', { line });
+  const notes = [...(failed ? ['The refresh failed. The remaining resources were not observed.'] : []), ...(corrupt ? [corruptNote] : [])];
   const evidence = { tool: 'pulumi', command: 'pulumi refresh --preview-only --json' };
   return readingOf([...stream.ended.values(), ...unended(stream)], { engine: 'pulumi', read: 'refresh', evidence, masking, notes }, context);
 }
@@ -61,10 +61,10 @@ interface Event {
 /** Each event has one `*Event` key. Unknown kinds can be skipped, because the summary counts reveal any missed change. */
 function eventOn({ line, bytes }: InputLine): Event {
   const root = whole(parseJson(bytes));
-  if (!isMap(root.value)) throw unreadable(root, 'an event belongs here');
+  if (!isMap(root.value)) throw unreadable(root, 'expected an event');
   const found = Object.keys(root.value).filter((key) => key.endsWith('Event'));
   const [kind = ''] = found;
-  if (found.length !== 1) throw unreadable(root, 'an event belongs here, of one kind');
+  if (found.length !== 1) throw unreadable(root, 'expected exactly one event type');
   const seconds = under(root, 'timestamp').value;
   const at = typeof seconds === 'number' && seconds > 0 && seconds < 32_503_680_000 ? new Date(Math.floor(seconds) * 1000).toISOString() : undefined;
   return { line, kind, body: under(root, kind), at };
@@ -81,7 +81,7 @@ function onLine<T>(line: number, read: () => T): T {
 
 function take(stream: Stream, { line, kind, body, at }: Event, masking: Masking, disclosure: Disclosure): void {
   if (kind === 'summaryEvent') {
-    if (stream.summary !== undefined) throw unreadable(body, 'there is a summary already');
+    if (stream.summary !== undefined) throw unreadable(body, 'duplicate summary');
     stream.summary = { ...summaryOf(body), line };
   } else if (kind === 'diagnosticEvent') {
     const urn = under(body, 'urn').value;
@@ -93,21 +93,20 @@ function take(stream: Stream, { line, kind, body, at }: Event, masking: Masking,
 
 function begin({ begun }: Stream, metadata: Place): void {
   const resource = resourceAt(under(metadata, 'urn'));
-  if (under(metadata, 'op').value !== 'refresh')
-    throw unreadable(under(metadata, 'op'), 'this is no refresh: everything that begins in one is refreshed', refreshHint);
+  if (under(metadata, 'op').value !== 'refresh') throw unreadable(under(metadata, 'op'), 'expected a refresh operation', refreshHint);
   begun.set(resource.urn, resource);
 }
 
 function end({ begun, ended }: Stream, metadata: Place, at: string | undefined, masking: Masking, disclosure: Disclosure): void {
   const resource = resourceAt(under(metadata, 'urn'));
-  if (!begun.has(resource.urn)) throw unreadable(under(metadata, 'urn'), 'this resource ends and has not begun');
-  if (ended.has(resource.urn)) throw unreadable(under(metadata, 'urn'), 'this resource has ended already');
+  if (!begun.has(resource.urn)) throw unreadable(under(metadata, 'urn'), 'end event without a start event for this resource');
+  if (ended.has(resource.urn)) throw unreadable(under(metadata, 'urn'), 'duplicate end event for this resource');
   for (const side of ['old', 'new']) markState(under(metadata, side), masking);
   ended.set(resource.urn, { ...endOf(resource, metadata, disclosure), ...(at === undefined ? {} : { observedAt: at }) });
 }
 
 function summaryIn({ summary }: Stream, last: number): Summary {
-  if (summary === undefined) throw new UnreadableError('the stream has no summary: it was cut, or it is no stream of a refresh', { line: last + 1 });
+  if (summary === undefined) throw new UnreadableError('the stream has no summary, so it is truncated or not from a refresh', { line: last + 1 });
   return summary;
 }
 
@@ -116,8 +115,8 @@ function unended({ begun, ended, complained }: Stream): Finding[] {
     .filter(({ urn }) => !ended.has(urn))
     .map((resource) =>
       complained.has(resource.urn)
-        ? unread(resource, 'read-failed', 'Pulumi could not read it.')
-        : unread(resource, 'not-reached', 'The refresh ended before it was read.'),
+        ? unread(resource, 'read-failed', 'Pulumi could not read this resource.')
+        : unread(resource, 'not-reached', 'The refresh ended before reading this resource.'),
     );
 }
 
@@ -129,17 +128,17 @@ function endOf(resource: PulumiResource, metadata: Place, disclosure: Disclosure
   if (op === 'same') return plainly(resource, 'in-sync', op);
   if (op === 'delete') return plainly(resource, 'missing', op);
   if (op === 'update') return drifted(resource, differs(), disclosure);
-  if (op !== 'refresh') throw unreadable(under(metadata, 'op'), 'a refresh ends with same, update or delete');
+  if (op !== 'refresh') throw unreadable(under(metadata, 'op'), 'expected same, update or delete');
   if (!isThere(now)) return plainly(resource, 'missing', op);
   return same(outputsOf(old), outputsOf(now)) ? plainly(resource, 'in-sync', op) : drifted(resource, differs(), disclosure);
 }
 
 function summaryOf(body: Place): Omit<Summary, 'line'> {
-  if (!isThere(body)) throw unreadable(body, 'a summary belongs here');
+  if (!isThere(body)) throw unreadable(body, 'expected a summary');
   const counts = new Map<string, number>();
   for (const [op, count] of membersIn(under(body, 'resourceChanges'))) counts.set(op, countIn(count));
   for (const op of counts.keys())
     if (!['same', 'update', 'delete', 'refresh'].includes(op))
-      throw unreadable(under(body, 'resourceChanges'), 'a refresh counts nothing but same, update and delete');
+      throw unreadable(under(body, 'resourceChanges'), 'a refresh summary may only count same, update and delete');
   return { counts, corrupt: flagIn(under(body, 'maybeCorrupt')), failed: textOrNone(under(body, 'result'), token, 'a result') === 'failed' };
 }

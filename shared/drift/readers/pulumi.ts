@@ -8,9 +8,9 @@ import { differences, valueAt, type Way, wayOf } from './paths.ts';
 import { inside, isThere, itemsIn, mapIn, type Place, textIn, unreadable } from './place.ts';
 import type { Finding } from './reading.ts';
 
-export const refreshHint = 'Give what `pulumi refresh --preview-only --json` prints with PULUMI_ENABLE_STREAMING_JSON_PREVIEW=true.';
+export const refreshHint = 'Pass the output of `pulumi refresh --preview-only --json`, run with PULUMI_ENABLE_STREAMING_JSON_PREVIEW=true.';
 
-export const corruptNote = 'Pulumi says that its state may be damaged.';
+export const corruptNote = 'Pulumi reports that its state may be corrupt.';
 
 export interface PulumiResource {
   readonly urn: string;
@@ -20,7 +20,7 @@ export interface PulumiResource {
 export function resourceAt(place: Place): PulumiResource {
   const urn = textIn(place);
   const parts = urnParts(urn);
-  if (parts === undefined || urn.length > 8192 || /\p{Cc}/u.test(urn)) throw unreadable(place, 'the URN of a resource belongs here');
+  if (parts === undefined || urn.length > 8192 || /\p{Cc}/u.test(urn)) throw unreadable(place, 'expected a resource URN');
   return { urn, type: parts.type };
 }
 
@@ -87,7 +87,7 @@ function namedWays([detailed, names]: readonly [Place, Place]): Way[] {
 
 export function drifted({ urn, type }: PulumiResource, differs: readonly Differs[], disclosure: Disclosure): Finding {
   const attributes = attributesOf(differs, type, disclosure);
-  const unseen = { reason: 'cannot-read', detail: 'Pulumi says that it differs, and both states look the same: a secret does.' } as const;
+  const unseen = { reason: 'cannot-read', detail: 'Pulumi reports drift but shows no changed value. A secret probably changed.' } as const;
   const what = attributes.length > 0 ? { attributes } : { attributesUnobserved: unseen };
   return { address: urn, resourceType: type, status: 'drifted', ...what, evidence: { engineCode: 'update' } };
 }

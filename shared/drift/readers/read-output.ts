@@ -38,7 +38,7 @@ export function readToolOutput({ bytes, beside, engine }: ToolOutput, context: R
   const input = recognised(bytes);
   const second = beside === undefined ? undefined : recognised(beside);
   const reading = second === undefined ? alone(input, engine, context) : together(input, second, context);
-  if (engine !== undefined && engine !== reading.engine) throw new UnreadableError(`it is ${input.kind}, and not ${engine}'s`);
+  if (engine !== undefined && engine !== reading.engine) throw new UnreadableError(`it is ${input.kind}, not ${engine} output`);
   return { kind: input.kind, reading };
 }
 
@@ -66,5 +66,5 @@ function together(one: Input, other: Input, context: ReaderContext): DriftReadin
   const [live, listing, plan] = [documents.get('a choudoufu live plan'), documents.get('a choudoufu listing'), documents.get('a Terraform or OpenTofu plan')];
   if (live !== undefined && listing !== undefined) return readLiveListing(listing, context, live);
   if (live !== undefined && plan !== undefined) return readLivePlanWithPlan(live, plan, context);
-  throw new UnreadableError(`nothing reads ${one.kind} and ${other.kind} together`);
+  throw new UnreadableError(`${one.kind} and ${other.kind} cannot be combined`);
 }

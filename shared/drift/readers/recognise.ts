@@ -20,11 +20,11 @@ export type InputKind = StreamKind | DocumentKind;
 
 /** Detects the kind of input from its top-level keys. @throws UnreadableError for unsupported input, with a hint for common mistakes. */
 export function recognised(bytes: Uint8Array): Input {
-  if (!bytes.some(isSolid)) throw instead('it is empty', 'Look at what the tool said: whoever writes nothing has failed.');
+  if (!bytes.some(isSolid)) throw instead('it is empty', 'The tool probably failed. Check its error output.');
   const first = firstOfSeveral(bytes);
   if (first !== undefined) return { kind: streamKind(first), stream: bytes };
   const document = parseJson(bytes);
-  if (!isMap(document)) throw new UnreadableError('it is JSON and no map, as every document that is known is', { pointer: '' });
+  if (!isMap(document)) throw new UnreadableError('expected a JSON object', { pointer: '' });
   // A single event is a truncated stream, which its reader will report.
   if (isLine(document)) return { kind: streamKind(document), stream: bytes };
   return { kind: documentKind(document), document };
@@ -53,8 +53,8 @@ function streamKind(first: JsonMap): StreamKind {
   const type = first['type'];
   if (typeof type === 'string' && type.startsWith('drift-')) return 'a plunge stream';
   if (Object.hasOwn(first, '@level'))
-    throw instead('it is the log of a plan or an apply', 'Save the plan with `-out=plan.bin`, and give what `show -json plan.bin` prints.');
-  throw new UnreadableError('it is a stream of lines that no reader knows', { line: 1 });
+    throw instead('it is the log of a plan or an apply', 'Save the plan with `-out=plan.bin`, then pass the output of `show -json plan.bin`.');
+  throw new UnreadableError('unknown stream format', { line: 1 });
 }
 
 const has = (map: JsonMap, ...keys: readonly string[]): boolean => keys.every((key) => Object.hasOwn(map, key));
@@ -74,11 +74,11 @@ const planKeys = ['planned_values', 'resource_changes', 'resource_drift', 'prior
 function documentKind(map: JsonMap): DocumentKind {
   const kind = kinds.find(([, is]) => is(map))?.[0];
   if (kind !== undefined) return kind;
-  if (has(map, 'version', 'lineage')) throw instead('it is a state file as it is stored', 'Give what `show -json` prints of it.');
-  if (has(map, 'resourcePlans')) throw instead('it is a saved plan of Pulumi, which says nothing of what is live', refreshHint);
-  if (has(map, 'version', 'deployment')) throw instead('it is the export of a Pulumi stack, which says nothing of what is live', refreshHint);
-  if (has(map, 'drift', 'records')) throw instead('it is a drift document already', 'Use it as it is.');
-  throw new UnreadableError('it is JSON of no kind that a reader knows', { pointer: '' });
+  if (has(map, 'version', 'lineage')) throw instead('it is a raw state file', 'Pass the output of `show -json` instead.');
+  if (has(map, 'resourcePlans')) throw instead('it is a saved Pulumi plan, which does not describe live resources', refreshHint);
+  if (has(map, 'version', 'deployment')) throw instead('it is a Pulumi stack export, which does not describe live resources', refreshHint);
+  if (has(map, 'drift', 'records')) throw instead('it is a drift document already', 'A drift document needs no conversion.');
+  throw new UnreadableError('unknown JSON document format', { pointer: '' });
 }
 
 const instead = (what: string, hint: string): UnreadableError => new UnreadableError(what, {}, hint);

@@ -38,7 +38,7 @@ export function readTerraformPlan(document: Json, context: ReaderContext, { engi
   markPlan(root, masking);
   const findings = findingsIn(root, context);
   const made = textOrNone(under(root, 'timestamp'), timeForm, 'a time');
-  const notes = flagIn(under(root, 'errored')) ? ['The plan broke off: what it did not come to was not observed.'] : [];
+  const notes = flagIn(under(root, 'errored')) ? ['The plan failed partway. The remaining resources were not observed.'] : [];
   return readingOf(findings, { engine, read: 'plan', evidence, masking, notes }, made === undefined ? context : { ...context, observedAt: made });
 }
 
@@ -91,12 +91,12 @@ function driftOf(object: TerraformObject, disclosure: Disclosure): Finding {
   if (actions === 'delete') return finding(object, 'missing', 'delete');
   // A no-op drift row means that the resource only moved to a new address.
   if (actions === 'no-op') return finding(object, 'in-sync', undefined);
-  if (actions !== 'update') throw unreadable(under(change, 'actions'), 'what drifted was updated or deleted');
+  if (actions !== 'update') throw unreadable(under(change, 'actions'), 'expected update or delete for a drifted resource');
   const attributes = attributesOf(differsIn(change), object.type, disclosure);
   return finding(object, 'drifted', 'update', attributes.length > 0 ? { attributes } : { attributesUnobserved: nowhereShown });
 }
 
-const nowhereShown = { reason: 'cannot-read', detail: 'The tool says that it differs, and shows no attribute that does.' } as const;
+const nowhereShown = { reason: 'cannot-read', detail: 'The tool reports drift but shows no changed attribute.' } as const;
 
 /** By default, compares the state after the last apply (`before`) with the refreshed state (`after`). */
 export function differsIn(change: Place, [expected, found]: readonly [string, string] = ['before', 'after']): Differs[] {
@@ -127,7 +127,7 @@ const knownActions = ['no-op', 'create', 'read', 'update', 'delete', 'forget', '
 function actionsIn(change: Place): string {
   const place = under(change, 'actions');
   const actions = itemsIn(place).map(textIn).join(',');
-  if (!knownActions.includes(actions)) throw unreadable(place, 'these are no actions that are known');
+  if (!knownActions.includes(actions)) throw unreadable(place, 'unknown actions');
   return actions;
 }
 
@@ -136,16 +136,16 @@ function deferredOf(row: Place): Finding[] {
   const object = objectAt(under(row, 'resource_change'), 'deposed');
   if (object === undefined) return [];
   const reason = textOf(under(row, 'reason'), token, 'a reason');
-  const unobserved = { reason: 'not-reached', detail: 'The plan put it off until something else is there.' } as const;
+  const unobserved = { reason: 'not-reached', detail: 'The plan deferred this resource until its dependencies exist.' } as const;
   return [finding(object, 'not-observed', reason, { unobserved })];
 }
 
 function restOf(object: TerraformObject, root: Place, isWholePlan: boolean): Finding {
-  const failed = { reason: 'read-failed', detail: 'The plan broke off before it had looked at everything.' } as const;
+  const failed = { reason: 'read-failed', detail: 'The plan failed before reading all resources.' } as const;
   if (flagIn(under(root, 'errored'))) return finding(object, 'not-observed', undefined, { unobserved: failed });
   // A refresh-only plan omits unchanged resources. Other plans have a row for every resource they examined.
   const leftOut = isWholePlan || under(root, 'complete').value === false;
   return leftOut ? finding(object, 'not-observed', undefined, { unobserved: targeted }) : finding(object, 'in-sync', undefined);
 }
 
-const targeted = { reason: 'filtered', detail: 'The plan was made for a part of the configuration.' } as const;
+const targeted = { reason: 'filtered', detail: 'The plan targets only part of the configuration.' } as const;

@@ -14,7 +14,7 @@ import { UnreadableError } from './unreadable.ts';
 export function readTerraformState(document: Json, context: ReaderContext, { engine: given }: { readonly engine?: Engine } = {}): DriftReading {
   const root = whole(document);
   if (isThere(under(root, 'resource_changes')) || isThere(under(root, 'planned_values')))
-    throw new UnreadableError('this is a plan, and not a state', { pointer: '' });
+    throw new UnreadableError('expected a state, but found a plan', { pointer: '' });
   const values = under(root, 'values');
   const objects = isThere(values) ? objectsOfState(values) : [];
   const engine = engineOf(root, given, providersOf(objects.map(({ at }) => under(at, 'provider_name').value)));

@@ -10,17 +10,17 @@ import { deposedAddress } from './reading.ts';
 /** Uses the caller's engine or infers it from provider registries. Defaults to Terraform, because built-in providers name no registry. */
 export function engineOf(root: Place, given: Engine | undefined, providers: Iterable<string>): Engine {
   if (given === 'terraform' || given === 'tofu' || given === 'choudoufu') return given;
-  if (given !== undefined) throw unreadable(root, `this is Terraform's or OpenTofu's, and not ${given}'s`);
+  if (given !== undefined) throw unreadable(root, `it is Terraform or OpenTofu output, not ${given} output`);
   for (const provider of providers) if (provider.startsWith('registry.opentofu.org/')) return 'tofu';
   return 'terraform';
 }
 
-const newerHint = 'A newer tool than this version knows: update Lockkeeper.';
+const newerHint = 'The tool is newer than this version of Lockkeeper supports. Update Lockkeeper.';
 
 /** Validates the format version and returns the tool's name and version. */
 export function evidenceOf(root: Place, engine: Engine, command: string): Evidence {
   const format = textIn(under(root, 'format_version'));
-  if (!/^(?:0\.[12]|1\.\d{1,4})$/.test(format)) throw unreadable(under(root, 'format_version'), 'the format is 0.1, 0.2 or 1.x', newerHint);
+  if (!/^(?:0\.[12]|1\.\d{1,4})$/.test(format)) throw unreadable(under(root, 'format_version'), 'expected format version 0.1, 0.2 or 1.x', newerHint);
   const tool = textOrNone(under(root, 'terraform_version'), version, 'a version');
   return { tool: engine, ...(tool === undefined ? {} : { version: tool }), command: `${engine} ${command}` };
 }
@@ -42,7 +42,7 @@ const keyForm = /^[0-9a-f]{1,32}$/;
 export function objectAt(at: Place, deposed: 'deposed' | 'deposed_key'): TerraformObject | undefined {
   const mode = textOf(under(at, 'mode'), token, 'a mode');
   if (mode === 'data' || mode === 'ephemeral') return undefined;
-  if (mode !== 'managed') throw unreadable(under(at, 'mode'), 'the mode is managed, data or ephemeral');
+  if (mode !== 'managed') throw unreadable(under(at, 'mode'), 'expected managed, data or ephemeral');
   const current = addressIn(under(at, 'address'));
   const type = textOf(under(at, 'type'), typeForm, 'a resource type');
   const key = textOrNone(under(at, deposed), keyForm, 'the key of a deposed object');
@@ -51,7 +51,7 @@ export function objectAt(at: Place, deposed: 'deposed' | 'deposed_key'): Terrafo
 
 export function addressIn(place: Place): string {
   const address = textIn(place);
-  if (address.length > 4096 || placeOf(address) === undefined || /[\p{Cc}]/u.test(address)) throw unreadable(place, 'the address of a resource belongs here');
+  if (address.length > 4096 || placeOf(address) === undefined || /[\p{Cc}]/u.test(address)) throw unreadable(place, 'expected a resource address');
   return address;
 }
 
@@ -75,7 +75,7 @@ export function objectsOfState(values: Place): TerraformObject[] {
 function eachOnce(objects: TerraformObject[]): TerraformObject[] {
   const seen = new Set<string>();
   for (const { address, at } of objects) {
-    if (seen.has(address)) throw unreadable(at, 'this address has a row already');
+    if (seen.has(address)) throw unreadable(at, 'duplicate address');
     seen.add(address);
   }
   return objects;

@@ -33,5 +33,5 @@ export class UnreadableError extends LockkeeperError {
 function placeText({ pointer, line, column }: InputPosition): string {
   const onLine = line === undefined ? '' : `, on line ${line}`;
   const inColumn = column === undefined ? '' : `, column ${column}`;
-  return `${pointer === undefined ? '' : `, at ${pointer === '' ? 'the whole document' : pointer}`}${onLine}${inColumn}`;
+  return `${pointer === undefined ? '' : `, at ${pointer === '' ? 'the top level' : pointer}`}${onLine}${inColumn}`;
 }

@@ -42,7 +42,7 @@ export function readValues(onValue: (value: Json, line: number) => void): ReadVa
   return {
     take,
     end: () => {
-      if (parts.length > 0) throw new UnreadableError('it ends in the middle of a JSON value', { line: start });
+      if (parts.length > 0) throw new UnreadableError('unexpected end of JSON input', { line: start });
     },
   };
 }

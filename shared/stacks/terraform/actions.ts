@@ -24,7 +24,7 @@ export function actionsOf(row: Place, address: string): readonly StackAction[] {
   const change = under(row, 'change');
   const named = itemsIn(under(change, 'actions')).map(textIn).join(',');
   const actions = Object.hasOwn(known, named) ? known[named] : undefined;
-  if (actions === undefined) throw new NotUnderstoodError('The plan has an action that this version of Lockkeeper does not know.', address);
+  if (actions === undefined) throw new NotUnderstoodError('The plan contains an action that this version of Lockkeeper does not support.', address);
   if (isThere(under(change, 'importing'))) return ['import', ...actions];
   return actions.length === 0 && previousAddressOf(row) !== undefined ? ['none'] : actions;
 }

@@ -43,7 +43,7 @@ export function changesOfPlan(document: Json, context: ChangeContext): StackChan
   const outputs = membersIn(under(root, 'output_changes')).flatMap(([name, change]) => outputChange(name, change, context.key) ?? []);
   const changes = [...rows, ...outputs].sort((a, b) => (a.address < b.address ? -1 : 1));
   const twice = changes.find(({ address }, index) => changes[index + 1]?.address === address);
-  if (twice !== undefined) throw new NotUnderstoodError('The plan names one object twice.', twice.address);
+  if (twice !== undefined) throw new NotUnderstoodError('The plan contains a duplicate resource address.', twice.address);
   const values = valuesOfPlan(document);
   const mask: Mask = (text) => masking.maskText(context.mask?.(text) ?? text);
   return changes.map((change) => {
@@ -71,13 +71,13 @@ export function valuesOfPlan(document: Json): Map<string, ResourceValues> {
 
 /** Work outside `resource_changes` would be applied without being shown to approvers. */
 function refuseOtherWork(root: Place): void {
-  if (flagIn(under(root, 'errored'))) throw new NotUnderstoodError('The plan broke off, so that it is no whole plan.');
+  if (flagIn(under(root, 'errored'))) throw new NotUnderstoodError('The plan failed partway and is incomplete.');
   for (const part of ['deferred_changes', 'action_invocations', 'deferred_action_invocations']) {
     const first = itemsIn(under(root, part))[0];
     if (first === undefined) continue;
     const at = part === 'deferred_changes' ? under(first, 'resource_change') : first;
     const address = textOrNone(under(at, 'address'), /^[^\p{Cc}]{1,4096}$/u, 'an address');
-    throw new NotUnderstoodError('The plan puts work off, or invokes actions, which this version of Lockkeeper does not know how to show.', address);
+    throw new NotUnderstoodError('The plan has deferred changes or action invocations, which this version of Lockkeeper cannot display.', address);
   }
 }
 
@@ -167,6 +167,6 @@ function outputChange(name: string, change: Place, key: FingerprintKey): StackCh
   const action = isList(actions) && actions.length === 1 ? String(actions[0]) : '';
   if (action === 'no-op') return undefined;
   const known = outputActions[action];
-  if (known === undefined) throw new NotUnderstoodError('The plan has an action that this version of Lockkeeper does not know.', `output.${name}`);
+  if (known === undefined) throw new NotUnderstoodError('The plan contains an action that this version of Lockkeeper does not support.', `output.${name}`);
   return { address: `output.${name}`, type: 'output', actions: [known], paths: [], ...sidesOf(change, key) };
 }
