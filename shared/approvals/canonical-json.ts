@@ -1,9 +1,7 @@
 /**
- * Canonical JSON (RFC 8785): the same data gives the same bytes. Keys are ordered by UTF-16 code units, there is no white
- * space, numbers and strings are written as ECMAScript writes them. The bytes are frozen by golden tests: changing them is a
- * new document format.
- *
- * @throws RangeError for what JSON cannot hold: NaN, infinity, a lone surrogate, undefined, a function, a bigint.
+ * Serializes to canonical JSON (RFC 8785), so equal data gives equal bytes. Digests depend on the output: changing it requires a new document
+ * format.
+ * @throws RangeError for NaN, infinity, a lone surrogate, undefined, a function or a bigint.
  */
 export function canonicalJson(value: unknown): string {
   if (value === null || typeof value === 'boolean') return String(value);

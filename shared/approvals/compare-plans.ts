@@ -3,38 +3,36 @@ import { differences, movedValues, type PlanDifference, resourceOf } from './dif
 import { actionsOf, type Effect, type PathEffect } from './effect.ts';
 import { effectsDigest, type LineState, type PlanDocument, type PlannedLine } from './plan-document.ts';
 
-/** One resource about which two plans differ: what each would do to it, and which of its attributes are another matter. */
+/** A resource that two plans treat differently. */
 export interface ResourceComparison {
   readonly line: string;
-  /** The op's name of the resource. */
   readonly resource: string;
-  /** `moved`: the same is done to it, with other values. The others as in a {@link PlanDifference}. */
+  /** `moved`: same actions, different values. For the others, see {@link PlanDifference}. */
   readonly what: PlanDifference['what'] | 'moved';
-  /** What is done one after the other; empty where that plan does nothing to it. */
+  /** The actions in order. Empty if that plan does not change the resource. */
   readonly before: readonly string[];
   readonly after: readonly string[];
-  /** Sorted. Empty where something else of it differs: what was found, or what it waits for. */
+  /** Differing attributes, sorted. Empty if only the live state or the awaited outputs differ. */
   readonly paths: readonly string[];
 }
 
-/** Two plans held against each other. */
 export interface PlanComparison {
-  /** To the byte. */
+  /** The documents are byte-identical. */
   readonly same: boolean;
-  /** They would do the same, whatever state, commit or time they were made at. */
+  /** The plans make the same changes, even if their ledger state or commit differs. */
   readonly sameEffects: boolean;
-  /** Fields of the head that differ: kind (a removal or not), repository, environment, scope, commit, plan (its name, path or content). */
+  /** Top-level fields that differ. */
   readonly head: readonly ('kind' | 'repository' | 'environment' | 'scope' | 'commit' | 'plan')[];
-  /** Lines of the ledger whose state the later plan was made over is another. */
+  /** Ledger lines that changed between the two plans. */
   readonly state: readonly { readonly line: string; readonly what: 'new' | 'gone' | 'changed' }[];
   readonly resources: readonly ResourceComparison[];
-  /** What is told beside the effects and differs, by line; `line` is absent for the whole plan's warnings. */
+  /** Informational fields that differ. `line` is absent for plan-level warnings. */
   readonly told: readonly { readonly line?: string; readonly what: (typeof tellings)[number] }[];
 }
 
 const tellings = ['accepted', 'drift', 'ignored', 'redeploys', 'warnings'] as const;
 
-/** What the later of two plans says otherwise. Values are compared by fingerprint: which attributes differ is known, what they hold is not. */
+/** Compares two plans. Values are fingerprinted, so the result names the differing attributes but not their values. */
 export function comparePlans(earlier: PlanDocument, later: PlanDocument): PlanComparison {
   const head = (['kind', 'repository', 'environment', 'scope', 'commit', 'plan'] as const).filter((name) => !equal(earlier[name], later[name]));
   return {

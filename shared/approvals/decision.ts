@@ -7,22 +7,21 @@ import { type Writer, write } from '../table/write.ts';
 import type { Question } from './question.ts';
 
 /**
- * Format 2 added the surfaces after `aws`: older code, which would leave such a rejection out, stops at it instead. Format 3 is an answer that
- * was taken back: older code would count it.
+ * Format 2 added the `github`, `slack` and `tick` channels; format 3 added withdrawal. Older code must stop at these, or it would drop a
+ * rejection or count a withdrawn approval.
  */
 const format = 3;
 const formatOf = ({ through }: Person): number => (through === 'machine' || through === 'aws' ? 1 : 2);
 
 const person = z.object({
-  /** GitHub login, or the user of the machine. */
+  /** GitHub login, or the local user name. */
   name: z.string().min(1),
   /**
-   * `machine`: the person at the terminal of an embedded stack, whom nobody verified. `aws`: a principal that policy maps to a GitHub user.
-   * `github`: whoever pressed a button of a check or wrote a comment, as a signed webhook told. `slack`: a Slack user whom policy maps. `tick`: whoever
-   * ticked a box of the dashboard, as the host's own history of that issue tells.
+   * How the user was identified. `machine`: the unverified local user. `aws`, `slack`: an identity that policy maps to a GitHub user.
+   * `github`: a check button or comment, from a signed webhook. `tick`: a dashboard checkbox, from the issue's edit history.
    */
   through: z.enum(['machine', 'aws', 'github', 'slack', 'tick']),
-  /** The AWS principal, for `aws`, as `sts:GetCallerIdentity` names it; the Slack member's id, for `slack`. */
+  /** The ARN from `sts:GetCallerIdentity` for `aws`; the member id for `slack`. */
   principal: z.string().min(1).optional(),
   /** For `github`: a comment, which GitHub confirmed, or a check button, which it cannot. Absent in older decisions. */
   via: z.enum(['check', 'comment']).optional(),
@@ -34,23 +33,22 @@ export const decision = z.object({
   verdict: z.enum(verdicts),
   person,
   at: z.iso.datetime(),
-  /** Why it does not count, as it was last judged. Written by the controller, for whoever waits for the answer. */
+  /** Why the decision does not count. The controller writes this for the waiting client to display. */
   ignored: z.string().optional(),
-  /** Taken back by the same person before anything came of it: it counts for nothing. */
+  /** When the user withdrew the decision. A withdrawn decision does not count. */
   withdrawn: z.iso.datetime().optional(),
-  /** The recorded message that brought it, where one did: a message comes more than once. */
+  /** Id of the inbound event that carried the decision, used to detect redelivery. */
   told: z.string().optional(),
 });
 
-/** Who decided, as far as it is known. */
 export type Person = z.infer<typeof person>;
 
-/** One person's answer to one question. Bound to the digest that was seen, the run, and the number of its question (P7). */
+/** One user's approval or rejection, bound to a plan digest, run and approval request number (P7). */
 export type Decision = z.infer<typeof decision>;
 
 type Asked = Pick<Question, 'digest' | 'run' | 'q'>;
 
-/** One person is one whatever they answer through: everybody but whoever sits at a machine is known by their GitHub login. */
+/** Identifies a user across channels. Everyone except the local user is keyed by GitHub login. */
 export const accountOf = ({ name, through }: Person): string => (through === 'machine' ? `machine:${name}` : `github:${name.toLowerCase()}`);
 
 // mutation-point: decision.query
@@ -59,12 +57,11 @@ const itemsOf = (table: Table, question: Asked) => table.query(planPartition(que
 const keyOf = (question: Asked, by: Person) => decisionKey(question.digest, question.run, question.q, accountOf(by));
 
 /**
- * Writes a decision, before anything is completed, so that an early click or a crash loses nothing. A person answers a question once;
- * an approval alone can be taken back, until the guard has honoured it (P7), or given once more through another surface: the one it came
- * through may not count any more. An answer that was found to count for nothing stands in nobody's place: whoever may write decisions could put a
- * rejection under any name. What was taken back is not said once more by a message of before, which comes twice or late.
- *
- * @returns the answer of theirs that stands; one that was taken back says so.
+ * Stores a decision. Call this before waking the run, so that an early click or a crash loses nothing.
+ * Each user has one decision per request. Until it is consumed (P7), an approval can become a rejection or be repeated through another
+ * channel, since the first channel may no longer count. An ignored decision can be replaced too: otherwise anyone with write access could
+ * block a user by rejecting in their name. A late or duplicate event cannot restore a withdrawn decision.
+ * @returns the user's stored decision, which may be a withdrawn one.
  */
 export async function decide(writer: Writer, question: Asked, made: Decision): Promise<Decision> {
   const key = keyOf(question, made.person);
@@ -83,17 +80,16 @@ export async function decide(writer: Writer, question: Asked, made: Decision): P
   return changed.won ? made : (changed.found as unknown as Decision);
 }
 
-/** Whether an answer came by the same way: what somebody gave under a principal that is nobody's must not stand in the way of the person's own. */
+/** Compares channel and principal, so that a decision from an unmapped principal cannot block the real user's. */
 export const isSameVoice = (one: Person, other: Person): boolean => one.through === other.through && one.principal === other.principal && one.via === other.via;
 
-/** Whether what was taken back is what is told now: by the same message, or by one that was given before. */
+/** Whether the incoming decision repeats the withdrawn one or predates the withdrawal. */
 const isFromBefore = ({ told, at }: Decision, found: Decision): boolean =>
   told !== undefined && found.withdrawn !== undefined && (told === found.told || at < found.withdrawn);
 
 /**
- * Every decision on a question, strongly. What is no decision is left out: whatever else somebody wrote there, it approves nothing.
- *
- * @throws LockkeeperError RECEIPT_VERSION for one of a newer format: it may be a rejection.
+ * Reads a request's decisions with a consistent read, skipping malformed and withdrawn items.
+ * @throws LockkeeperError RECEIPT_VERSION for a newer format, which could be a rejection.
  */
 export async function readDecisions(table: Table, question: Asked): Promise<Decision[]> {
   const items = await itemsOf(table, question);
@@ -104,17 +100,13 @@ export async function readDecisions(table: Table, question: Asked): Promise<Deci
   return decisions.filter(({ withdrawn }) => withdrawn === undefined);
 }
 
-/** The answers that a person's word was about, which is told late: those that were given before these moments (ISO 8601). */
+/** Limits a delayed withdrawal to decisions made before these times (ISO 8601). */
 export type GivenBefore = Readonly<Record<Decision['verdict'], string>>;
 
 /**
- * Takes a person's own answer back, while nothing has come of it: the question stays open, for them too. Asked for again it says the same.
- *
- *     withdraw ──▶ before the answer is honoured: whoever judges next finds none, and one who has just judged cannot honour it
- *     honour   ──▶ first: it cannot be taken back any more
- *
- * @param given absent: whatever they have answered. @returns `none` where they have not answered, `later` where they have since; `honoured` where it is
- * too late.
+ * Withdraws a user's decision and leaves the request open. Idempotent. This races with `consumeDecisions`: the first write wins and the other
+ * fails.
+ * @returns `none` if the user has no decision, `later` if it is newer than the cutoff, `honoured` if it was already consumed.
  */
 export async function withdraw(
   writer: Writer,
@@ -133,10 +125,8 @@ export async function withdraw(
 }
 
 /**
- * Makes sure of the answers that were just judged, before anything comes of them: from here on nobody takes them back. False: one of them was
- * withdrawn or changed meanwhile, and all are to be judged again. Repeated it says the same.
- *
- * @param attempt of the step that judged them.
+ * Locks the evaluated decisions against withdrawal by storing the step's attempt number in `honoured`. Idempotent.
+ * @returns false if one was withdrawn or changed meanwhile, so all must be evaluated again.
  */
 export async function makeSureOf(writer: Writer, question: Asked, judged: readonly Decision[], attempt: number): Promise<boolean> {
   for (const one of judged) {
@@ -147,12 +137,7 @@ export async function makeSureOf(writer: Writer, question: Asked, judged: readon
   return true;
 }
 
-/**
- * Nothing came of the answers that earlier steps made sure of: whoever gave them may take them back again. What a later step than this one is
- * sure of stays so.
- *
- * @param attempt of the step that found the question still open.
- */
+/** Makes decisions withdrawable again when the request is still open. Only releases those consumed before `attempt`. */
 export async function freeAnswers(writer: Writer, question: Asked, attempt: number): Promise<void> {
   const items = await itemsOf(writer.table, question);
   for (const { pk, sk, honoured } of items) {
@@ -160,7 +145,7 @@ export async function freeAnswers(writer: Writer, question: Asked, attempt: numb
   }
 }
 
-/** Writes beside a decision why it does not count; one that was changed since is another. Returns whether that is news. */
+/** Records why a decision does not count, unless the decision has since changed. Returns whether a new reason was stored. */
 export async function noteIgnored(writer: Writer, question: Asked, made: Decision, why: string): Promise<boolean> {
   if (made.ignored === why) return false;
   return (await write(writer, keyOf(question, made.person), { set: { ignored: why } }, all(present, equal('verdict', made.verdict), equal('at', made.at)))).won;

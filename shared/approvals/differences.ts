@@ -1,30 +1,29 @@
 import { canonicalJson } from './canonical-json.ts';
 import { actionsOf, type Effect, withoutSaved } from './effect.ts';
 
-/** One resource to which two plans would do different things. */
+/** A resource for which two plans have different actions. */
 export interface PlanDifference {
   readonly line: string;
-  /** The op's name of the resource, with `{line.output}` where it waits for an output. */
+  /** The resource name, with `{line.output}` in place of an unresolved output. */
   readonly resource: string;
-  /** `new`: only the later plan would touch it; `gone`: it would not any more; `changed`: it would do something else to it. */
+  /** `new`: only in the later plan. `gone`: only in the earlier plan. `changed`: the actions differ. */
   readonly what: 'new' | 'gone' | 'changed';
 }
 
-/** One resource to which two plans would do the same, with other values than were seen. */
+/** A resource for which two plans have the same actions but different values. */
 export interface MovedValues {
-  /** As of an effect. */
+  /** See {@link Effect.address}. */
   readonly address: string;
-  /** The attributes that moved, sorted; none where only the resource as a whole is another than it was. */
+  /** Differing attributes, sorted. Empty if the difference is not in a listed attribute. */
   readonly paths: readonly string[];
 }
 
-/** What of a plan the comparison looks at. */
 type Planned = { readonly lines: readonly { readonly id: string; readonly effects: readonly Effect[] }[] };
 
-/** What is as it is left: looked at, and nothing is done to it. A look at what is somebody else's counts. */
+/** Only `no-op` qualifies: a `read` still takes part in the comparison. */
 const untouched = (effect: Effect): boolean => actionsOf(effect).every((action) => action === 'no-op');
 
-/** What a plan would do to which resource, by address: one that is left as it is is none, and of two of one address the first counts. */
+/** Indexes a plan's effects by address, without no-ops. The first of duplicate addresses wins. */
 function changeSet({ lines }: Planned): Map<string, { readonly line: string; readonly effect: Effect }> {
   const set = new Map<string, { readonly line: string; readonly effect: Effect }>();
   for (const { id, effects } of lines) {
@@ -33,10 +32,7 @@ function changeSet({ lines }: Planned): Map<string, { readonly line: string; rea
   return set;
 }
 
-/**
- * Where two change sets differ: a resource that only one of them has, or one to which other things are done, or in another order. What
- * values they have is not compared (R4.9, R4.10). What the later one would do stands first, line by line in its order.
- */
+/** Lists resources that are in only one plan or whose actions differ. Ignores values. The later plan's resources come first, in its order. */
 export function differences(earlier: Planned, later: Planned): PlanDifference[] {
   const before = changeSet(earlier);
   const now = changeSet(later);
@@ -51,7 +47,7 @@ export function differences(earlier: Planned, later: Planned): PlanDifference[] 
 
 const sameActions = (one: Effect, other: Effect): boolean => canonicalJson(actionsOf(one)) === canonicalJson(actionsOf(other));
 
-/** What two plans would do alike and not the same: each resource with the attributes whose old or new value, or its source, is another one. */
+/** Lists resources with the same actions in both plans but a different old value, new value or value source. */
 export function movedValues(earlier: Planned, later: Planned): MovedValues[] {
   const before = changeSet(earlier);
   return [...changeSet(later).values()].flatMap(({ effect }) => {
@@ -71,5 +67,5 @@ function movedPaths(known: Effect, now: Effect): string[] {
   return [...new Set([...before.keys(), ...after.keys()])].filter((path) => before.get(path) !== after.get(path)).sort();
 }
 
-/** An address is `[adapter, identity, key]` as JSON: the key is what people know the resource by. */
+/** Extracts the resource name (`key`) from an address, which is `[adapter, identity, key]` as JSON. */
 export const resourceOf = ({ address }: Pick<Effect, 'address'>): string => String((JSON.parse(address) as readonly unknown[])[2]);

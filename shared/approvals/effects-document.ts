@@ -5,12 +5,12 @@ import { canonicalJson } from './canonical-json.ts';
 import { type Effect, inOrder, isWrite, withoutSaved } from './effect.ts';
 import { type FoundPlan, findPlanDocument } from './plan-document.ts';
 
-/** What some lines would write, by line: what a box of the dashboard stands for, and what a run that it starts is bound to. No value, only keyed fingerprints. */
+/** Effects grouped by line. A dashboard checkbox approves these, and the run it starts is limited to them. */
 export type LineEffects = readonly { readonly id: string; readonly effects: readonly Effect[] }[];
 
 const effectsKey = (digest: string): string => `plans/effects/${digest}.json`;
 
-/** Lines and effects in one order, and nothing that writes nothing: the same work gives the same bytes, as `effectsDigest` has them of a plan. */
+/** Keeps only writes and sorts them, so the same changes always give the same digest. */
 export function writingOf(lines: LineEffects): LineEffects {
   const writing = lines
     .map(({ id, effects }) => ({ id, effects: inOrder(effects.filter(isWrite).map(withoutSaved)) }))
@@ -18,11 +18,7 @@ export function writingOf(lines: LineEffects): LineEffects {
   return writing.sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
-/**
- * Stores what would be written under its digest (SHA-256, hex). Written once: the name is the content.
- *
- * @returns the digest; undefined where nothing would be written.
- */
+/** Stores the writes under their SHA-256 digest. @returns the hex digest, or undefined if there are no writes. */
 export async function storeEffects(objects: Objects, lines: LineEffects): Promise<string | undefined> {
   const writing = writingOf(lines);
   if (writing.length === 0) return undefined;
@@ -33,10 +29,8 @@ export async function storeEffects(objects: Objects, lines: LineEffects): Promis
 }
 
 /**
- * Reads what a digest stands for, and hashes it again before anything is done with it. What a question asks about is stored as a plan
- * document, and stands for what that would write.
- *
- * @throws LockkeeperError PLAN_CORRUPT for one that is not there or has other content; RECEIPT_VERSION.
+ * Loads stored effects and verifies their digest. Also accepts a plan document's digest.
+ * @throws LockkeeperError PLAN_CORRUPT if missing or altered; RECEIPT_VERSION.
  */
 export async function findEffects(objects: Objects, digest: string): Promise<LineEffects> {
   const stored = await objects.get(effectsKey(digest));

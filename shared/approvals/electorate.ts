@@ -5,23 +5,22 @@ import { channelRefusal } from './channel-rules.ts';
 import type { Person } from './decision.ts';
 import type { Electorate, Listed, Team } from './judge-decisions.ts';
 
-/** What the judging of people asks. */
 export interface PeopleWorld {
   readonly codeHost: Pick<CodeHost, 'permission' | 'isPerson' | 'inTeam' | 'authorsOf'>;
   readonly stack: Electorate['stack'];
 }
 
-/** What of a run says who may decide on it. */
+/** The fields of a run that determine who may approve it. */
 export interface DecidedRun {
   readonly repository: Repository;
   readonly environment: string;
   readonly commit: string;
   readonly triggeredBy?: string;
-  /** The protected environments that it writes; its own where that was not recorded. */
+  /** The protected environments that the run changes. Defaults to `environment`. */
   readonly protects?: readonly string[];
 }
 
-/** Looks up live what judging these people's answers to a run takes, and nothing more: nobody at their own machine is looked up. */
+/** Fetches the current GitHub data needed to evaluate these users' decisions. Local users need no lookup. */
 export async function electorateFor(world: PeopleWorld, policy: Policy, run: DecidedRun, people: readonly Person[]): Promise<Electorate> {
   // mutation-point: approvers.environments
   const known = await peopleThere(world, policy, run.repository, run.protects ?? [run.environment], people);
@@ -33,14 +32,13 @@ export async function electorateFor(world: PeopleWorld, policy: Policy, run: Dec
   };
 }
 
-/** Whether GitHub itself told who it was. */
+/** Whether GitHub authenticated the user. */
 const onGitHub = ({ through }: Pick<Person, 'through'>): boolean => through === 'github' || through === 'tick';
 
-/** Whether somebody is more than a name at a machine. */
 const isLookedUp = (policy: Policy, { through, principal }: Person): boolean =>
   onGitHub({ through }) || (principal !== undefined && (through === 'slack' ? personInSlack : personBehind)(policy, principal) !== undefined);
 
-/** The same of what they are and may do in these environments, whosever run it is. */
+/** Loads approver rules and the users' permissions for these environments, independent of any run. */
 export async function peopleThere(
   world: Pick<PeopleWorld, 'stack'> & { readonly codeHost: Omit<PeopleWorld['codeHost'], 'authorsOf'> },
   policy: Policy,
@@ -50,7 +48,7 @@ export async function peopleThere(
 ): Promise<Omit<Electorate, 'own'>> {
   const behind = (principal: string) => personBehind(policy, principal);
   const inSlack = (member: string) => personInSlack(policy, member);
-  // A person in Slack is a GitHub user all the same: the account is looked up live as one that answered there.
+  // Slack members map to GitHub accounts, which get the same checks as users who decide on GitHub.
   const mapped = people.flatMap(({ through, principal }) => (through === 'slack' && principal !== undefined ? (inSlack(principal) ?? []) : []));
   const onHost = [...people.flatMap(({ name, through }) => (onGitHub({ through }) ? [name] : [])), ...mapped];
   const verified = people.flatMap(({ through, principal }) => (through === 'aws' && principal !== undefined ? (behind(principal) ?? []) : []));
@@ -64,7 +62,7 @@ export async function peopleThere(
   return { stack: world.stack, approvers, ...quorumOf(policy, environments), personBehind: behind, personInSlack: inSlack, permissions, people: persons };
 }
 
-/** Whom policy lists for an environment, and which of these people are in its teams at this moment; undefined: it lists nobody. */
+/** Returns an environment's listed approvers, with current team membership for `logins`. Undefined if policy has no list. */
 export async function listedThere(
   { codeHost }: { readonly codeHost: Pick<CodeHost, 'inTeam'> },
   policy: Policy,

@@ -2,31 +2,31 @@ import type { Code } from '../errors/codes.ts';
 import type { Permission } from '../ports/code-host.ts';
 import type { Decision, Person } from './decision.ts';
 
-/** What is known of a run's people at the moment its decisions are judged: by configuration, by policy, and by the code host. */
+/** The configuration, policy and GitHub data needed to evaluate a run's decisions. */
 export interface Electorate {
-  /** What runs the run. Only a person's own machine takes the word of whoever sits at it: told by its configuration, never by a decision. */
+  /** Only the local emulator (`embedded`) trusts unverified users. This comes from configuration, never from a decision. */
   readonly stack: 'embedded' | 'deployed';
-  /** Of every protected environment the run writes: whom policy lists; undefined for whoever may maintain the repository. */
+  /** One list per protected environment that the run changes. Undefined means any repository maintainer. */
   readonly approvers: readonly (Listed | undefined)[];
-  /** How many people must approve: the most that one of these environments asks for. */
+  /** The highest number of approvals that any of the environments requires. */
   readonly required: number;
-  /** Whether every one of these environments lets people approve what is their own. */
+  /** Whether all of the environments allow self-approval. */
   readonly allowSelf: boolean;
-  /** Whose run it is: who wrote and committed its commit, and who triggered it. GitHub logins. */
+  /** GitHub logins for whom approving would be self-approval: the commit's authors and committer, and the user who started the run. */
   readonly own: readonly string[];
   /** GitHub login that policy maps an AWS principal to at present. */
   readonly personBehind: (principal: string) => string | undefined;
   /** GitHub login that policy maps a Slack member to at present. */
   readonly personInSlack: (member: string) => string | undefined;
-  /** What people may do on the repository, by login in small letters. A login that is not there may do nothing. */
+  /** Repository permissions by lowercase login. A missing login has no access. */
   readonly permissions: ReadonlyMap<string, Permission>;
-  /** Which of the GitHub users who answered on GitHub itself are people, by login in small letters: the others are apps, or gone. */
+  /** Lowercase logins confirmed to be personal accounts rather than apps or deleted users. */
   readonly people: ReadonlySet<string>;
   /** Why policy refuses the way a decision arrived. Absent for actions other than deciding on a plan. */
   readonly channelRefusal?: (person: Person, verdict: Decision['verdict']) => string | undefined;
 }
 
-/** Whom policy lists for one environment. */
+/** The approvers that policy lists for one environment. */
 export interface Listed {
   readonly logins: readonly string[];
   /** As `organization/slug`. */
@@ -35,7 +35,7 @@ export interface Listed {
 
 export interface Team {
   readonly name: string;
-  /** Of the people who are judged, those who are active members at this moment, by login in small letters. Undefined: the host hides the team. */
+  /** Lowercase logins of the evaluated users who are active members. Undefined if the App cannot see the team. */
   readonly members: ReadonlySet<string> | undefined;
 }
 
@@ -48,13 +48,12 @@ const noAccess: ReadonlySet<Permission | undefined> = new Set(['none', undefined
 const notAPerson = (why: string): Standing => ({ allowed: false, code: 'APPROVER_NOT_A_PERSON', why });
 const notAllowed = (why: string): Standing => ({ allowed: false, code: 'NOT_AN_APPROVER', why });
 
-/** GitHub logins are equal whatever their case. */
+/** GitHub logins are case-insensitive. */
 const among = (logins: readonly string[], login: string): boolean => logins.some((one) => one.toLowerCase() === login.toLowerCase());
 
 /**
- * Whether a person's answer counts. On a deployed stack that takes a GitHub user whom policy maps the AWS principal to, who may decide in
- * every protected environment that is written, and whose run it is not, unless policy allows that. A rejection is also their own to give
- * whose run it is: to withdraw it takes nobody's leave. At a person's own machine whoever sits there decides.
+ * Checks whether a user's decision counts. An installation requires a verified GitHub user who is an approver in every protected environment
+ * that the run changes. Where self-approval is forbidden, authors can still reject their own run. The local emulator trusts the local user.
  */
 export function standingOf(person: Person, verdict: Decision['verdict'], electorate: Electorate): Standing {
   if (person.through === 'machine') {
@@ -75,21 +74,20 @@ export function standingOf(person: Person, verdict: Decision['verdict'], elector
   return electorate.approvers.map((listed) => mayDecideIn(listed, person.name, electorate)).find(({ allowed }) => !allowed) ?? { allowed: true };
 }
 
-/** Why whoever answered is nobody who is known, at this moment, by what the answer came through. */
+/** Returns a refusal if the decision cannot be traced to a current GitHub user. */
 function strangerTo({ name, through, principal }: Person, { approvers, people, permissions, personBehind, personInSlack }: Electorate): Standing | undefined {
   if (through !== 'github' && through !== 'tick') {
     const known = principal === undefined ? undefined : (through === 'slack' ? personInSlack : personBehind)(principal);
     if (known === undefined) return notAPerson(`Policy maps ${principal ?? 'no principal'} to nobody.`);
     // mutation-point: approvers.principal-mapping
     if (known.toLowerCase() !== name.toLowerCase()) return notAPerson(`Policy maps ${principal} to ${known}, not to ${name}.`);
-    // AWS has said itself who it was; a Slack member is an account of GitHub’s all the same.
+    // AWS has authenticated the caller. Other channels also need the GitHub account checks below.
     if (through === 'aws') return undefined;
   }
   if (!people.has(name.toLowerCase())) return notAPerson(`${name} is no person’s account on GitHub.`);
   return noAccess.has(permissions.get(name.toLowerCase())) ? notAllowed(`${name} has no access to the repository. ${whoMay(approvers)}`) : undefined;
 }
 
-/** Whom to ask, where each of the environments lists somebody; else who may maintain the repository. */
 function whoMay(approvers: Electorate['approvers']): string {
   const named = approvers.flatMap((listed) => (listed ? namesOf(listed) : ['whoever may maintain the repository']));
   return named.length === 0 ? 'Nobody may decide.' : `Who may decide: ${[...new Set(named)].join(', ')}.`;
@@ -97,7 +95,7 @@ function whoMay(approvers: Electorate['approvers']): string {
 
 const namesOf = ({ logins, teams = [] }: Listed): string[] => [...logins, ...teams.map((team) => `team ${team.name}`)];
 
-/** Whether a login may decide where policy lists these people and teams; undefined: where whoever maintains the repository may. */
+/** Checks a login against an approver list. Without a list, requires the maintain or admin role. */
 export function mayDecideIn(listed: Listed | undefined, name: string, { permissions }: Pick<Electorate, 'permissions'>): Standing {
   if (listed === undefined) {
     // mutation-point: approvers.role
@@ -112,26 +110,22 @@ export function mayDecideIn(listed: Listed | undefined, name: string, { permissi
   return notAllowed(`${name} is none of the approvers: ${named.length === 0 ? 'nobody is' : named.join(', ')}.${unseen}`);
 }
 
-/** What the answers to a question come to. */
 export interface Judged {
-  /** One rejection that counts ends the run; approvals must be as many as policy asks for. Undefined: not enough people have answered. */
+  /** `reject` after one valid rejection, `approve` after enough valid approvals, otherwise undefined. */
   readonly verdict?: Decision['verdict'];
   readonly counted: readonly Decision[];
   readonly ignored: readonly { readonly decision: Decision; readonly code: Code; readonly why: string }[];
-  /** Absent: nobody can tell at this moment. */
+  /** Absent if the approvals could not be evaluated. */
   readonly approvals?: Approvals;
 }
 
-/** Who has approved, each person once, in the order of their names; and how many must. */
+/** The distinct approvers so far, sorted, and the number required. */
 export interface Approvals {
   readonly by: readonly string[];
   readonly required: number;
 }
 
-/**
- * Judges the answers to a question. People are counted by GitHub login, whatever they answered through: two accounts of one person on
- * two surfaces are one. At their own machine one person is all there can be, and their word is enough.
- */
+/** Evaluates the decisions on an approval request. Each GitHub login counts once across all channels. In a local run, the local user's approval is enough. */
 export function judgeDecisions(decisions: readonly Decision[], electorate: Electorate): Judged {
   const judged = decisions.map((decision) => ({ decision, standing: standingOf(decision.person, decision.verdict, electorate) }));
   const counted = judged.filter(({ standing }) => standing.allowed).map(({ decision }) => decision);

@@ -2,12 +2,12 @@ import type { Clock } from '../ports/clock.ts';
 import type { Table } from '../ports/table.ts';
 import { readQuestion } from './question.ts';
 
-/** How long the oldest question that nobody has answered yet has been open, whole seconds; 0 where none is. */
+/** Age of the oldest open approval request in whole seconds, or 0 if there is none. */
 export async function oldestQuestionSeconds({ table, clock }: { readonly table: Table; readonly clock: Pick<Clock, 'now'> }): Promise<number> {
   const parked = await table.list({ index: 'due', partition: 'awaiting' });
   const questions = await Promise.all(
     parked.map((item) => {
-      // Whoever may put an item of another kind into the index must not stop the schedule that reads this.
+      // An unexpected item in the index must not break the scheduled job.
       const question = item['question'] as { digest: string; q: number } | undefined;
       return question === undefined ? undefined : readQuestion(table, question.digest, item['id'] as string, question.q);
     }),

@@ -6,30 +6,24 @@ import type { DriftKind } from '../run/report.ts';
 import { canonicalJson } from './canonical-json.ts';
 import { type Effect, isWrite, withoutSaved } from './effect.ts';
 
-/**
- * Raised when the bytes of the same plan change: they are frozen by golden tests. Format 1 named what is written and what is accepted, and
- * nothing else of a line; a question that was asked under it is still honoured.
- */
+/** Increment when the same plan would serialize differently. Format 1 held only writes and accepted drift; its pending approval requests remain valid. */
 export const planFormat = 2;
 
-/**
- * What a gated run would do: the thing people approve by its digest. It holds no value, no time and no rendered text, so that
- * two runs over the same world give the same bytes.
- */
+/** The plan that users approve by digest. It has no values, timestamps or rendered text, so the same inputs and live state give the same bytes. */
 export interface PlanDocument {
   readonly format: 1 | typeof planFormat;
   readonly repository: string;
-  /** Of a removal: an approval of what is made never is one of what goes. Absent: an apply. */
+  /** Absent for an apply. Part of the digest, so approving an apply can never approve a removal. */
   readonly kind?: 'destroy' | 'prune';
-  /** `hash`: empty for a removal, which no plan file says anything of. */
+  /** `hash` is empty for removals, which do not use the plan file. */
   readonly plan: { readonly name: string; readonly path: string; readonly hash: string };
   readonly environment: string;
   readonly scope: string;
   readonly commit: string;
-  /** The ledger as it was read before the first inspection: line and version of everything that holds something. */
+  /** Versions of the non-empty ledger lines, read before planning began. */
   readonly state: readonly LineState[];
   readonly lines: readonly PlannedLine[];
-  /** Codes of what was found doubtful about plan file and policy, sorted. From format 2 on. */
+  /** Warning codes for the plan file and policy, sorted. Since format 2. */
   readonly warnings?: readonly string[];
 }
 
@@ -42,34 +36,29 @@ export interface PlannedLine {
   readonly id: string;
   readonly adapter: string;
   readonly op: string;
-  /** Of every resource the line speaks of, by address; also of those it would not write ({@link isWrite}), from format 2 on. */
+  /** One effect per resource, sorted by address. Includes no-ops and reads since format 2. */
   readonly effects: readonly Effect[];
-  /** What was edited outside and is left as it is, so that whoever approves the rest sees it. Absent where there is nothing. */
+  /** Accepted drift, included so that approvers see it. Omitted if empty. */
   readonly accepted?: readonly Accepted[];
-  /** What is otherwise than the ledger remembers, or is there beside it. Absent where there is nothing. From format 2 on. */
+  /** Resources that differ from the ledger or are missing from it. Omitted if empty. Since format 2. */
   readonly drift?: readonly Drifted[];
-  /**
-   * Paths of the line that say `keep`, and what policy lets differ of its resources (the key of one, or `key#path`): whatever they hold is not
-   * looked at. Absent where there is none. From format 2 on.
-   */
+  /** Paths marked `keep` and resources that policy ignores (`key` or `key#path`). Omitted if empty. Since format 2. */
   readonly ignored?: readonly string[];
-  /** What is deployed anew once it is written, in its op's words. Absent where nothing is. From format 2 on. */
+  /** The op's description of what it redeploys after writing. Since format 2. */
   readonly redeploys?: string;
-  /** Names of what people are warned of, such as `adopts`. Absent where there is nothing. From format 2 on. */
+  /** Warning names, such as `adopts`. Omitted if empty. Since format 2. */
   readonly warnings?: readonly string[];
 }
 
-/** One resource that is not as the ledger has it. */
 export interface Drifted {
   readonly kind: DriftKind;
-  /** The adapter's name of it. */
   readonly resource: string;
   readonly replaced?: true;
 }
 
-/** One resource that a person has accepted as it was edited outside: until when, and what of it is not as the plan has it. */
+/** Drift that a user has accepted until a given time. */
 export interface Accepted {
-  /** As of an effect. */
+  /** See {@link Effect.address}. */
   readonly address: string;
   readonly paths: readonly string[];
   readonly until: string;
@@ -79,32 +68,26 @@ const sha256 = (text: string): string => createHash('sha256').update(text).diges
 
 export const planKey = (digest: string): string => `plans/${digest}.json`;
 
-/** Digest of a document: SHA-256, hex, of its canonical bytes. */
+/** SHA-256 (hex) of the document's canonical JSON. */
 export const planDigest = (document: PlanDocument): string => sha256(canonicalJson(document));
 
-/**
- * Digest of what it would do alone: equal for two plans that differ in nothing but the state they were made over, their commit, or
- * lines that would do nothing. Effects belong to their lines, whatever order those stand in: a resource that another line would write
- * is another effect.
- */
+/** Hashes only the effects and the ids of their lines. Ledger state, commit, line order and no-op lines do not affect the result. */
 export function effectsDigest({ lines }: Pick<PlanDocument, 'lines'>): string {
   const acting = lines.map(({ id, effects }) => ({ id, effects: effects.filter(({ action }) => action !== 'no-op').map(withoutSaved) }));
   const writing = acting.filter(({ effects }) => effects.length > 0);
   return sha256(canonicalJson(writing.sort((a, b) => (a.id < b.id ? -1 : 1))));
 }
 
-/** Whether anything would be written: what changes nothing is nothing to be asked about. */
+/** Whether the plan changes anything. A plan without changes needs no approval. */
 export const wouldWrite = ({ lines }: Pick<PlanDocument, 'lines'>): boolean => lines.some(({ effects }) => effects.some(isWrite));
 
-/** The part of a ledger that a decision is bound to: sealing, leases and runs that changed nothing do not move it. */
+/** The ledger versions that an approval is bound to. Fencing, leases and no-op runs do not change them. */
 // mutation-point: plan.ledger-state
 export function stateOf(ledger: readonly LedgerLine[]): LineState[] {
   return ledger.filter((line) => line.entries.length > 0).map(({ line, version }) => ({ line, version }));
 }
 
-/**
- * Whether the ledger still is what was planned over, but for the run's own recorded writes (P7).
- */
+/** Whether the ledger is unchanged since planning, apart from this run's own writes (P7). */
 export function stateHolds(planned: readonly LineState[], ledger: readonly LedgerLine[], run: string): boolean {
   const versions = new Map(planned.map(({ line, version }) => [line, version]));
   const now = ledger.filter((line) => line.entries.length > 0);
@@ -117,7 +100,7 @@ export function stateHolds(planned: readonly LineState[], ledger: readonly Ledge
   return untouched && !gone;
 }
 
-/** Stores a document under its digest. Written once: the name is the content. */
+/** Stores a document under its digest and returns the digest. Idempotent. */
 export async function storePlan(objects: Objects, document: PlanDocument): Promise<string> {
   const body = canonicalJson(document);
   const digest = sha256(body);
@@ -126,10 +109,8 @@ export async function storePlan(objects: Objects, document: PlanDocument): Promi
 }
 
 /**
- * Reads a document and hashes it again before anything is done with it. PLAN_CORRUPT: it is not there, is not what its name says, or
- * was made of another plan file than the one at hand.
- *
- * @param planHash hash of the plan file at hand, where it is to be the same.
+ * Loads a plan document and verifies its digest. Returns PLAN_CORRUPT if it is missing, altered or from another plan file.
+ * @param planHash the expected hash of the plan file, if it must match.
  * @throws LockkeeperError RECEIPT_VERSION for a newer format; STORE_UNREACHABLE.
  */
 export async function findPlanDocument(objects: Objects, digest: string, planHash?: string): Promise<FoundPlan> {
@@ -148,7 +129,7 @@ export async function findPlanDocument(objects: Objects, digest: string, planHas
   return { document };
 }
 
-/** A stored plan as it was asked about, or why nothing may be done with it. */
+/** A verified plan document, or the reason it is unusable. */
 export type FoundPlan = { readonly document: PlanDocument } | { readonly document?: undefined; readonly problem: Problem };
 
 const corrupt = (message: string): FoundPlan => ({ problem: { code: 'PLAN_CORRUPT', message } });

@@ -4,7 +4,7 @@ import { absent, all, any, below, equal, lacks, present } from '../table/conditi
 import { planPartition, questionKey } from '../table/keys.ts';
 import { type Writer, write } from '../table/write.ts';
 
-/** One plan digest put to people, for one run. `q` numbers a run's questions: a decision belongs to exactly one of them. */
+/** A request to approve one plan digest for one run. `q` numbers the run's requests; each decision belongs to exactly one. */
 export interface Question {
   readonly run: string;
   readonly q: number;
@@ -13,14 +13,14 @@ export interface Question {
   readonly askedAt: string;
   /** Epoch ms. */
   readonly expiresAt: number;
-  /** The state machine's task token, and when its state was entered (ISO 8601). Never in a message to people. */
+  /** The Step Functions task token and when its state was entered (ISO 8601). Never show the token to users. */
   readonly token?: string;
   readonly entered?: string;
-  /** Object that holds what was shown to people with it: the plan's changes, masked. Absent in what earlier versions asked. */
+  /** Object key of the masked report shown to approvers. Absent in requests from older versions. */
   readonly report?: string;
 }
 
-/** A question's own name, short enough for a button of a check: of the same plan asked about anew it is another one. */
+/** A request id short enough for a check button. A second request for the same plan gets a different tag. */
 export const questionTag = ({ run, q }: Pick<Question, 'run' | 'q'>): string => createHash('sha256').update(`${run}#${q}`).digest('base64url').slice(0, 6);
 
 export interface Asked {
@@ -29,7 +29,7 @@ export interface Asked {
   readonly scope: string;
 }
 
-/** Writes a question, create-only, after its digest stands in the run item (P2). It lies in the repository's list, by digest. */
+/** Creates the request if absent and indexes it by repository and digest. The digest must already be in the run item (P2). */
 export async function openQuestion(writer: Writer, question: Omit<Question, 'state'>, asked: Asked): Promise<void> {
   const listed = { repo: asked.repository, order: orderOf(question) };
   const put = { ...question, ...listed, format: 1, state: 'open', environment: asked.environment, scope: asked.scope };
@@ -41,16 +41,13 @@ export async function readQuestion(table: Table, digest: string, run: string, q:
   return item as Question | undefined;
 }
 
-/** Every question that put this plan to people, oldest first. The newest answers what it looked like. */
+/** All approval requests for a digest, oldest first. */
 export async function questionsAbout(table: Table, digest: string): Promise<Question[]> {
   const items = (await table.query(planPartition(digest), 'QUESTION#')) as unknown as Question[];
   return [...items].sort((a, b) => (a.askedAt < b.askedAt ? -1 : 1));
 }
 
-/**
- * Stores a task token, only over one whose state was entered earlier: retries mint new tokens, and messages overtake each other
- * (P7). Returns the question as it stands afterwards.
- */
+/** Stores a task token unless a newer one is stored: retries issue new tokens and messages can arrive out of order (P7). Returns the current request. */
 export async function storeToken(writer: Writer, question: Question, token: string, entered: string): Promise<Question | undefined> {
   const key = questionKey(question.digest, question.run, question.q);
   const older = any(lacks('entered'), below('entered', entered));
@@ -59,7 +56,7 @@ export async function storeToken(writer: Writer, question: Question, token: stri
   return readQuestion(writer.table, question.digest, question.run, question.q);
 }
 
-/** A question is consumed when its run starts applying or ends: an approval of it approves nothing later. */
+/** Closes the request when its run starts applying or ends, so that its approvals cannot be reused. */
 export async function closeQuestion(writer: Writer, question: Pick<Question, 'digest' | 'run' | 'q'>): Promise<void> {
   await write(
     writer,
@@ -69,7 +66,7 @@ export async function closeQuestion(writer: Writer, question: Pick<Question, 'di
   );
 }
 
-/** A question that was closed for a run that did not go on after all: its list has it again. */
+/** Reopens a closed request whose run did not proceed. */
 export async function reopenQuestion(
   writer: Writer,
   question: Pick<Question, 'digest' | 'run' | 'q'>,
@@ -81,7 +78,7 @@ export async function reopenQuestion(
 
 const orderOf = ({ digest, run, q }: Pick<Question, 'digest' | 'run' | 'q'>): string => `question#${digest}#${run}#${q}`;
 
-/** Open questions of a repository whose digest starts so; whatever is decided reads the item itself. */
+/** Finds open requests by digest prefix. The index can lag, so read the item before acting on it. */
 export async function questionsWith(table: Table, repository: string, digestPrefix: string): Promise<Item[]> {
   return table.list({ index: 'repo', partition: repository, prefix: `question#${digestPrefix}` });
 }

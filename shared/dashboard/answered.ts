@@ -1,7 +1,7 @@
 import { answeredKey } from './box.ts';
 import { isStanding, type Tick } from './tick.ts';
 
-/** How often each box was ticked and answered, by {@link answeredKey}: the `no` of the box that is shown now. */
+/** The current sequence number (`no`) of each checkbox, by {@link checkboxKey}. */
 export function answeredIn(ticks: readonly Tick[]): ReadonlyMap<string, number> {
   const answered = new Map<string, number>();
   for (const tick of ticks) {
@@ -9,7 +9,7 @@ export function answeredIn(ticks: readonly Tick[]): ReadonlyMap<string, number> 
     const key = answeredKey(tick);
     answered.set(key, Math.max(answered.get(key) ?? 0, tick.no + 1));
   }
-  // Of two people's ticks of one box one may be answered: it is shown until both are.
+  // If two users checked the same checkbox, it keeps its number until both requests finish.
   for (const tick of ticks.filter(isStanding)) answered.set(answeredKey(tick), tick.no);
   return answered;
 }

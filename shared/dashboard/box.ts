@@ -1,46 +1,39 @@
 import { createHash } from 'node:crypto';
 
-/** What a tick asks for: the pending changes of a row, its drift put back, or a fresh look at everything. */
+/** What a checkbox requests: apply pending changes, repair drift, or rescan the repository. */
 export type Box = 'apply' | 'repair' | 'rescan';
 
-/**
- * A box as it was rendered: hidden in the body beside it. A tick is taken for exactly this; whatever of it does not stand in the row any more
- * starts nothing.
- */
+/** The hidden data next to a checkbox. A request covers exactly these changes and starts nothing if they are out of date. */
 export interface BoxMarker {
   readonly box: Box;
-  /** Empty for `rescan`, which is about the whole repository. */
+  /** Empty for `rescan`, which covers the whole repository. */
   readonly plan: string;
   readonly environment: string;
-  /** Of a stack's own row: its line. */
+  /** The line id, for a stack's row. */
   readonly line?: string;
-  /** The run whose look the digest comes from. */
+  /** The run that computed the digest. */
   readonly run: string;
-  /** SHA-256, hex, of what a tick approves. */
+  /** SHA-256 (hex) of the effects that the checkbox approves. */
   readonly digest: string;
-  /** How often this box has been ticked and answered before: a box that was cleared is another one. */
+  /** Sequence number. It increases after each finished request, so a cleared checkbox has a new identity. */
   readonly no: number;
 }
 
-/**
- * One box is one text: the sort key of its tick, behind `TICK#`. Whoever ticks a box that somebody else has ticked has a tick of their own.
- *
- * @param one `again`: whose, and of when.
- */
+/** The request's sort key after `TICK#`. `again` (login and time) distinguishes further requests from the same checkbox. */
 export const boxId = ({ box, plan, environment, line, digest, run, no, again }: BoxMarker & { readonly again?: string }): string =>
   [box, plan, environment, digest, run, String(no), ...(line === undefined ? [] : [`line=${line}`]), ...(again === undefined ? [] : [again])]
     .map(encodeURIComponent)
     .join('#');
 
-/** The rescan box comes from no run. */
+/** Placeholder run id for the rescan checkbox. */
 export const rescanRun = 'all';
 
-/** Digest of the rescan box: there is nothing to approve, so it is one and the same for a repository. */
+/** A rescan approves nothing, so its digest is constant per repository. */
 export const rescanDigest = (repository: string): string =>
   createHash('sha256')
     .update(JSON.stringify(['rescan', repository, rescanRun]))
     .digest('hex');
 
-/** A box but for how often it was answered. */
+/** Identifies a checkbox regardless of its sequence number. */
 export const answeredKey = ({ box, plan, environment, line, run, digest }: Omit<BoxMarker, 'no'>): string =>
   JSON.stringify([box, plan, environment, run, digest, ...(line === undefined ? [] : [line])]);

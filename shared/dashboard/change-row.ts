@@ -10,19 +10,15 @@ export interface RowAddress {
   readonly repository: Repository;
   readonly plan: string;
   readonly environment: string;
-  /** Of a stack's own row. */
+  /** The line id, for a stack's row. */
   readonly line?: string;
 }
 
-/** What a row says, without where it lies. */
 export type RowContent = Omit<Row, 'repository' | 'plan' | 'environment' | 'line' | 'version'>;
 
 /**
- * Changes a row by compare-and-swap, and has the dashboard written anew where that changed anything.
- *
- *     swap the row ─▶ mark the issue      a death in between: whoever repeats the step finds the row so, and marks again
- *
- * @param next made of what stands there now, as often as somebody else was first. Undefined: nothing is to change.
+ * Updates a row by compare-and-swap, then marks the dashboard dirty. If a crash separates the two, the retried step marks it.
+ * @param next computes the new content, or undefined for no change. Called again after each conflict.
  */
 export async function changeRow(world: MarkWorld, at: RowAddress, next: (before: RowContent) => RowContent | undefined): Promise<void> {
   const key = rowKey(at.repository.id, at.plan, at.environment, at.line);
@@ -39,7 +35,7 @@ export async function changeRow(world: MarkWorld, at: RowAddress, next: (before:
   }
 }
 
-/** Takes away the row of a stack that the plan does not have any more. */
+/** Deletes the row of a stack that was removed from the plan. */
 export async function dropRow(world: MarkWorld, repository: Repository, { plan, environment, line, version }: Row): Promise<void> {
   const gone = await write(world, rowKey(repository.id, plan, environment, line), { delete: true }, equal('version', version));
   if (gone.won) await markDashboard(world, repository);
@@ -51,7 +47,6 @@ export async function readStackRows(table: Table, { repository, plan, environmen
   return rows.flatMap((row) => (row.line === undefined ? [] : [{ ...row, line: row.line }]));
 }
 
-/** Every row of a repository. */
 export async function readRows(table: Table, repository: string): Promise<Row[]> {
   return (await table.query(dashboardPartition(repository), rowPrefix)).map(rowOf);
 }

@@ -6,7 +6,7 @@ import { markDashboard } from './mark.ts';
 import { showDashboard } from './show.ts';
 import { isStanding, tickOf } from './tick.ts';
 
-/** What a message about the dashboard asks for: its body written anew, or one tick judged; or that a tick which was answered is shown so at last. */
+/** Handles a dashboard queue message: updates the issue, or processes one request and schedules an update with its result. */
 export async function dashboardStep(world: ControlWorld, { tick: sk, group }: DashboardMessage): Promise<void> {
   if (sk === undefined) return showDashboard(world, group);
   await tickStep(world, group, sk);

@@ -1,25 +1,24 @@
 import type { Effect } from '../approvals/effect.ts';
 import { destroys, type Pending, type PendingChange, type Source } from './row.ts';
 
-/** Text that the lists of one row may take, in UTF-16 units of their JSON: the body has no room for more, and an item holds 400 KB. */
+/** Size limit of a row's list, in UTF-16 units of JSON. The issue body cannot show more, and a DynamoDB item holds 400 KB. */
 const mostListed = 60_000;
 
-/** The same difference keeps the run that first found it: its box stays the one that people have before them. */
+/** Keeps the original run id while the digest is unchanged, so that checkboxes in open browser tabs stay valid. */
 export const issuedBy = (before: (Source & { readonly digest?: string }) | undefined, digest: string | undefined, now: Source): Source =>
   before !== undefined && digest !== undefined && before.digest === digest ? { run: before.run, commit: now.commit, asOf: now.asOf } : now;
 
-/** How many there are of each kind. */
 export function tallied<Kind extends string>(kinds: readonly Kind[]): Partial<Record<Kind, number>> {
   const counts: Partial<Record<Kind, number>> = {};
   for (const kind of kinds) counts[kind] = (counts[kind] ?? 0) + 1;
   return counts;
 }
 
-/** What takes something away stands first, so that it is cut last. */
+/** Puts destructive changes first so that they are truncated last. */
 export const changesAsFit = (changes: readonly PendingChange[]): { readonly listed: readonly PendingChange[]; readonly more: { readonly more?: true } } =>
   asFits([...changes.filter(destroys), ...changes.filter((one) => !destroys(one))]);
 
-/** As many as fit into a row's item, the first ones; `more`: not all. */
+/** Keeps the leading items that fit in a row and sets `more` if any were dropped. */
 export function asFits<T>(all: readonly T[]): { readonly listed: readonly T[]; readonly more: { readonly more?: true } } {
   let room = mostListed;
   const end = all.findIndex((one) => {
@@ -29,7 +28,7 @@ export function asFits<T>(all: readonly T[]): { readonly listed: readonly T[]; r
   return end < 0 ? { listed: all, more: {} } : { listed: all.slice(0, end), more: { more: true } };
 }
 
-/** As what a write is counted. What a stack's tool takes over, lets go of or moves changes its state alone. */
+/** The summary category of an action. State-only operations (import, forget, move) count as updates. */
 export function countedAs({ action }: Pick<Effect, 'action'>): keyof Pending['counts'] {
   switch (action) {
     case 'import':

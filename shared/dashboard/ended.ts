@@ -1,9 +1,9 @@
 import type { RowContent } from './change-row.ts';
 
-/** Fields that are taken away are there, and undefined: the row is put whole. */
+/** A partial row. An explicit `undefined` removes the field. */
 export type Ended = { readonly [Field in keyof RowContent]?: RowContent[Field] | undefined };
 
-/** What was known of a row of which everything, or nobody knows what, has been removed or brought back. */
+/** Clears a row after a destroy, undo or recovery has made its data unreliable. */
 export const nothingKnown: Ended = {
   pending: undefined,
   drift: undefined,

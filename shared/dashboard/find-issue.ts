@@ -2,18 +2,17 @@ import type { DashboardPolicy } from '../policy/types.ts';
 import type { HostIssues, Issue, Repository } from '../ports/code-host.ts';
 import { rootPattern } from './marker.ts';
 
-/** What a repository's issue is found and made with. */
 export interface Sought {
   readonly issues: HostIssues;
   readonly repository: Repository;
   readonly policy: DashboardPolicy;
-  /** The one it was, where there was one. */
+  /** The stored issue number, if any. */
   readonly known?: number | undefined;
 }
 
 /**
- * The dashboard issue: the known one while it is there, else the open one with the lowest number that is ours, else the newest closed one, which
- * is opened again. Of several open ones the others are closed, so that nobody ticks what nobody reads. Undefined: there is none.
+ * Finds and reopens the dashboard issue. Prefers the stored number, then the oldest open dashboard, then the newest closed one. Closes
+ * duplicates, because their checkboxes would be ignored.
  */
 export async function findIssue({ issues, repository, policy, known }: Sought): Promise<Issue | undefined> {
   const at = known === undefined ? undefined : await issues.read(repository, known);
@@ -25,12 +24,11 @@ export async function findIssue({ issues, repository, policy, known }: Sought): 
   return found && opened(issues, repository, found);
 }
 
-/** Closing the issue is no way to turn it off: policy is. */
+/** Closing the issue does not disable the dashboard. Only policy does. */
 async function opened(issues: HostIssues, repository: Repository, issue: Issue): Promise<Issue> {
   if (!issue.open) await issues.write(repository, issue.number, { open: true });
   return { ...issue, open: true };
 }
 
-/** Makes the issue with its first body. */
 export const makeIssue = ({ issues, repository, policy: { title, label } }: Sought, body: string): Promise<Issue> =>
   issues.create(repository, { title, label, body, marker: rootPattern });

@@ -16,7 +16,7 @@ import { boxMarker } from './marker.ts';
 import type { Row } from './row.ts';
 import { isStanding, type Tick } from './tick.ts';
 
-/** All that the body is made of, as it stands in the table now. */
+/** Loads everything needed to render the dashboard. */
 export async function gather(world: ControlWorld, repository: Repository, policy: Policy, ticks: readonly Tick[]): Promise<DashboardFacts> {
   const rows = await rowsNow(world, repository, policy);
   const lookedFor = ticks.filter(({ box, state }) => box === 'rescan' && state === 'done').reduce<Tick | undefined>(newer, undefined);
@@ -36,7 +36,7 @@ export async function gather(world: ControlWorld, repository: Repository, policy
 
 const newer = (a: Tick | undefined, b: Tick): Tick => (a && a.at >= b.at ? a : b);
 
-/** Rows that are known, and those that policy speaks of and nobody has looked at. A run that ended while its row was not told is not shown as open. */
+/** Returns the stored rows, plus empty rows for plans in policy that have not been scanned. Drops references to finished runs. */
 async function rowsNow(world: ControlWorld, repository: Repository, policy: Policy): Promise<Row[]> {
   const known = await Promise.all((await readRows(world.table, repository.id)).map((row) => withoutEnded(world, row)));
   const names = new Set(known.map(nameOf));
@@ -59,7 +59,7 @@ async function withoutEnded(world: ControlWorld, row: Row): Promise<Row> {
   return rest;
 }
 
-/** Whoever changed the row meanwhile knows better. */
+/** A concurrent update to the row takes precedence. */
 async function forgetOpen(world: ControlWorld, { repository, plan, environment, version: known }: Row): Promise<void> {
   await write(world, rowKey(repository, plan, environment), (version) => ({ set: { version }, remove: ['open'] }), equal('version', known));
 }
@@ -70,7 +70,7 @@ async function freezesOf(world: ControlWorld, { id }: Repository, rows: readonly
   return found.flatMap((freeze) => freeze ?? []);
 }
 
-/** Pull requests whose scope has been released to and not been removed again. */
+/** Counts pull requests whose preview has not been destroyed. */
 async function openPreviews({ table }: Pick<ControlWorld, 'table'>, { id }: Repository): Promise<number> {
   const heads = await table.list({ index: 'repo', partition: id, prefix: 'scope#pr-' });
   return new Set(heads.filter((head) => head['tombstone'] === undefined).map((head) => (head['address'] as { scope?: string } | undefined)?.scope)).size;

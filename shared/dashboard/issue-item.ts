@@ -1,27 +1,27 @@
 import type { Repository } from '../ports/code-host.ts';
 import type { Item } from '../ports/table.ts';
 
-/** What is known of a repository's dashboard issue: the item `DASH#<repository>` / `ISSUE`. It is there once the dashboard was turned on. */
+/** The stored state of a dashboard issue (`DASH#<repository>` / `ISSUE`). Exists once the dashboard has been enabled. */
 export interface IssueItem {
   readonly repository: Repository;
-  /** Absent: not made yet. */
+  /** Absent until the issue is created. */
   readonly number?: number;
-  /** What has to be shown and is not: renewed by whoever changed something, taken away by the writer that found it unchanged after its write. */
+  /** Set to a new token on every change. The writer clears it only if the token is unchanged after updating the issue. */
   readonly dirty?: string;
-  /** Since when, ISO 8601: the sweep finds it by `status` and this. */
+  /** When the issue became dirty (ISO 8601). The sweep queries by this and `status`. */
   readonly since?: string;
   readonly status?: 'unshown';
-  /** Until when a writer is at work, epoch ms. */
+  /** When the current writer's claim expires, epoch ms. */
   readonly writing?: number;
-  /** When the body was last written, epoch ms, and how often in the hour that began at `hour`. */
+  /** Time of the last update, epoch ms. `writes` counts the updates in `hour` (hours since the epoch). */
   readonly wroteAt?: number;
   readonly hour?: number;
   readonly writes?: number;
-  /** The newest entry of the issue's edit history that was looked at, ISO 8601. */
+  /** Time of the newest processed entry in the issue's edit history, ISO 8601. */
   readonly looked?: string;
-  /** Nothing can be shown: why, as a code, and since when. */
+  /** Why the issue cannot be written. */
   readonly problem?: { readonly code: 'ISSUES_OFF'; readonly since: string };
-  /** Policy has turned the dashboard off, and the issue says so: since when, ISO 8601. */
+  /** When the issue was updated to say that the dashboard is disabled, ISO 8601. */
   readonly off?: string;
   readonly version?: string;
 }

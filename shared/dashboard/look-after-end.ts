@@ -6,8 +6,8 @@ import { leftUnsure, metDrift, tookAway } from './left-unsure.ts';
 import { isTold } from './note-run.ts';
 
 /**
- * Has a row looked at anew once a run has ended that leaves nobody sure of it. After the lease is given back: a look under it would count for
- * nothing. A look has the run's own id, so that whoever repeats this starts none.
+ * Starts a scan if the run left the row's state unknown. Call after releasing the lease, or the scan's results are discarded. The scan id
+ * derives from the run id, so this is idempotent.
  */
 export async function lookAfterEnd(world: ControlWorld, run: Run, report: RunReport): Promise<void> {
   const removed = report.status === 'complete' && tookAway(report);
@@ -15,10 +15,10 @@ export async function lookAfterEnd(world: ControlWorld, run: Run, report: RunRep
   if (await isTold(world, run, report)) await lookAgain(world, run);
 }
 
-/** It would have read every line; as it was kept from that, a look costs no more. What a tick met is looked at by whoever answers the tick. */
+/** The scan costs no more than the blocked run would have. Dashboard requests start their own rescan. */
 const isKeptByDrift = ({ options }: Run, report: RunReport): boolean => metDrift(report) && options.ticked === undefined;
 
-/** The same where a death cut it off: of a run at rest, by the report that it left. */
+/** Repeats {@link rescanAfterRun} from the stored report, in case a crash interrupted it. */
 export async function lookAfterRest(world: ControlWorld, run: Run): Promise<void> {
   if (run.report === undefined || (!run.board && !isRemoval(run.kind) && run.kind !== 'recover')) return;
   const stored = await world.objects.get(run.report);

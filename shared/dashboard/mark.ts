@@ -7,20 +7,16 @@ import { issueItemOf } from './issue-item.ts';
 
 export type MarkWorld = Pick<JobWorld, 'table' | 'queues' | 'ids' | 'clock'>;
 
-/** How long changes gather before the body is written, seconds. */
+/** How long to batch changes before updating the issue. */
 export const gatherSeconds = 3;
 
-/** A mark that waits for longer has lost its message, or its writer is at work: a second message does no harm. */
+/** After this long the queued message may be lost. Sending a duplicate is harmless. */
 const patience = 15_000;
 
 /**
- * Says that the dashboard issue shows less than the table knows, and has it written soon. Whoever comes while somebody else's word still
- * waits sends no message of their own: one write shows both.
- *
- *     mark ─▶ message      a death in between: the next mark after a while sends one, and so does the sweep
- *
- *     we:     read: it waits ──────────────────────────▶ mark, if it still waits: refused, so mark and send
- *     writer:                  shown, takes the mark away
+ * Marks the issue as out of date and queues an update, unless one was queued recently. The message is skipped only if the write finds the
+ * issue still dirty, since a writer may have just finished. After a crash between the write and the message, a later call or the sweep sends
+ * it.
  */
 export async function markDashboard(world: MarkWorld, repository: Repository | Pick<Repository, 'id'>): Promise<void> {
   const key = issueKey(repository.id);
@@ -34,13 +30,12 @@ export async function markDashboard(world: MarkWorld, repository: Repository | P
   await world.queues.control({ format: 5, look: 'dashboard', group: repository.id }, gatherSeconds);
 }
 
-/** Has an issue that policy wants no longer say so, once. Where there never was one, nothing is written. */
+/** Queues a final update saying that the dashboard is disabled, if an issue exists. */
 export async function markTurnedOff(world: MarkWorld, repository: Repository): Promise<void> {
   const item = issueItemOf(await world.table.get(issueKey(repository.id)));
   if (item?.number !== undefined && item.off === undefined) await markDashboard(world, repository);
 }
 
-/** The same where there is a dashboard: elsewhere nothing is written. */
 export async function markIfThere(world: MarkWorld, repository: string): Promise<void> {
   if (await world.table.get(issueKey(repository))) await markDashboard(world, { id: repository });
 }

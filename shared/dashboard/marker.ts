@@ -1,26 +1,23 @@
-/**
- * The hidden comments of the dashboard's body. This module owns their bytes: golden tests freeze them. A reader takes the root marker's
- * version, and a box's own marker; what stands between, for people, is never parsed.
- */
+/** The hidden HTML comments in the dashboard issue. Their format must stay stable. Only markers and checkbox states are parsed, never the visible text. */
 import type { Box, BoxMarker } from './box.ts';
 
-/** Raised when older code could misread a body. Code that meets a newer one leaves the body alone. */
+/** Increment when older code could misread the body. Older code leaves a newer body untouched. */
 export const markerVersion = 1;
 
 export const rootMarker = `<!-- lockkeeper:dashboard v="${markerVersion}" -->`;
-/** The first line of the body of a dashboard, of any version. */
+/** Matches the first line of a dashboard of any version. */
 export const rootPattern: RegExp = /^<!-- lockkeeper:dashboard v="(\d{1,6})"[^>]* -->$/;
 
-/** The version that a body was written in; undefined: its first line is no root marker. */
+/** Returns undefined if the first line is not a root marker. */
 export function versionOf(body: string): number | undefined {
   const [, version] = rootPattern.exec(withLineFeeds(body).split('\n', 1)[0] ?? '') ?? [];
   return version === undefined ? undefined : Number(version);
 }
 
-/** Line ends as they are written here: a browser's edit turns them all into CR LF. */
+/** Normalizes line endings. Editing an issue in a browser converts them to CRLF. */
 export const withLineFeeds = (body: string): string => body.replace(/\r\n?/g, '\n');
 
-/** A hyphen is encoded, too: two of them may not stand in a comment. */
+/** Also encodes hyphens, because `--` is not allowed in an HTML comment. */
 const encoded = (text: string): string => encodeURIComponent(text.toWellFormed()).replaceAll('-', '%2D');
 
 const keys = ['plan', 'env', 'run', 'digest', 'no'] as const;
@@ -35,16 +32,12 @@ const opening = '<!-- lockkeeper:';
 const boxStart = /^- \[([ xX])\] /;
 const marked = /^<!-- lockkeeper:(apply|repair|rescan) ((?:[a-z]+="[A-Za-z0-9%._!~*'()]*" )+)-->$/;
 
-/** A box of a body, and whether it is ticked. */
 export interface SeenBox {
   readonly marker: BoxMarker;
   readonly ticked: boolean;
 }
 
-/**
- * The boxes of a body: each is one line that begins with a task box and ends with a marker. A line that is neither, a marker of another kind,
- * or one that lacks a value is no box. Of two with one marker either tick counts.
- */
+/** Parses lines that start with a checkbox and end with a valid marker. A duplicated checkbox counts as checked if either copy is. */
 export function boxesIn(body: string): SeenBox[] {
   const seen = new Map<string, SeenBox>();
   for (const line of withLineFeeds(body).split('\n')) {

@@ -6,7 +6,6 @@ import { type BoxMarker, boxId } from './box.ts';
 import { type MarkWorld, markDashboard } from './mark.ts';
 import { isStanding, type Tick, tickOf } from './tick.ts';
 
-/** How long an answered tick is remembered, seconds. */
 const remembered = 90 * 24 * 3600;
 
 export async function readTicks(table: Table, repository: string): Promise<Tick[]> {
@@ -14,11 +13,9 @@ export async function readTicks(table: Table, repository: string): Promise<Tick[
 }
 
 /**
- * Writes down that a box was ticked, once: a second look at the same tick changes nothing. One that was taken back may be made again, and one
- * that had no name is given it. A box that was ticked before is ticked by two people, one of whose pages did not show the other's tick: each has
- * a tick of their own, since the one may be refused and the other not.
- *
- * @returns the id of the tick, where it is news.
+ * Records that a checkbox was checked. Idempotent. Replaces a withdrawn or unattributed request. Two users who check the same checkbox get
+ * separate requests, because only one may be authorized.
+ * @returns the request id if the request is new.
  */
 export async function noteTick(world: MarkWorld, repository: string, marker: BoxMarker, tick: Pick<Tick, 'by' | 'at'>): Promise<string | undefined> {
   const put = (more: Pick<Tick, 'again' | 'late'>) => {
@@ -47,11 +44,11 @@ export async function noteTick(world: MarkWorld, repository: string, marker: Box
   }
 }
 
-/** The version stays: whoever judges the tick is not in this one's way. */
+/** Leaves `version` unchanged to avoid conflicting with the step that processes the request. */
 const noteLast = async (world: MarkWorld, tick: Tick, last: string): Promise<boolean> =>
   (await write(world, tickKey(tick.repository, boxId(tick)), { set: { last } }, equal('version', tick.version))).won;
 
-/** Takes back whatever ticks of a box nobody has judged yet. */
+/** Withdraws a checkbox's requests that have not been processed yet. */
 export async function withdrawTick(world: MarkWorld, repository: string, marker: BoxMarker, at: string): Promise<void> {
   const unjudged = all(any(equal('state', 'asked'), equal('state', 'nameless')), below('at', at));
   const ticks = await world.table.query(dashboardPartition(repository), `${tickPrefix}${boxId(marker)}`);
@@ -59,15 +56,11 @@ export async function withdrawTick(world: MarkWorld, repository: string, marker:
     await write(world, { pk, sk }, (version) => ({ set: { state: 'withdrawn', at, version }, remove: ['status', 'since'] }), unjudged);
 }
 
-/** What becomes of a tick. */
 export type TickChange = Pick<Tick, 'state'> & Partial<Pick<Tick, 'started' | 'say'>>;
 
 /**
- * Moves a tick on by compare-and-swap, and has the dashboard show it: answered, its box is cleared with the next write and may be ticked again.
- *
- *     swap the tick ─▶ mark the issue      a death in between: the sweep finds a tick that is answered and not shown
- *
- * @returns the tick as it is then; undefined: somebody else moved it first.
+ * Updates a request by compare-and-swap, then marks the dashboard dirty. The sweep recovers from a crash between the two.
+ * @returns the updated request, or undefined after a conflict.
  */
 export async function moveTick(world: MarkWorld, tick: Tick, change: TickChange): Promise<Tick | undefined> {
   const since = new Date(world.clock.now()).toISOString();
@@ -78,7 +71,7 @@ export async function moveTick(world: MarkWorld, tick: Tick, change: TickChange)
   return { ...tick, ...change, status: 'ticked', version: result.writeId };
 }
 
-/** The dashboard shows how these ended, and their people have been told: nobody has to look after them any more. */
+/** Removes finished requests from the sweep and sets their TTL. Call after updating the issue and notifying the requesters. */
 export async function closeTicks(world: Pick<MarkWorld, 'table' | 'ids' | 'clock'>, ticks: readonly Tick[]): Promise<void> {
   const ttl = Math.floor(world.clock.now() / 1000) + remembered;
   for (const tick of ticks.filter((one) => !isStanding(one) && one.status !== undefined)) {

@@ -2,14 +2,10 @@ import type { ControlWorld } from '../run/world.ts';
 import { moveTick } from './move-tick.ts';
 import type { Tick } from './tick.ts';
 
-/** How long the host has to tell whose a tick is, ms. */
+/** How long to wait for the edit history to show who checked a checkbox. */
 const patience = 15 * 60_000;
 
-/**
- * Clears ticks of which nobody could say in time whose they are: whoever it was ticks once more.
- *
- * @returns the ticks as they are then, and whether any still waits for its name.
- */
+/** Expires requests whose author is still unknown after the timeout, which clears their checkboxes. `waits` is true if any unattributed request remains. */
 export async function expireNameless(world: ControlWorld, ticks: readonly Tick[]): Promise<{ readonly ticks: readonly Tick[]; readonly waits: boolean }> {
   const now = world.clock.now();
   const after: Tick[] = [];

@@ -10,10 +10,8 @@ import type { MarkWorld } from './mark.ts';
 import { type Drift, type DriftedResource, isOlder, type Pending, type PendingChange, type Source } from './row.ts';
 
 /**
- * What a scan found, for its row, where the repository has a dashboard. An older look never replaces a newer one; one that could not be made takes nothing away,
- * nor does it say that anything is in sync.
- *
- * A scan of some lines alone says nothing of what is pending, and of drift only where it looked at all that was known to have drifted.
+ * Updates dashboard rows from a scan. Older results never replace newer ones, and a failed scan keeps the existing data. A partial scan does
+ * not update pending changes, and updates drift only if it covered all lines known to have drifted.
  */
 export async function noteFindings(world: MarkWorld, { board }: Pick<Run, 'board'>, findings: Findings): Promise<void> {
   if (!board && !(findings.problem && (await world.table.get(issueKey(findings.repository.id))))) return;
@@ -26,7 +24,7 @@ export async function noteFindings(world: MarkWorld, { board }: Pick<Run, 'board
   if (!findings.partial && !findings.problem) await dropOthers(world, at, findings);
 }
 
-/** Rows of stacks that the plan does not have any more. What is left of one is an orphan, and told in the plan's row. */
+/** Deletes rows of stacks removed from the plan. Their remaining resources appear as orphans in the plan's row. */
 async function dropOthers(world: MarkWorld, at: RowAddress, { repository, asOf, lines }: Findings): Promise<void> {
   const here = new Set(lines.map(({ id }) => id));
   for (const row of await readStackRows(world.table, at)) {
@@ -34,10 +32,7 @@ async function dropOthers(world: MarkWorld, at: RowAddress, { repository, asOf, 
   }
 }
 
-/**
- * What a scan says of one stack, as if there were nothing else: its row has one box, since its tool does all of its plan or nothing (R2.16, R2.25). What
- * is pending has it where there is something pending, and else what drifted.
- */
+/** Narrows the findings to one stack. A tool applies its whole plan, so the row gets one checkbox: apply if changes are pending, otherwise repair. */
 function ofStackAlone({ apply: _apply, repair: _repair, partial: _partial, ...findings }: Findings, line: LineFinding): Findings {
   const { stack, resources, ...rest } = line;
   const box = stack?.box;
@@ -60,7 +55,7 @@ function after(before: RowContent, findings: Findings): RowContent {
 
 type Unseen = ReadonlySet<string>;
 
-/** What a scan of all lines says beside drift. It has seen the row where it saw each line; where it did not, the row stays as it was for those lines. */
+/** Updates pending changes from a full scan. The row counts as scanned only if every line could be read. */
 function wholeOf(before: RowContent, findings: Findings, source: Source, unseen: Unseen): Ended {
   const pending = standsFor(before.pending, unseen) ? before.pending : pendingOf(before.pending, findings, source);
   if (unseen.size > 0) return { pending };
@@ -69,15 +64,15 @@ function wholeOf(before: RowContent, findings: Findings, source: Source, unseen:
 }
 
 /**
- * Whether something of a line that was not looked at is among what is pending: then all of it stands, for its box is one. Steps for a person
- * and requests are listed nowhere, so that any of them may be of such a line.
+ * Whether the pending changes may involve an unscanned line. If so, all are kept, because they share a checkbox. Manual steps and one-time
+ * requests are only counted, so they could belong to any line.
  */
 const standsFor = (pending: Pending | undefined, unseen: Unseen): boolean =>
   pending !== undefined &&
   unseen.size > 0 &&
   (pending.more === true || (pending.counts.todo ?? 0) + (pending.counts.run ?? 0) > 0 || pending.changes.some(({ line }) => unseen.has(line)));
 
-/** A preview that failed before is only known to succeed now where no line was left out. */
+/** Clears an earlier plan failure only if every line was scanned. */
 function previewOf(before: RowContent, { lines, partial }: Findings, source: Source, unseen: Unseen): Ended {
   const problem = lines.find(({ looked, failed }) => looked === 'failed' && failed?.step === 'preview')?.failed?.problem;
   if (problem) return { failed: { ...source, code: problem.code, message: problem.message } };
@@ -90,16 +85,13 @@ function driftAndCheckOf(before: RowContent, findings: Findings, source: Source,
   const asked = new Set(lines.map(({ id }) => id));
   if (partial && !known.every(({ line }) => asked.has(line))) return {};
   const check = checkOf(lines, source) ?? (unseen.size > 0 ? before.check : undefined);
-  // Where scans are off, nothing but the row remembers what an earlier look found.
+  // With scheduled scans off, the row is the only record of earlier drift.
   const remembered = new Set(lines.filter(({ resources }) => resources.some(({ drifted }) => drifted !== undefined)).map(({ id }) => id));
   if (known.some(({ line }) => unseen.has(line) && !remembered.has(line))) return { check };
   return { drift: driftOf(before.drift, findings, source), check, ...(partial ? alsoDrifted(before, lines) : {}) };
 }
 
-/**
- * What some lines alone tell of a resource of which both is true: it stands below what is pending, where that is known. Where it is not, nobody has
- * seen all of the row.
- */
+/** Adds drift from a partial scan to the matching pending changes. Marks the row as uncertain if such a change is not listed. */
 function alsoDrifted({ pending }: RowContent, lines: readonly LineFinding[]): Ended {
   const both = new Map(lines.flatMap(({ id, resources }) => resources.filter(isBoth).map((one) => [nameOf(id, one.label), driftedToo(one)] as const)));
   const asked = new Set(lines.map(({ id }) => id));
@@ -130,7 +122,7 @@ const driftedToo = ({ drifted, firstSeen }: Pick<KnownResource, 'drifted' | 'fir
 
 const isBoth = ({ drifted, pending }: KnownResource): boolean => drifted !== undefined && pending === true;
 
-/** Exactly what the box stands for: a resource that has something pending, too, goes with that, and is no part of a repair (ADR 0066). */
+/** The drift that the repair checkbox covers. Resources that also have pending changes belong to the apply checkbox. */
 function driftOf(before: Drift | undefined, { lines, repair }: Findings, source: Source): Drift | undefined {
   const resources = lines.flatMap((line) => line.resources.filter((one) => one.drifted !== undefined && !isBoth(one)).map((one) => driftedOf(line, one)));
   if (resources.length === 0) return undefined;
@@ -144,7 +136,7 @@ function driftOf(before: Drift | undefined, { lines, repair }: Findings, source:
   };
 }
 
-/** What is live stands before what the plan wants there: a reader of drift asks what it was changed to. */
+/** Swaps `before` and `after`: a plan goes from live to desired, but drift is shown from desired to live. */
 function driftedOf({ id, cleanAt, lastRun }: LineFinding, { label, drifted, change, firstSeen }: KnownResource): DriftedResource {
   const fields = (change?.fields ?? []).map(({ path, before, after }) => ({
     path,
@@ -164,7 +156,7 @@ function driftedOf({ id, cleanAt, lastRun }: LineFinding, { label, drifted, chan
 
 const kindOf = (drifted: NonNullable<KnownResource['drifted']>): DriftedResource['kind'] => (drifted === 'missing' ? 'gone' : drifted);
 
-/** Lines of which nobody could say whether they drifted; the one that fails longest speaks for all. */
+/** Summarizes failed drift checks using the line with the most consecutive failures. */
 function checkOf(lines: readonly LineFinding[], source: Source): RowContent['check'] {
   const [worst] = lines.flatMap(({ looked, failed }) => (looked === 'failed' && failed ? [failed] : [])).toSorted((a, b) => b.times - a.times);
   return worst && { ...source, code: worst.problem.code, times: worst.times, since: worst.since };

@@ -10,10 +10,7 @@ import { withoutUndefined } from './ended.ts';
 import { addressOf, isNewerOpen, isShown, noteOpen, openOf } from './note-run.ts';
 import { type Drift, isOlder, type Pending, type Source } from './row.ts';
 
-/**
- * A gated run has been planned and asks for a decision: what it would do is what is pending. Of a run that a tick started the row knows that
- * already. Lines as they are stored, masked.
- */
+/** Shows a plan that awaits approval as pending changes. For a run started from the dashboard, the row already has them. `lines` must be masked. */
 export async function notePlanned(world: ControlWorld, run: Run, lines: readonly RunLine[]): Promise<void> {
   if (!isShown(run)) return;
   const fence = (await readHead(world.table, runScope(run)))?.settled?.fence ?? 0;
@@ -36,7 +33,7 @@ async function putPlanned(world: ControlWorld, run: Run, at: RowAddress, lines: 
   });
 }
 
-/** A stack has one box: what is pending is all that its tool would do, and what drifted goes with it. */
+/** A stack has only one checkbox, because applying its pending changes also repairs its drift. */
 function withoutBox(drift: Drift | undefined): Drift | undefined {
   if (!drift) return undefined;
   const { digest: _digest, ...rest } = drift;
@@ -54,7 +51,7 @@ function listOf(lines: readonly RunLine[]): Pick<Pending, 'counts' | 'changes' |
   return { counts: tallied(effects.map(countedAs)), changes: listed, ...more };
 }
 
-/** Of a stack its resources are counted, and the run of its tool only where nobody knows more yet. */
+/** Counts a stack's resources, or the tool run itself if the resources are not known yet. */
 function counted(isStack: boolean, effects: readonly Effect[]): readonly Effect[] {
   const resources = isStack ? effects.filter(({ action }) => action !== 'run') : effects;
   return resources.length === 0 ? effects : resources;

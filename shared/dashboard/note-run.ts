@@ -13,14 +13,12 @@ import type { MarkWorld } from './mark.ts';
 import { type AsOf, isOlder, type OpenRun, type Row } from './row.ts';
 import { type StackEnd, stackEnded } from './stack-ended.ts';
 
-/** A row is told of a run's beginning, of its rests, and of its end: repeated, each says the same. */
-
 export const addressOf = ({ repository, plan, environment }: Run) => ({ repository, plan: plan.name, environment });
 
-/** Runs that a row shows while they are open. A scan and a plan write nothing. */
+/** Scans and plan runs change nothing, so they are not shown as in progress. */
 export const isShown = ({ board, kind }: Pick<Run, 'board' | 'kind'>): boolean => board === true && kind !== 'plan' && kind !== 'drift';
 
-/** A run is at work in the row's scope, or rests: at a question, or until an event comes. */
+/** Shows the run as running or paused in its rows. Idempotent. */
 export async function noteOpen(world: MarkWorld, run: Run, rests?: OpenRun['rests']): Promise<void> {
   if (!isShown(run)) return;
   const open = openOf(run, rests);
@@ -32,7 +30,7 @@ export async function noteOpen(world: MarkWorld, run: Run, rests?: OpenRun['rest
   }
 }
 
-/** The rows that a run is at work on: its plan's and those of the plan's stacks; of one that a tick started, the row whose box that was. */
+/** The rows of the run's plan and stacks, or only the requested row if the run was started from the dashboard. */
 async function rowsOf({ table }: Pick<MarkWorld, 'table'>, run: Run): Promise<readonly RowAddress[]> {
   const at = addressOf(run);
   const { ticked } = run.options;
@@ -40,7 +38,7 @@ async function rowsOf({ table }: Pick<MarkWorld, 'table'>, run: Run): Promise<re
   return [at, ...(await readStackRows(table, at)).map(({ line }) => ({ ...at, line }))];
 }
 
-/** Of two open runs the newer one is shown: an older one's late step says nothing new. */
+/** Prevents a late step of an older run from replacing the newer run in a row. */
 export const isNewerOpen = (known: OpenRun | undefined, open: OpenRun): boolean =>
   known !== undefined && known.run !== open.run && known.startedAt > open.startedAt;
 
@@ -52,7 +50,7 @@ export function openOf({ id, kind = 'apply', commit, startedAt, triggeredBy, opt
 
 const sameOpen = (a: OpenRun | undefined, b: OpenRun): boolean => a !== undefined && a.run === b.run && a.rests === b.rests && a.kind === b.kind;
 
-/** The run has ended: what it says of the row, where nothing newer stands there. */
+/** Records a finished run in its rows, unless they have newer data. Idempotent. */
 export async function noteEnd(world: MarkWorld & Pick<ControlWorld, 'registry'>, run: Run, report: RunReport): Promise<void> {
   if (!(await isTold(world, run, report))) return;
   const fence = (await readHead(world.table, runScope(run)))?.settled?.fence ?? 0;
@@ -73,7 +71,7 @@ export async function noteEnd(world: MarkWorld & Pick<ControlWorld, 'registry'>,
   }
 }
 
-/** The lines of a report that are stacks, by id, and whether the run has seen what is live of each. */
+/** The report's stack lines by id, with whether the run refreshed their live state. */
 function stacksIn({ registry }: Pick<ControlWorld, 'registry'>, { lines, ticked }: RunReport): ReadonlyMap<string, StackEnd> {
   return new Map(
     lines.flatMap((line): [string, StackEnd][] => {
@@ -83,7 +81,7 @@ function stacksIn({ registry }: Pick<ControlWorld, 'registry'>, { lines, ticked 
   );
 }
 
-/** Whether the end of the run is for a row. One that failed before its policy was read, and one that removes, reads none: then it is where there is a dashboard. */
+/** Whether the run's result belongs on the dashboard. Removals and early failures never read policy, so for them this checks whether a dashboard exists. */
 export async function isTold({ table }: Pick<MarkWorld, 'table'>, { board, scope, repository }: Run, { kind, status, ...report }: RunReport): Promise<boolean> {
   if (kind === 'plan' || kind === 'drift') return false;
   if (board || scope !== mainScope) return board === true;
@@ -102,7 +100,7 @@ function ended(before: RowContent, run: Run, report: RunReport, asOf: AsOf): End
   if (status === 'complete' && tookAway(report)) return { ...nothingKnown, seen: source };
   if (status === 'complete' && kind === 'prune') return { lastFailed: undefined, orphans: undefined };
   if (status === 'complete' || status === 'partial') return { lastFailed: undefined };
-  // What a tick asked for and could not have says nothing of what is pending.
+  // A failed dashboard request does not invalidate the pending changes.
   if (status === 'failed' && wroteNothing(report) && !metDrift(report) && !run.options.ticked) return { failed: { ...source, ...failureOf(report) } };
   const unsure = leftUnsure(report) || (metDrift(report) && !run.options.ticked) ? { unsure: true as const } : {};
   if (status !== 'failed' && status !== 'fenced-out') return unsure;
@@ -110,16 +108,13 @@ function ended(before: RowContent, run: Run, report: RunReport, asOf: AsOf): End
   return { ...unsure, lastFailed: { run: run.id, status, code, at: report.finishedAt } };
 }
 
-/**
- * A run that a tick started was about what its box names, and says nothing of the rest of the row. A repair puts back what an earlier commit has
- * released: it deploys none.
- */
+/** Updates a row after a successful apply. A dashboard request only clears the part that its checkbox covered. A repair does not change the deployed commit. */
 function applied(before: RowContent, { id, commit, triggeredBy, options: { ticked } }: Run, report: RunReport, source: NonNullable<Row['seen']>): Ended {
   const { finishedAt, drift } = report;
   const by = ticked?.by ?? triggeredBy;
   const done = { run: id, at: finishedAt, ...(by === undefined ? {} : { by }) };
   const isRepair = ticked?.box === 'repair';
-  // A run that found nothing to do has released nothing anew.
+  // A no-op run does not replace the last recorded deployment.
   const hasReleased = !isRepair && !(wroteNothing(report) && before.applied);
   const orphans = drift.filter(({ kind }) => kind === 'orphan').length;
   return {
@@ -129,7 +124,7 @@ function applied(before: RowContent, { id, commit, triggeredBy, options: { ticke
     failed: undefined,
     seen: source,
     ...(isRepair ? {} : { pending: undefined }),
-    // What a box of pending changes does leaves what drifted alone, and has its repair stand.
+    // The apply checkbox does not repair drift, so the drift stays in the row.
     drift: ticked?.box === 'apply' ? before.drift : undefined,
   };
 }

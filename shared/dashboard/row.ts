@@ -6,75 +6,74 @@ import { isRecord, isText, refuseDamaged } from '../table/damaged.ts';
 import type { Box } from './box.ts';
 
 /**
- * How far what a fact says is known: the fence of the newest run of the scope that had settled when the look began, and when it began
- * (ISO 8601). Of two facts the one with the lower fence is the older, whatever the clocks say; under one fence the earlier one.
+ * Orders observations: first by the fence of the scope's last finalized run when the scan began, then by start time (ISO 8601). The fence
+ * takes precedence because clocks can be skewed.
  */
 export interface AsOf {
   readonly fence: number;
   readonly at: string;
 }
 
-/** Where a fact comes from. */
+/** The run that produced a piece of row data. */
 export interface Source {
   readonly run: string;
   readonly commit: string;
   readonly asOf: AsOf;
 }
 
-/** A run of the row's scope that is not over. */
+/** An unfinished run in the row's scope. */
 export interface OpenRun {
   readonly run: string;
   readonly kind: RunKind;
   readonly commit: string;
   /** ISO 8601. */
   readonly startedAt: string;
-  /** GitHub login of whoever started it, where that was a person. */
+  /** GitHub login of the user who started the run. */
   readonly by?: string;
-  /** The box whose tick started it. */
+  /** The checkbox that started the run. */
   readonly box?: Box;
-  /** `asking`: it waits for a decision, and does nothing until then. `waiting`: for an event. Absent: it is at work. */
+  /** Why the run is paused: `asking` for approval, or `waiting` for an event. Absent while running. */
   readonly rests?: 'asking' | 'waiting';
 }
 
-/** One resource that the plan would write, in clear only where values may be seen. Masked. */
+/** A planned change to one resource, with sensitive values masked. */
 export interface PendingChange {
   readonly line: string;
   readonly change: ShownChange;
-  /** It is not as the ledger has it, either: one write is both. */
+  /** Set if the resource has also drifted. Applying the change repairs the drift. */
   readonly drifted?: DriftedResource['kind'];
-  /** Of one that drifted: when that was first seen, ISO 8601. */
+  /** When the drift was first detected, ISO 8601. */
   readonly firstSeen?: string;
 }
 
-/** Whether a change takes something away. */
 export const destroys = ({ change }: PendingChange): boolean => change.kind === 'delete' || change.replaces === true;
 
-/** One resource that is not as the ledger has it. Masked. */
+/** A resource that differs from the ledger, with sensitive values masked. */
 export interface DriftedResource {
   readonly line: string;
   readonly label: string;
-  /** `gone`: nothing is there. `replaced`: another one is there under its name. */
+  /** `gone`: deleted. `replaced`: a different resource now has its name. */
   readonly kind: 'changed' | 'gone' | 'replaced';
-  /** With the sides, where the op may show them. */
+  /** Includes values only if the op allows showing them. */
   readonly fields: readonly { readonly path: string; readonly before?: string; readonly after?: string }[];
-  /** ISO 8601: when it was first seen so, and when it was last seen as recorded. */
+  /** When the drift was first detected and when the resource was last in sync, ISO 8601. */
   readonly firstSeen?: string;
   readonly lastClean?: string;
   /** The run that last wrote its line. */
   readonly lastRun?: string;
 }
 
-/** What a box stands for: something that would be written. */
+/** The changes that a checkbox covers. */
 interface Difference extends Source {
-  /** SHA-256, hex, of exactly the effects: what a tick approves, and under which they are stored (`boxKey`). Absent: no box. */
+  /** SHA-256 (hex) of the stored effects that the checkbox approves. Absent if there is no checkbox. */
   readonly digest?: string;
-  /** Not everything is listed: there was no room in the item. */
+  /** The list was truncated to fit the item. */
   readonly more?: true;
 }
 
 export interface Pending extends Difference {
   readonly changes: readonly PendingChange[];
-  /** How many resources of each kind, whether or not they are listed; what a person does and what is sent once are counted, too. */
+  /** Totals by action, including truncated changes, manual steps and one-time requests. */
   readonly counts: Partial<Readonly<Record<'create' | 'update' | 'replace' | 'delete' | 'adopt' | 'todo' | 'run', number>>>;
 }
 
@@ -83,22 +82,22 @@ export interface Drift extends Difference {
   readonly counts: Partial<Readonly<Record<DriftedResource['kind'], number>>>;
 }
 
-/** Why nobody can say what is pending. */
+/** A planning failure, which leaves the pending changes unknown. */
 export interface FailedPreview extends Source {
   readonly code: Code;
   /** Masked. */
   readonly message: string;
 }
 
-/** Why nobody can say whether anything drifted: what was known before stays. */
+/** A failed drift check. The row keeps its earlier drift data. */
 export interface FailedCheck extends Source {
   readonly code: Code;
-  /** How often in a row, and since when (ISO 8601). */
+  /** Number of consecutive failures. `since` is the time of the first (ISO 8601). */
   readonly times: number;
   readonly since: string;
 }
 
-/** How the newest run that wrote, or wanted to, ended, where that was badly. */
+/** The outcome of the last run that tried to make changes, if it failed. */
 export interface FailedRun {
   readonly run: string;
   readonly status: RunStatus;
@@ -107,14 +106,14 @@ export interface FailedRun {
 }
 
 /**
- * One plan file in one environment, in the scope `main`: the item `DASH#<repository>` / `ROW#<plan>#<environment>`; or one of its stacks, with `#<line>`
- * behind that. Facts, and no text; what state they come to tells {@link stateOf}.
+ * Dashboard data for one plan and environment in scope `main`, stored at `DASH#<repository>` / `ROW#<plan>#<environment>`. Each stack has its
+ * own row, with `#<line>` appended.
  */
 export interface Row {
   readonly repository: string;
   readonly plan: string;
   readonly environment: string;
-  /** The line, of a row that is a stack's. Its tool does all of its plan or nothing: what is pending and what drifted have one box and one digest (ADR 0076). */
+  /** The line id, for a stack's row. A tool applies its whole plan, so pending changes and drift share one checkbox and digest. */
   readonly line?: string;
   readonly open?: OpenRun;
   readonly failed?: FailedPreview;
@@ -122,22 +121,22 @@ export interface Row {
   readonly drift?: Drift;
   readonly check?: FailedCheck;
   readonly lastFailed?: FailedRun;
-  /** The newest run that applied something; where none ever did, that found nothing to do. */
+  /** The last run that applied changes, or a no-op run if none has. */
   readonly applied?: { readonly run: string; readonly commit: string; readonly at: string; readonly by?: string };
-  /** The newest run that put back what was ticked. */
+  /** The last drift repair requested from the dashboard. */
   readonly repaired?: { readonly run: string; readonly at: string; readonly by?: string };
-  /** When anybody last looked, and at which commit. */
+  /** The last run that read the live state. */
   readonly seen?: Source;
-  /** A run has written since, or tried to, and did not get where it wanted, or took away what was there: nobody can say that it is in sync. */
+  /** The live state is unknown because a run stopped partway or removed resources since the last scan. */
   readonly unsure?: true;
-  /** Resources that are left of lines which the plan does not have any more. */
+  /** Number of resources whose lines were removed from the plan. */
   readonly orphans?: number;
   readonly version: string;
 }
 
 export type RowState = 'deploying' | 'preview-failed' | 'pending' | 'drift' | 'in-sync' | 'unknown';
 
-/** The first of these that holds (R2.17 to R2.19). `unknown`: nobody has looked yet, or not since a run wrote. */
+/** The status shown for a row. `unknown` means that it needs a scan. */
 export function stateOf(row: Pick<Row, 'open' | 'failed' | 'pending' | 'drift' | 'seen' | 'unsure'>): RowState {
   if (row.open && row.open.rests !== 'asking') return 'deploying';
   if (row.failed) return 'preview-failed';
@@ -146,7 +145,7 @@ export function stateOf(row: Pick<Row, 'open' | 'failed' | 'pending' | 'drift' |
   return row.seen && !row.unsure ? 'in-sync' : 'unknown';
 }
 
-/** Whether what one look says is older than what another said: an older fact never replaces a newer one. */
+/** Whether observation `a` predates `b`. See {@link AsOf}. */
 // mutation-point: dashboard.row-order
 export const isOlder = (a: AsOf, b: AsOf | undefined): boolean => b !== undefined && (a.fence < b.fence || (a.fence === b.fence && a.at < b.at));
 

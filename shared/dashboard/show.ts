@@ -24,14 +24,11 @@ import { tellTickers } from './tell-tickers.ts';
 import { isStanding } from './tick.ts';
 
 /**
- * Writes the dashboard's body from what the table knows, where somebody has marked that it shows less.
- *
- *     claim ─▶ read the issue and its history ─▶ take in ticks ─▶ write ─▶ take the mark away, if it is still the one that was there
- *
- * A tick that lands between read and write stands in the history, and the event that tells of it has the next look find it. An answer that
- * was lost shows in the next read: a body that is as it should be is not written.
- *
- * @throws Again while another writer is at work, or the last write was a moment ago.
+ * Updates a dirty dashboard issue: claims it, collects checkbox requests from its edit history, writes the body and clears the dirty flag if
+ * nothing changed meanwhile.
+ * A checkbox checked between the read and the write stays in the history, and its webhook triggers another update. A lost response is
+ * harmless, because an up-to-date body is not rewritten.
+ * @throws RetryLater if another writer has the claim or the rate limit applies.
  */
 export async function showDashboard(world: ControlWorld, repositoryId: string): Promise<void> {
   const item = issueItemOf(await world.table.get(issueKey(repositoryId)));
@@ -49,21 +46,16 @@ export async function showDashboard(world: ControlWorld, repositoryId: string): 
   }
 }
 
-/**
- * A writer that stood still for longer than its claim must not put an older body over what another one wrote meanwhile.
- *
- * @throws Again when its claim could run out while it writes.
- */
+/** Stops a stalled writer from overwriting a newer body. @throws RetryLater if the claim could expire during the write. */
 function refuseLate({ clock, timing }: ControlWorld, { writing = 0 }: IssueItem): void {
   if (clock.now() + timing.httpTimeout > writing) throw new Again('a writer of the dashboard is late', 0);
 }
 
-/** When a tick without a name is looked for again, seconds. */
+/** Delay before checking an unattributed or unfinished request again. */
 const namelessSeconds = 60;
 /** How long a dashboard that was turned off polls for the end of a request, ms. Then it stays marked for the sweep. */
 const longestTickPoll = 60 * 60_000;
 
-/** What a showing came to. */
 type Shown = Partial<Pick<IssueItem, 'number' | 'looked' | 'problem' | 'wroteAt' | 'hour' | 'writes' | 'off'>> & {
   readonly comeBack?: 'soon' | 'with the sweep';
 };
@@ -99,7 +91,7 @@ async function show(world: ControlWorld, item: IssueItem): Promise<Shown> {
         ? await takeTicks(world, { issues, repository, issue, item })
         : { ticks: issue ? await readTicks(world.table, repository.id) : [], looked: undefined };
     const { ticks: standing, waits } = await expireNameless(world, ticks);
-    // What was taken in before it was turned off is answered first; nothing else is taken in.
+    // A disabled dashboard accepts no new requests but finishes the existing ones.
     const isOver = !isOn && !standing.some(isStanding);
     const body = isOver ? renderTurnedOff({ at: off, branch: repository.defaultBranch }) : renderDashboard(await gather(world, repository, policy, standing));
     refuseLate(world, item);
@@ -120,7 +112,7 @@ async function show(world: ControlWorld, item: IssueItem): Promise<Shown> {
   }
 }
 
-/** Undefined: nobody can say what is to be shown. A run of the commit that mends it marks anew. */
+/** Returns undefined if the policy is invalid. The run for the commit that fixes it marks the dashboard dirty again. */
 async function policyOrNone(world: ControlWorld, repository: Repository): Promise<Policy | undefined> {
   try {
     const policy = await loadPolicy(world, repository);
@@ -133,17 +125,17 @@ async function policyOrNone(world: ControlWorld, repository: Repository): Promis
   return undefined;
 }
 
-/** Whether newer code writes this body. What a person writes into its first line says nothing: the newest state of ours counts. */
+/** Whether a newer Lockkeeper version wrote the issue. Users can edit the marker, so only the App's own last edit is trusted. */
 async function isNewer(issues: HostIssues, repository: Repository, { number, body }: Issue): Promise<boolean> {
   if (!isNewerBody(body)) return false;
   const edits = await issues.edits(repository, number);
-  // Nobody has edited an issue without a history: its body is the one that it was made with.
+  // Without an edit history, the body is the one that the App created.
   return edits.length === 0 || isNewerBody(edits.find((edit) => edit.by?.ours && edit.body !== null)?.body ?? '');
 }
 
 const isNewerBody = (body: string): boolean => (versionOf(body) ?? 0) > markerVersion;
 
-/** Writes what differs. An issue that went away meanwhile is made anew by the next look. */
+/** Writes the body and title if they changed. If the issue was deleted, the retry creates a new one. */
 async function rewrite(issues: HostIssues, repository: Repository, issue: Issue, wanted: { readonly body: string; readonly title: string }): Promise<boolean> {
   const change = { ...(issue.body === wanted.body ? {} : { body: wanted.body }), ...(issue.title === wanted.title ? {} : { title: wanted.title }) };
   if (Object.keys(change).length === 0) return false;
@@ -151,7 +143,7 @@ async function rewrite(issues: HostIssues, repository: Repository, issue: Issue,
   throw new Again(`issue #${issue.number} is gone`, gatherSeconds);
 }
 
-/** Issues that are turned off keep nothing else from going on. The next change tries again. */
+/** Records ISSUES_OFF instead of failing. The next change tries again. */
 function cannotBeShown(world: ControlWorld, item: IssueItem, error: unknown): Shown {
   const { code, message } = problemOf(error);
   if (!(error instanceof LockkeeperError) || code !== 'ISSUES_OFF') throw error;
@@ -160,11 +152,8 @@ function cannotBeShown(world: ControlWorld, item: IssueItem, error: unknown): Sh
 }
 
 /**
- * Takes the mark away where nothing was marked meanwhile; else the next write follows. Whose claim was taken over may have written over another's
- * body, or made a second issue: all of it is looked at once more.
- *
- *     we: write ▶ (still) ─────────────────────────▶ arrives ─▶ not ours any more: mark
- *     they:               claim ─▶ write ─▶ finish
+ * Releases the claim and clears the dirty flag, or queues another update if more has changed. A writer that lost its claim may have
+ * overwritten a newer body or created a duplicate issue, so it marks the dashboard dirty again.
  */
 async function finish(world: ControlWorld, claimed: IssueItem, mark: string, { comeBack, ...shown }: Shown): Promise<void> {
   const key = issueKey(claimed.repository.id);
@@ -191,7 +180,7 @@ async function free(world: ControlWorld, claimed: IssueItem): Promise<void> {
   if (!freed.won) await lookAnew(world, claimed);
 }
 
-/** Which issue it is, is found anew only where it may have been made twice: one that is known is known without its label, too. */
+/** Forgets the issue number only if a duplicate may have been created. Otherwise the number is kept, since it works even if the label was removed. */
 async function lookAnew(world: ControlWorld, { repository, number }: IssueItem): Promise<void> {
   if (number === undefined) await write(world, issueKey(repository.id), { remove: ['number'] }, present);
   await markDashboard(world, repository);

@@ -5,16 +5,13 @@ import { type Ended, nothingKnown } from './ended.ts';
 import { tookAway } from './left-unsure.ts';
 import type { Source } from './row.ts';
 
-/** What a run says of one of its stacks. `live`: its tool looked at what is there. */
+/** A run's result for one stack. `live`: the tool refreshed the live state. */
 export interface StackEnd {
   readonly line: LineReport;
   readonly live: boolean;
 }
 
-/**
- * What the end of a run says of a stack's own row: that of its line, whatever became of others. A stack of which the run says nothing keeps what was known,
- * but where everything was taken away.
- */
+/** Updates a stack's row from its own line's result. A stack missing from the report keeps its data, unless the run invalidated all rows. */
 export function stackEnded(before: RowContent, run: Run, report: RunReport, source: Source, end: StackEnd | undefined): Ended {
   if (report.status === 'complete' && tookAway(report)) return { ...nothingKnown, seen: source };
   if (!end || report.kind !== 'apply') return {};
@@ -30,14 +27,14 @@ export function stackEnded(before: RowContent, run: Run, report: RunReport, sour
       return { unsure: true, lastFailed: { run: run.id, status: 'failed', code, at: report.finishedAt } };
     case 'error':
     case 'blocked':
-      // What a tick asked for and could not have says nothing of what is pending; what waits for another line is that one's to tell.
+      // A failed dashboard request does not invalidate the pending changes, and a failed dependency is reported in its own row.
       return run.options.ticked || code === 'DEPENDENCY_BLOCKED' ? {} : { failed: { ...source, code, message: problem?.message ?? 'The run failed.' } };
     default:
       return {};
   }
 }
 
-/** A repair deploys none of the commit: it puts back what an earlier one has released. */
+/** A repair restores earlier values, so it does not change the deployed commit. */
 function done({ id, commit, triggeredBy, options: { ticked } }: Run, { finishedAt }: RunReport, source: Source): Ended {
   const by = ticked?.by ?? triggeredBy;
   const done = { run: id, at: finishedAt, ...(by === undefined ? {} : { by }) };
@@ -51,7 +48,7 @@ function done({ id, commit, triggeredBy, options: { ticked } }: Run, { finishedA
   };
 }
 
-/** What had drifted, of which a tool that was not asked says nothing: it stands, and its box with the plan that is no more goes. The next look makes another. */
+/** Keeps known drift when the tool did not refresh. Its checkbox refers to a stale plan and is removed until the next scan. */
 function driftAlone({ drift }: RowContent): Ended {
   if (!drift) return {};
   const { digest: _digest, ...stands } = drift;

@@ -1,10 +1,6 @@
 import type { JobWorld } from '../run/world.ts';
 
-/**
- * Wakes whoever writes a dashboard that has been marked and not written, and whoever judges a tick that nobody has answered.
- *
- * @param before epoch ms: what has stood still since then.
- */
+/** Requeues dashboard updates and requests that have been stalled since `before` (epoch ms). */
 export async function sweepDashboards({ table, queues }: Pick<JobWorld, 'table' | 'queues'>, before: number): Promise<{ readonly dashboards?: number }> {
   const still = async (status: string) => table.list({ index: 'due', partition: status, atMost: new Date(before).toISOString() });
   const [unshown, ticked] = [await still('unshown'), await still('ticked')];

@@ -10,7 +10,7 @@ import { noteTick, readTicks, withdrawTick } from './move-tick.ts';
 import type { Tick } from './tick.ts';
 import { tickedIn } from './ticked-in.ts';
 
-/** How many new ticks one look takes: more than anybody makes in three seconds, and fewer than a script could write into a body. */
+/** Enough for any user within one update interval, while limiting scripted edits. */
 const mostAtOnce = 50;
 
 interface Looking {
@@ -21,10 +21,8 @@ interface Looking {
 }
 
 /**
- * Takes in what was ticked since the last look, each tick once, and has whoever judges it woken. What somebody wrote into the body themselves is
- * no box of ours.
- *
- * @returns every tick of the repository, and the newest state of the body that was looked at.
+ * Records and queues the checkboxes checked since the last update, ignoring forged markers.
+ * @returns all of the repository's requests and the time of the newest processed edit.
  */
 export async function takeTicks(
   world: ControlWorld,
@@ -48,8 +46,8 @@ export async function takeTicks(
 }
 
 /**
- * Tells our boxes: of a row that is known, and with a number that they had or have. A number from nowhere would be answered, and every box after it
- * out of reach. One that we wrote ourselves counts although what was answered under it is forgotten by now.
+ * Accepts markers with a known row and a current or past sequence number. A forged high number would make later checkboxes unusable. A number
+ * that the App wrote itself is valid even if its earlier requests have expired.
  */
 async function boxesOfOurs({ table }: ControlWorld, { id }: Repository, edits: readonly IssueEdit[]): Promise<(marker: BoxMarker) => boolean> {
   const rows = new Set((await readRows(table, id)).map(({ plan, environment, line }) => JSON.stringify([plan, environment, line])));
@@ -65,13 +63,13 @@ async function boxesOfOurs({ table }: ControlWorld, { id }: Repository, edits: r
   };
 }
 
-/** The host may show an edit a little later than a newer one: a look begins two minutes before the last one's end, and a tick is noted once. */
+/** GitHub can list edits out of order, so each read overlaps the last by two minutes. */
 const before = (at: string): string => `${new Date(Date.parse(at) - 120_000).toISOString().slice(0, 19)}Z`;
 
 const wake = ({ queues }: Pick<ControlWorld, 'queues'>, repository: Repository, id: string): Promise<void> =>
   queues.control({ format: 5, look: 'dashboard', tick: `${tickPrefix}${id}`, group: repository.id });
 
-/** A tick that stands in the body and whose author the history does not tell: shown as it is, and nothing comes of it until it has a name. */
+/** Records checked checkboxes whose author is not in the edit history. They start nothing until the author is known. */
 async function noteNameless(world: ControlWorld, { repository, issue }: Looking, isOurs: (marker: BoxMarker) => boolean): Promise<void> {
   const known = new Set((await readTicks(world.table, repository.id)).map(boxMarker));
   const unknown = boxesIn(issue.body).filter(({ marker, ticked }) => ticked && isOurs(marker) && !known.has(boxMarker(marker)));

@@ -3,15 +3,13 @@ import type { Repository } from '../ports/code-host.ts';
 import type { ControlWorld } from '../run/world.ts';
 import type { Tick } from './tick.ts';
 
-/** What a person's ticks of so long came to is told in one comment, ms: whoever ticks a lot floods nobody. */
+/** A user's results within this window share one comment, to limit notifications. */
 const together = 10 * 60_000;
-/** How many ticks one comment tells, the newest. */
 const mostTold = 10;
 
 /**
- * Tells people what became of their ticks: one comment for a person and ten minutes, which names them once, so that the host tells them. Further ticks
- * of that time are added to it. A comment whose answer was lost is found by its marker and written again, word for word. An app or a bot is told
- * nothing: it reads no comments, and may tick without end.
+ * Posts request results in a comment that mentions the requester. The comment's marker makes retries safe. Bots are skipped, because they
+ * could trigger unlimited comments.
  */
 export async function tellTickers(
   world: ControlWorld,
@@ -26,7 +24,6 @@ export async function tellTickers(
   }
 }
 
-/** Which comment tells of a tick. */
 const commentOf = ({ by, at }: Tick): string =>
   createHash('sha256')
     .update(JSON.stringify([by?.login, Math.floor(Date.parse(at) / together)]))

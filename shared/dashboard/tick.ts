@@ -3,37 +3,37 @@ import { isRecord, isText, refuseDamaged } from '../table/damaged.ts';
 import type { BoxMarker } from './box.ts';
 
 /**
- * Where a tick stands. `asked`: a person's, and nobody has judged it yet. `nameless`: it stands in the body and nobody can say whose it is.
- * `working`: it started a run, or is a decision on one. The others are final: the box is cleared, and may be ticked again.
+ * `asked`: not processed yet. `nameless`: the author is unknown. `working`: the request started or approved a run. The other states are final
+ * and clear the checkbox.
  */
 export type TickState = 'asked' | 'nameless' | 'working' | 'done' | 'refused' | 'expired' | 'withdrawn';
 
-/** One tick of one box: the item `DASH#<repository>` / `TICK#<box id>`, written once. */
+/** A request made by checking a dashboard checkbox, stored at `DASH#<repository>` / `TICK#<checkbox id>`. */
 export interface Tick extends BoxMarker {
   readonly repository: string;
-  /** Whose edit ticked it, as the host's history of the issue tells. Absent: nameless. */
+  /** The requester according to the issue's edit history, if known. */
   readonly by?: { readonly login: string; readonly type: string };
-  /** When it was ticked, by the host's clock, ISO 8601, to the second. */
+  /** When the checkbox was checked, by GitHub's clock (ISO 8601, whole seconds). */
   readonly at: string;
-  /** The newest of its person's ticks of this box that it is, where they ticked again before it was answered. */
+  /** When the same user last checked the checkbox again while this request was active. */
   readonly last?: string;
-  /** Of a further tick of a box that was ticked before: whose, and of when. Absent: the first one. */
+  /** Login and time that distinguish this request from the first one for the same checkbox. */
   readonly again?: string;
-  /** The box had been answered when this tick of it was saved, in a page that was opened before: what it showed is not what stands there. */
+  /** The request came from an outdated page, after the checkbox's earlier request had finished. */
   readonly late?: true;
   readonly state: TickState;
-  /** The run that it started, or that it decided about. */
+  /** The run that the request started or approved. */
   readonly started?: string;
-  /** What its person is told, masked, as Markdown; told once, in a comment that names them. */
+  /** The result message for the requester, as masked Markdown. */
   readonly say?: string;
-  /** The sweep looks after it: it stands, or was answered and the dashboard does not show that yet. */
+  /** Keeps the request in the sweep's index until the dashboard shows its result. */
   readonly status?: 'ticked';
-  /** The comment that told it has been written. */
+  /** The result comment has been posted. */
   readonly told?: true;
   readonly version: string;
 }
 
-/** Whether its box is still shown ticked. */
+/** Whether the request is unfinished, so that its checkbox stays checked. */
 export const isStanding = ({ state }: Pick<Tick, 'state'>): boolean => state === 'asked' || state === 'nameless' || state === 'working';
 
 /** @throws LockkeeperError RECEIPT_VERSION, RECEIPT_CORRUPT. */

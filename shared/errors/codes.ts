@@ -1,10 +1,10 @@
 /**
- * Every code Lockkeeper can answer with: what it means, how a command that stops on it exits, and what to do next.
- * Exit 0 success, 1 failure, 2 refused before running, 3 a lease held or lost. The reference page is generated from this table.
+ * An error code's meaning, exit code and default hint. Exit codes: 0 success, 1 failure, 2 refused before running, 3 lease held or lost.
+ * docs/errors.md is generated from these entries.
  */
 export interface CodeEntry {
   readonly exit: 0 | 1 | 2 | 3;
-  /** What happens next to whatever met it. */
+  /** The effect on the line or run. */
   readonly consequence: 'refused' | 'line-failed' | 'run-failed' | 'fenced' | 'again' | 'note';
   readonly when: string;
   readonly hint: string;

@@ -1,24 +1,24 @@
 import { type Code, codes } from './codes.ts';
 
-/** Where in a file: 1-based line and column. */
+/** A position in a file. Line and column are 1-based. */
 export interface Position {
   readonly file: string;
   readonly line: number;
   readonly column: number;
 }
 
-/** What went wrong, as every layer reports it: one shape, one renderer. */
+/** An error or warning, in the form that all layers report. */
 export interface Problem {
   readonly code: Code;
-  /** One sentence for a person, redacted. */
+  /** A redacted, human-readable sentence. */
   readonly message: string;
   readonly hint?: string;
   readonly at?: Position;
-  /** Further facts for programs; never a secret value. */
+  /** Machine-readable details. Must not contain secrets. */
   readonly details?: Readonly<Record<string, unknown>>;
 }
 
-/** An error with a code from the table. Everything thrown on purpose is one. */
+/** An expected failure with an error code. */
 export class LockkeeperError extends Error {
   override readonly name = 'LockkeeperError';
   readonly problem: Problem;
@@ -33,7 +33,7 @@ export class LockkeeperError extends Error {
   }
 }
 
-/** Whether whoever meets it is to come back later instead of failing: a store that does not answer, a provider that asks for a pause. */
+/** Whether the job should retry later instead of failing. */
 export const comesBack = (error: LockkeeperError): boolean => error.code === 'STORE_UNREACHABLE' || error.code === 'PROVIDER_AGAIN';
 
 /** Whether retrying cannot help: AWS denied the request, or a wait has passed its deadline. The line or run fails at once. */
@@ -43,10 +43,10 @@ export const isPermanent = (problem: Problem): boolean => problem.details?.['per
 export const permanentError = (problem: Omit<Problem, 'details'>, options?: ErrorOptions): LockkeeperError =>
   new LockkeeperError({ ...problem, details: { permanent: true } }, options);
 
-/** Whether a code says that nobody can tell what a scope manages: what is stored of it is damaged, newer than this version, or gone. */
+/** Whether the code means that a scope's stored state is corrupt, missing or from a newer version. */
 export const isUnreadable = (code: Code | undefined): boolean => code === 'RECEIPT_CORRUPT' || code === 'RECEIPT_VERSION' || code === 'LEDGER_LOST';
 
-/** Whatever was thrown, as a problem: a coded one as it is, anything else as INTERNAL with its name. */
+/** Converts a thrown value to a problem. Errors without a code become INTERNAL. */
 export function problemOf(thrown: unknown): Problem {
   if (thrown instanceof LockkeeperError) return thrown.problem;
   const error = thrown instanceof Error ? thrown : new Error(String(thrown));

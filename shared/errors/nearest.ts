@@ -1,14 +1,9 @@
-/** The suggestion behind every "did you mean": the candidate with the fewest slips, if it is close enough to be one. */
-
-/** Longer words are not compared: nobody mistypes them by a letter or two, and the work grows with the square. */
+/** Longer words are skipped because edit distance takes quadratic time. */
 const LONGEST = 80;
-/** Further candidates are not compared: a file may have any number of ids. */
+/** Bounds the work for files with very many ids. */
 const MOST_CANDIDATES = 2000;
 
-/**
- * The candidate nearest to `word`: letters changed, left out, added or swapped, case ignored. Undefined when none is near:
- * more than a third of the word (at least one slip, at most three) would have to change. The first of equals wins.
- */
+/** The closest candidate by case-insensitive edit distance; the first wins ties. Allows edits to a third of the word, at least one and at most three. */
 export function nearest(word: string, candidates: Iterable<string>): string | undefined {
   if (word.length > LONGEST) return undefined;
   const wanted = word.toLowerCase();
@@ -28,7 +23,7 @@ export function nearest(word: string, candidates: Iterable<string>): string | un
   return best;
 }
 
-/** ` (did you mean X?)`, or nothing: what stands in a message right after the word that is not known. */
+/** Returns ` (did you mean X?)`, or an empty string if no candidate is close. */
 export function didYouMean(word: string, candidates: Iterable<string>): string {
   const found = nearest(word, candidates);
   return found === undefined ? '' : ` (did you mean \`${found}\`?)`;

@@ -1,12 +1,12 @@
 import { escapeInvisible } from './invisible.ts';
 
-/** Names from the file, fit for one line of a message: cut, control characters shown as what they are. Never used on values. */
+/** Quotes a name for a message, truncating it and escaping invisible characters. Never use this for values. */
 export function quoted(name: string): string {
   const cut = name.length > 80 ? `${name.slice(0, 79)}…` : name;
   return `\`${escapeInvisible(cut.toWellFormed())}\``;
 }
 
-/** `a`, `b` and `c`; long lists end with how many were left out. */
+/** Formats names as "`a`, `b` and `c`". A long list ends with the number omitted. */
 export function listed(names: readonly string[], conjunction: 'and' | 'or' = 'and', most = 20): string {
   const shown = names.slice(0, most).map(quoted);
   if (names.length > most) return `${shown.join(', ')} ${conjunction} ${names.length - most} more`;
@@ -14,7 +14,7 @@ export function listed(names: readonly string[], conjunction: 'and' | 'or' = 'an
   return `${shown.slice(0, -1).join(', ')} ${conjunction} ${shown.at(-1)}`;
 }
 
-/** What a value is, in the words of the file's format. */
+/** Names a YAML value's type for an error message. */
 export function kindOf(value: unknown): string {
   if (value === undefined || value === null) return 'nothing';
   if (Array.isArray(value)) return 'a list';

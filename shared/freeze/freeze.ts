@@ -1,4 +1,4 @@
-/** A freeze of an environment: until a moment, nothing new is applied there. The item `FREEZE` of it (design 4). */
+/** A freeze blocks new applies in an environment until a given time. It is stored in the environment's `FREEZE` item. */
 import { z } from 'zod';
 import { LockkeeperError } from '../errors/error.ts';
 import type { Item, Table } from '../ports/table.ts';
@@ -8,7 +8,7 @@ import { absent, type Condition, equal, present } from '../table/condition.ts';
 import { freezeKey } from '../table/keys.ts';
 import { type Writer, write } from '../table/write.ts';
 
-/** Whoever wants nothing applied for longer says so again: a freeze that everybody has forgotten is an outage. */
+/** Longer freezes must be renewed, so that a forgotten one cannot block releases forever. */
 export const longestFreezeDays = 30;
 
 const format = 1;
@@ -16,49 +16,48 @@ const format = 1;
 const stored = z.object({
   environment: z.string().min(1),
   reason: z.string().min(1),
-  /** It holds before this moment (ISO 8601, UTC). */
+  /** When the freeze ends (ISO 8601, UTC). */
   until: z.iso.datetime(),
   by: ruler,
   at: z.iso.datetime(),
-  /** It was taken back. */
+  /** Set by `unfreeze`. */
   lifted: z.literal(true).optional(),
-  /** What it was said with, and the word before it: one that comes twice is no new one. */
+  /** `start` and `previous` are the ids of the last two commands, used to ignore duplicates. */
   start: z.string(),
   previous: z.string().optional(),
 });
 
-/** A freeze that holds. */
+/** An active freeze. */
 export interface Freeze {
   readonly environment: string;
   readonly reason: string;
   /** ISO 8601, UTC. */
   readonly until: string;
-  /** GitHub login, or the user of the machine. */
+  /** GitHub login, or the local user name. */
   readonly by: string;
-  /** What was said cannot be read: it holds until somebody says something else. */
+  /** The stored item cannot be parsed. The freeze applies until a command replaces it. */
   readonly unreadable?: true;
 }
 
-/** Later than any freeze that can be said: where nobody knows the end, the environment stays frozen. */
+/** The end time of an unreadable freeze. */
 const noEnd = '9999-12-31T23:59:59.000Z';
 
-/** Whatever it says, somebody wanted nothing applied; and whoever is asked about a plan must not lose their answers by it. */
+/** Treats an unreadable item as an active freeze. Throwing instead would end waiting runs and discard their approvals. */
 const unreadable = (environment: string, reason: string): Freeze => ({ environment, reason, until: noEnd, by: 'somebody', unreadable: true });
 
-/** What somebody says about an environment: that it is frozen, or no longer. */
+/** Who issued a freeze or unfreeze command, and when. */
 export interface Word {
   readonly by: Ruler;
-  /** What it was said with: a command's id. */
+  /** The command's id. */
   readonly start: string;
   /** ISO 8601. */
   readonly at: string;
 }
 
 /**
- * Freezes an environment of a repository. The last word wins.
- *
- * @param until as it was typed: a day, a moment, or a duration. @throws LockkeeperError USAGE for an end that is no time, past, or too far
- * away, and without a reason.
+ * Freezes an environment, replacing any existing freeze.
+ * @param until user input: a date, time or duration.
+ * @throws LockkeeperError USAGE if the reason is empty or the end is invalid, past or too far ahead.
  */
 export async function freeze(writer: Writer, repository: string, environment: string, { by, start, at }: Word, until: string, reason: string): Promise<Freeze> {
   const why = reason.trim();
@@ -68,19 +67,18 @@ export async function freeze(writer: Writer, repository: string, environment: st
   return { environment, reason: why, until: end, by: by.name };
 }
 
-/** Takes a freeze back, by whomever it was. Nothing changes where there is none. */
+/** Ends the freeze, regardless of who set it. Does nothing if there is none. */
 export async function unfreeze(writer: Writer, repository: string, environment: string, word: Word): Promise<void> {
   await say(writer, repository, environment, word, (before) => before && before['lifted'] !== true && { ...endOf(before), lifted: true });
 }
 
-/** What is kept of a freeze that is taken back, as far as it can be read. */
+/** The fields that are kept when a freeze ends. */
 const endOf = ({ reason, until }: Item) => ({ ...(typeof reason === 'string' && { reason }), ...(typeof until === 'string' && { until }) });
 
 /**
- * Writes a word over the one before it, whosever clock is behind: whoever says something now knows what was said. A word that is said
- * again after a death is known by what it was said with, also when another one has come between.
- *
- * @param content of what was there before; undefined: there is nothing to say.
+ * Replaces the freeze item by compare-and-swap, so clock skew cannot reorder commands. A retried command is ignored, even if one other command
+ * came in between.
+ * @param content computes the new fields, or a falsy value to skip the write.
  */
 async function say(
   writer: Writer,
@@ -101,13 +99,13 @@ async function say(
   }
 }
 
-/** Nobody has said anything since. What is damaged may have lost the name of its write. */
+/** A corrupt item may have no `writeId` to compare. */
 function asFound(before: Item | undefined): Condition {
   if (!before) return absent;
   return typeof before['writeId'] === 'string' ? equal('writeId', before['writeId']) : present;
 }
 
-/** The freeze of an environment that holds at this moment, read strongly. One that is damaged, or of a newer format, holds (R1.83). */
+/** Reads the active freeze with a consistent read. A corrupt or newer-format item counts as active. */
 export async function readFreeze({ table, clock }: FreezeWorld, repository: string, environment: string): Promise<Freeze | undefined> {
   const item = await table.get(freezeKey(repository, environment));
   if (!item) return undefined;

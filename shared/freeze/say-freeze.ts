@@ -8,15 +8,13 @@ import { queueStep } from '../run/phase.ts';
 import { openQuestions } from '../run/questions.ts';
 import { type Freeze, freeze, unfreeze, type Word } from './freeze.ts';
 
-/** What is said of an environment: frozen until a moment (as it was typed) and why, or no longer. */
+/** A freeze's unparsed end time and reason, or `thaw` to unfreeze. */
 export type Said = { readonly until: string; readonly reason: string } | 'thaw';
 
 /**
- * Records a freeze or its end, and wakes the questions it is about, so that what they show is true: what is approved waits, or goes on.
- *
- *     record ─▶ mark the dashboard ─▶ wake      a death in between: the sweep wakes whatever is parked
- *
- * @throws LockkeeperError ENV_UNKNOWN for an environment that nothing touches; USAGE for an end or a reason that is none.
+ * Freezes or unfreezes an environment, then updates the dashboard and wakes the affected runs that await approval. After a crash, the sweep
+ * wakes them.
+ * @throws LockkeeperError ENV_UNKNOWN; USAGE for an invalid end or reason.
  */
 export async function sayFreeze(
   world: MarkWorld,
@@ -34,7 +32,7 @@ export async function sayFreeze(
   return made;
 }
 
-/** A freeze of what nobody meant would leave the one that was meant open, and nobody would be told. */
+/** A typo would otherwise silently leave the intended environment unfrozen. */
 function judgeEnvironment(policy: Policy, environment: string): void {
   const known = environmentsIn(policy);
   if (known.includes(environment)) return;

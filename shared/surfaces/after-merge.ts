@@ -9,7 +9,7 @@ const said = [
   'and nobody is asked by it. The policy is that of the default branch. Lines that wait for the merge are planned then; why, stands beside them.',
 ].join(' ');
 
-/** The check of what a merge would do. Whatever stands in it, nothing can be decided by it. */
+/** Renders the after-merge preview. It is informational and has no buttons. */
 export function renderAfterMerge(report: ShownReport): Check {
   const check = renderCheck(report, `${said}\n`);
   return { ...check, name: afterMergeName(report.plan.name, report.environment), actions: [] };
@@ -17,14 +17,14 @@ export function renderAfterMerge(report: ShownReport): Check {
 
 export const afterMergeName = (plan: string, environment: string): string => `${checkName(plan, environment)} after merge`;
 
-/** A line that nothing looks at before the merge, and why; `refused`: policy does not let it be merged as it is. */
+/** A line that cannot be planned before the merge. `refused`: policy would reject it. */
 export interface LaterLine {
   readonly id: string;
   readonly why: string;
   readonly refused: boolean;
 }
 
-/** The check of what a merge would do, where nothing of it may be looked at before: the lines, and what keeps each of them. */
+/** Renders the after-merge check when no line can be planned in advance. */
 export function renderPlannedLater(plan: string, environment: string, commit: string, lines: readonly LaterLine[]): Check {
   const refused = lines.filter((line) => line.refused).length;
   const rows = lines.map((line) => `- ${code(line.id)}: ${line.refused ? 'refused by policy' : 'planned after merge'} (${prose(line.why)})`);

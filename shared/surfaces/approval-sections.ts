@@ -10,10 +10,10 @@ import type { ShownReport } from './shown-report.ts';
 import { spoken } from './spoken.ts';
 import { count, utc } from './words.ts';
 
-/** Where a question is read: what answers it there is said first. */
+/** Where the approval request is displayed. That channel's instructions come first. */
 export type AskedOn = 'check' | 'comment';
 
-/** The plan that waits for an answer: its digest, until when, who may decide, and how. */
+/** Renders an open approval request: destructive changes, instructions, expiry, approvers and digest. */
 export function question(report: ShownReport, on: AskedOn): Block {
   const asked = report.status === 'awaiting' ? report.question : undefined;
   const approved = asked && approvalsText(asked);
@@ -35,7 +35,6 @@ export function question(report: ShownReport, on: AskedOn): Block {
   return { head, items, tail: '', left: (n) => count(n, 'line of the question', 'lines of the question'), rank: 0 };
 }
 
-/** What is asked, and of which kind where it is no apply. */
 function askedText(report: RunReport): string {
   if (keptBy(report)) return '**Approved, and kept by a freeze** from being done.';
   const removal = removalOf(report);
@@ -46,12 +45,10 @@ function askedText(report: RunReport): string {
     : `**Asks for an approval to ${removal.toLowerCase()}** exactly what stands here.`;
 }
 
-/** As many names as are said: the lines stand below. */
 const mostNamed = 5;
-/** Of what is deleted, as many as anybody reads. */
 const mostDeleted = 25;
 
-/** What cannot be taken back comes before everything else, each with the name that people know it by. */
+/** Lists deletions and replacements, which are shown first because they cannot be undone. */
 function deletedFirst(report: RunReport): string[] {
   const planned = plannedDeeds(report);
   const of = (deed: PlannedDeed['deed']) => planned.filter((one) => one.deed === deed).map(({ label }) => label);
@@ -65,7 +62,7 @@ function namesBelow(title: string, labels: readonly string[]): string[] {
   return [`- ${title} ${count(labels.length, 'resource')}:**${shown.join('')}${more}`];
 }
 
-/** What no line wants any more is left where it is: nobody may take it for gone. */
+/** Names the orphans, so that approvers do not assume the apply deletes them. */
 function leaving(report: RunReport): string[] {
   const labels = leavingOf(report);
   const more = labels.length > mostNamed ? ` and ${labels.length - mostNamed} more` : '';
@@ -73,7 +70,7 @@ function leaving(report: RunReport): string[] {
   return labels.length === 0 ? [] : [`- No line wants any more, and left where it is until a prune: ${said.join(', ')}${more}`];
 }
 
-/** What an earlier approval let it do stays, whatever is answered now. */
+/** Changes made under an earlier approval remain even if this request is rejected. */
 function doneAlready({ done = [] }: RunReport): string[] {
   if (done.length === 0) return [];
   const more = done.length > mostNamed ? ` and ${done.length - mostNamed} more` : '';
@@ -103,14 +100,13 @@ function howToAnswerThrough(channels: readonly ApprovalChannel[], digest: string
   return `To decide, ${channels.map((channel) => ways[channel]).join('; or ')}`;
 }
 
-/** How often the world moved under an approved plan, and what came of it. */
+/** Lists each time the run stopped to plan again. */
 export const stops = (report: RunReport): Block => {
   const items = (report.stops ?? []).map((stop) => `- ${prose(stopText(stop, report.round, knownOf(report)))}`);
   const head = report.stops?.every(({ waited }) => waited) ? '**Planned in stages**' : '**Stopped** instead of applying what nobody has seen';
   return { head: `\n${head}:\n\n`, items, tail: '', left: (n) => count(n, 'stop'), rank: 1 };
 };
 
-/** Who has decided, and how far they are known. */
 export const decisions = (report: RunReport): Block => {
   const items = decidedTexts(report).map((text) => `- ${prose(text)}`);
   return { head: '\n**Decided**\n\n', items, tail: '', left: (n) => count(n, 'decision'), rank: 1 };

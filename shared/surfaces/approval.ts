@@ -1,4 +1,4 @@
-/** What comment, check run and terminal say of a plan that people decide on. Plain text: whoever shows it escapes it. */
+/** Approval wording shared by all renderers. These functions return plain text, which the caller must escape. */
 
 import { type MovedValues, type PlanDifference, resourceOf } from '../approvals/differences.ts';
 import type { ApprovalChannel } from '../policy/types.ts';
@@ -6,10 +6,8 @@ import type { PlanStale, ReportedDecision, ReportedQuestion, RunReport } from '.
 import { sideText } from './side.ts';
 import { utc } from './words.ts';
 
-/** A digest as people read and type it: its first twelve digits. */
 export const shortDigest = (digest: string): string => digest.slice(0, 12);
 
-/** Who may answer: the people policy names, else whoever the host lets maintain the repository. */
 export function whoMayDecide({ approvers, allowSelf, channels }: ReportedQuestion): string {
   if (approvers?.length === 0) return 'nobody: policy names no approver';
   const people = approvers ? approvers.join(', ') : 'whoever has maintain or admin on the repository';
@@ -20,23 +18,23 @@ export function whoMayDecide({ approvers, allowSelf, channels }: ReportedQuestio
 /** Whether to offer a channel's buttons or instructions. */
 export const offersChannel = ({ question }: Pick<RunReport, 'question'>, channel: ApprovalChannel): boolean => question?.channels?.includes(channel) ?? true;
 
-/** `1 of 2 (ada)`, where more than one person must approve; undefined where one is enough. */
+/** For example `1 of 2 (ada)`. Undefined if one approval is enough. */
 export function approvalsText({ required = 1, approvedBy = [] }: ReportedQuestion): string | undefined {
   if (required <= 1) return undefined;
   return `${approvedBy.length} of ${required}${approvedBy.length === 0 ? '' : ` (${approvedBy.join(', ')})`}`;
 }
 
-/** The freeze that keeps what enough people have approved from being applied; undefined where nothing is kept, or people have yet to answer. */
+/** The freeze that blocks a fully approved plan, if any. */
 export function keptBy({ status, frozen, question }: Pick<RunReport, 'status' | 'frozen' | 'question'>): RunReport['frozen'] {
   const { required = 1, approvedBy = [] } = question ?? {};
   return status === 'awaiting' && approvedBy.length >= required ? frozen : undefined;
 }
 
-/** Whether the question runs out before the freeze ends that keeps its plan: then waiting brings nothing. */
+/** Whether the approval request expires before the freeze ends. */
 export const isOutlasted = ({ frozen, question }: Pick<RunReport, 'frozen' | 'question'>): boolean =>
   frozen !== undefined && question !== undefined && Date.parse(frozen.until) > Date.parse(question.expiresAt);
 
-/** What a freeze means for what is asked about. Plain text, after {@link freezeText}. */
+/** Explains how a freeze affects the approval request. Follows {@link freezeText}. */
 export function frozenThen(report: Pick<RunReport, 'frozen' | 'question' | 'run' | 'ticked'>): string {
   if (!isOutlasted(report)) return 'What is approved waits until then.';
   const { question, frozen } = report;
@@ -44,11 +42,11 @@ export function frozenThen(report: Pick<RunReport, 'frozen' | 'question' | 'run'
   return `${ends}: \`lockkeeper unfreeze ${frozen?.environment}\` ends the freeze before; ${askedAgain(report)}`;
 }
 
-/** How the same is asked once more. What was ticked is ticked again, as its row is by then. */
+/** How to request approval again after a freeze. Continues a sentence. */
 export const askedAgain = ({ run, ticked }: Pick<RunReport, 'run' | 'ticked'>): string =>
   ticked ? 'a tick of its box asks again afterwards.' : `\`lockkeeper retry ${run.slice(0, 12)}\` asks again afterwards.`;
 
-/** `db, Neon branch live, parent: "main", now "base"`: each value in clear that is another one than when the plan before was asked about. */
+/** Lists visible values that changed since the previous approval request, such as `db, Neon branch live, parent: "main", now "base"`. */
 export const earlierTexts = ({ earlier }: ReportedQuestion): string[] =>
   (earlier?.literals ?? []).map(
     ({ line, label, path, before, after }) => `${line}, ${label}, ${path}: ${sideText(before, after)}, now ${sideText(after, before)}`,
@@ -61,14 +59,13 @@ export function decisionText({ verdict, person, standing, at }: ReportedDecision
   return `${who} ${verdict === 'approve' ? 'approved' : 'rejected'} ${plan} at ${utc(at)}`;
 }
 
-/** What a report knows of the resources that a stop speaks of by their keys. */
+/** Maps resource keys to display names. */
 interface Known {
   readonly label: (key: string) => string;
-  /** Labels of what the run has done in an earlier round. */
+  /** Labels of the resources applied in earlier rounds. */
   readonly done: readonly string[];
 }
 
-/** The names by which people know what a stop is about: those of the report that tells of it. */
 export function knownOf({ lines = [], done = [], drift = [] }: Partial<Pick<RunReport, 'lines' | 'done' | 'drift'>> = {}): Known {
   const seen = drift.map(({ resource: { key, label = key } }) => ({ key, label }));
   const labels = new Map([...seen, ...lines.flatMap(({ changes }) => changes)].map(({ key, label }) => [key, label]));
@@ -76,17 +73,16 @@ export function knownOf({ lines = [], done = [], drift = [] }: Partial<Pick<RunR
   return { label: (key) => labels.get(key) ?? key, done: [...done, ...earlier] };
 }
 
-/** The names of what is otherwise than when a plan was approved. What the run itself has done of it is no news. */
+/** Names the resources that changed since the approval, excluding those that the run itself applied. */
 export function movedNames({ different = [], moved = [] }: Pick<PlanStale, 'different' | 'moved'>, { label, done }: Known): string[] {
   const names = [...moved.map(({ address }) => label(resourceOf({ address }))), ...different.map(({ resource }) => label(resource))];
   return [...new Set(names)].filter((name) => !done.includes(name));
 }
 
-/** The names of what no line wants any more: a plan that is approved leaves it where it is. */
 export const leavingOf = ({ drift }: Pick<RunReport, 'drift'>): string[] =>
   drift.filter(({ kind }) => kind === 'orphan').map(({ resource: { key, label = key } }) => label);
 
-/** Everything that was decided about a run, and the tick that it is of: `kim ticked Repair (3f2a9c81e4d0) on the dashboard at 2026-01-05 10:00 UTC`. */
+/** One sentence per decision, preceded by the dashboard request that started the run, if any. */
 export function decidedTexts({ decisions = [], question, ticked }: Pick<RunReport, 'decisions' | 'question' | 'ticked'>): string[] {
   const all = decisions.map((decision) => decisionText(decision, question));
   if (!ticked) return all;
@@ -96,15 +92,14 @@ export function decidedTexts({ decisions = [], question, ticked }: Pick<RunRepor
 
 const differenceWords: Readonly<Record<PlanDifference['what'], string>> = {
   new: 'is new',
-  // It may be done, by this very run or by somebody, or be wanted no longer.
+  // The change may have been applied, or may no longer be wanted.
   gone: 'has nothing left to be done',
   changed: 'is to be done otherwise',
 };
 
-/** As many differences as are said: the plan itself stands below. */
 const mostSaid = 5;
 
-/** `: db, branch:main is new; vars, PAYMENT is otherwise; …`. Empty where nothing is known to differ. */
+/** For example `: db, branch:main is new; …`. Empty if there are no differences. */
 function differencesText(different: readonly PlanDifference[] = [], { label, done }: Known): string {
   const said = different.slice(0, mostSaid).map(({ line, resource, what }) => {
     const name = label(resource);
@@ -113,17 +108,17 @@ function differencesText(different: readonly PlanDifference[] = [], { label, don
   return said.length === 0 ? '' : `: ${[...said, ...(different.length > mostSaid ? ['…'] : [])].join('; ')}`;
 }
 
-/** `: HOST, value; PORT`: which resources have moved, and in what. */
+/** Lists the changed resources and attributes, such as `: HOST, value; PORT`. */
 function movedText(moved: readonly MovedValues[], { label }: Known): string {
   const said = moved.slice(0, mostSaid).map(({ address, paths }) => {
     const name = label(resourceOf({ address }));
-    // An attribute that is named as its resource is says nothing more.
+    // Omit an attribute that only repeats the resource name.
     return [name, ...paths.filter((path) => !name.includes(path.replace(/^values\./, '')))].join(', ');
   });
   return `: ${[...said, ...(moved.length > mostSaid ? ['…'] : [])].join('; ')}`;
 }
 
-/** What a plan made anew says beside the one that was approved. What was approved is not applied either way (R4.8). */
+/** Describes how the new plan differs from the approved one. */
 export function replannedText({ differs, different, moved = [] }: PlanStale, known: Known = knownOf()): string {
   const values = moved.length === 0 ? '' : movedText(moved, known);
   if (differs)
@@ -131,11 +126,7 @@ export function replannedText({ differs, different, moved = [] }: PlanStale, kno
   return values === '' ? 'the same changes, over what has moved.' : `the same changes, where other values are seen${values}.`;
 }
 
-/**
- * One stop in two sentences: what moved, and what came of it.
- *
- * @param round the run's last one: a stop of an earlier one was planned again, though nothing may have come of that.
- */
+/** Explains why a run stopped and what happened next. @param round the run's latest round. A stop in an earlier round was followed by replanning. */
 export function stopText(stop: PlanStale, round: number, known: Known = knownOf()): string {
   const { round: stopped, step, cause, approved, replanned } = stop;
   if (stop.waited) {

@@ -10,7 +10,7 @@ import { count } from './words.ts';
 const LONGEST_SUMMARY = 30_000;
 const name = 'lockkeeper / policy';
 
-/** The failed check of a commit whose event started nothing, because the policy has mistakes: each with its file, line and column. */
+/** Renders a failed check that lists the policy's errors and their positions. */
 export function renderBrokenPolicy(broken: Problem): Check {
   const all = everyProblem(broken);
   const rows = all.map((problem) => `- ${problemText(problem)}`);
@@ -25,7 +25,7 @@ export function renderBrokenPolicy(broken: Problem): Check {
   };
 }
 
-/** The same check, asked for again once the policy was mended. */
+/** Replaces the failed check when it is re-run after the policy was fixed. */
 export const renderMendedPolicy = (): Check => ({
   name,
   title: `${policyPath} can be read`,

@@ -5,8 +5,8 @@ import type { RunReport } from '../run/report.ts';
 import { offersChannel, shortDigest } from './approval.ts';
 
 /**
- * The buttons of a check run. GitHub takes at most three, with labels and identifiers of twenty characters and descriptions of forty. Those
- * of a question name it and its digest: what was pressed is what stood beside it.
+ * The buttons of a check run. GitHub allows three, with 20 characters for labels and identifiers and 40 for descriptions. Approval buttons
+ * carry the request tag and digest, so a click applies only to the displayed plan.
  */
 export function checkActions(report: RunReport): readonly CheckAction[] {
   if (report.status === 'awaiting' && report.question) {
@@ -21,6 +21,5 @@ export function checkActions(report: RunReport): readonly CheckAction[] {
   return [{ label: 'Reconcile', description: 'Put back what was edited outside', identifier: identifierOf({ verb: 'reconcile' }) }];
 }
 
-/** Lines of a run that were refused because somebody edited what they hold. */
 export const editedLines = ({ kind, lines }: RunReport): string[] =>
   kind === 'apply' ? lines.filter(({ problem }) => problem?.code === 'DRIFT_CHANGED').map(({ id }) => id) : [];

@@ -12,11 +12,11 @@ import type { ShownReport } from './shown-report.ts';
 import { statusBlock } from './status-block.ts';
 import { count } from './words.ts';
 
-/** GitHub takes 65,535 bytes each for a check run's summary and text; some room is left below that. */
+/** GitHub allows 65,535 bytes each for a check's summary and text. These limits leave a margin. */
 const LONGEST_SUMMARY = 30_000;
 export const LONGEST_TEXT = 40_000;
 
-/** A check run as it is shown. `title` is plain text of about ten words, `summary` and `text` are Markdown. */
+/** A rendered check run. `title` is short plain text; `summary` and `text` are Markdown. */
 export interface Check {
   readonly name: string;
   readonly title: string;
@@ -26,13 +26,12 @@ export interface Check {
   readonly actions?: readonly CheckAction[];
 }
 
-/** A check run whose run is not over. */
+/** A check run that is still in progress. */
 export type OpenCheck = Pick<Check, 'name' | 'title' | 'summary'>;
 
 /**
- * The check run of a run at rest: what went wrong in the summary, the lines in the text, and JSON for programs last.
- *
- * @param note what the summary begins with: the answer to whoever pressed a button. Markdown.
+ * Renders the check for a paused or finished run: problems in the summary, then the lines and machine-readable JSON in the text.
+ * @param note Markdown placed first, such as the response to a button click.
  */
 export function renderCheck(report: ShownReport, note = ''): Check {
   const { glyph, title } = outcomeOf(report);
@@ -40,7 +39,7 @@ export function renderCheck(report: ShownReport, note = ''): Check {
     [asked, todos, problems, stops, notUndone, stays, decisions, kept].map((section) => section(report)),
     LONGEST_SUMMARY,
   );
-  // Whoever decides by a button of the check reads there what changes, before and after.
+  // Approvers need the attribute diff next to the buttons.
   const each = report.status === 'awaiting' || report.kind === 'plan' ? [details(report)] : [];
   const rest = shorten([lines(report), valuesNote(report), drift(report), warnings(report), ...each], LONGEST_TEXT);
   const summary = `${note}${note === '' ? '' : '\n'}${glyph} ${prose(title)}. ${count(report.managed, 'resource')} managed in ${code(report.scope, 100)}; run ${code(report.run, 40)}.\n${top.text}`;
@@ -75,11 +74,11 @@ export interface StillManaged {
   readonly scope: string;
   readonly commit: string;
   readonly ofPullRequest: boolean;
-  /** What the ledger holds, by line: the adapter's names of the resources. */
+  /** The resource keys in the ledger, by line. */
   readonly lines: readonly { readonly id: string; readonly keys: readonly string[] }[];
 }
 
-/** The check run of a commit without a plan file whose scope still has a ledger: nothing was done, and this is what stays. */
+/** Renders the check for a commit that has no plan file while its scope still has a ledger. */
 export function renderStillManaged({ plan, environment, scope, commit, ofPullRequest, lines: managed }: StillManaged): Check {
   const resources = managed.reduce((sum, line) => sum + line.keys.length, 0);
   const rows = managed.flatMap((line) => line.keys.map((key) => `- ${code(key)} (line ${code(line.id)})`));
@@ -109,14 +108,13 @@ function whatStays(resources: number, scope: string, ofPullRequest: boolean): st
   return `${stays}: bring the file back${ofPullRequest ? ', or close the pull request to remove what Lockkeeper made' : ''}.`;
 }
 
-/** One check per plan and environment; the plan is named when it is not the only one. */
+/** One check per plan and environment. The default plan name, `main`, is omitted. */
 export function checkName(plan: string, environment: string, kind?: RunKind): string {
   const parts = plan === 'main' ? ['lockkeeper', environment] : ['lockkeeper', plan, environment];
   if (kind === 'prune') parts.push('prune');
   return parts.map((part) => plain(part, 60)).join(' / ');
 }
 
-/** Design section 5, the table of statuses. */
 export function conclusionOf(report: RunReport): CheckConclusion {
   if (isUnapproved(report)) return 'action_required';
   switch (report.status) {

@@ -9,22 +9,21 @@ import type { ShownReport } from './shown-report.ts';
 import { spoken } from './spoken.ts';
 import { count } from './words.ts';
 
-/** GitHub refuses a body over 65,536 characters; what is near that limit has been seen cut. */
+/** GitHub rejects bodies over 65,536 characters and can truncate those near the limit. */
 export const LONGEST_COMMENT = 60_000;
 
-/** Room for the sentence about what was left out. */
+/** Space reserved for {@link omissionNote}. */
 const LEFT_OUT_ROOM = 600;
 
 export interface Comment {
-  /** Hidden in the body; one per plan and environment. A later run finds its comment by it. */
+  /** Hidden text, unique per plan and environment, that later runs use to find the comment. */
   readonly marker: string;
   readonly body: string;
 }
 
 /**
- * The one comment a pull request has per plan and environment: the outcome in a sentence, what went wrong, the lines, and
- * everything else folded. The same report gives the same bytes. Too long, it loses details first, then warnings, drift and
- * rows, and says so; the headline and, short of thousands, the refusals stay.
+ * Renders the pull request comment for a plan and environment. Deterministic. If it is too long, drops details, warnings, drift and table rows
+ * in that order, and notes the omission.
  */
 export function renderComment(report: ShownReport, options: { readonly longest?: number; readonly marker?: string } = {}): Comment {
   const marker = options.marker ?? markerOf(report.plan.name, report.environment);
@@ -40,10 +39,10 @@ const asked = (report: ShownReport) => question(report, 'comment');
 
 export const markerOf = (plan: string, environment: string): string => `<!-- lockkeeper: ${pair(plan, environment)} -->`;
 
-/** The marker of a comment that tells what was pruned: what the scope's own comment says of its lines stays. */
+/** Prunes get their own comment, so that they do not overwrite the apply result. */
 export const prunedMarkerOf = (plan: string, environment: string): string => `<!-- lockkeeper pruned: ${pair(plan, environment)} -->`;
 
-/** The marker of a comment that tells on a merged pull request what became of the commit it was merged as. */
+/** Marks the comment that reports the merge commit's run on a merged pull request. */
 export const mergedMarkerOf = (plan: string, environment: string): string => `<!-- lockkeeper after the merge: ${pair(plan, environment)} -->`;
 
 /** Names are percent-encoded, so that none can end the comment or look like another pair of names. */
@@ -52,7 +51,7 @@ function pair(plan: string, environment: string): string {
   return `${part(plan)}/${part(environment)}`;
 }
 
-/** Where to read what did not fit. Empty when nothing was left out. */
+/** Says what was omitted and where to find it. Empty if everything fits. */
 export function leftOut(left: readonly string[], { run, stack }: Pick<ShownReport, 'run' | 'stack'>): string {
   if (left.length === 0) return '';
   const ways = spoken(`\`lockkeeper receipt ${run.slice(0, 12)}\` and \`lockkeeper log ${run.slice(0, 12)}\``, false, stack);

@@ -1,12 +1,11 @@
-/** What a plan would do, resource by resource: the one count that title, card, comment and terminal show. */
+/** Classifies planned changes, so that every renderer shows the same counts. */
 import type { ShownChange } from '../engine/op.ts';
 import type { LineReport, RunReport } from '../run/report.ts';
 
-/** What is done to one resource, the most dangerous first: that is the order in which a reader sees them. */
+/** In display order, most destructive first. */
 export const deeds = ['delete', 'replace', 'forget', 'adopt', 'import', 'update', 'move', 'create', 'run', 'todo'] as const;
 export type Deed = (typeof deeds)[number];
 
-/** One thing that a plan would do. */
 export interface PlannedDeed {
   readonly deed: Deed;
   readonly line: string;
@@ -15,17 +14,16 @@ export interface PlannedDeed {
   readonly createsFirst?: true;
 }
 
-/** Everything a plan would do, the most dangerous first. */
+/** All changes in a report, most destructive first. */
 export function plannedDeeds({ lines }: Pick<RunReport, 'lines'>): PlannedDeed[] {
   return lines.flatMap((line) => deedsOf(line)).toSorted((one, other) => deeds.indexOf(one.deed) - deeds.indexOf(other.deed));
 }
 
-/** How many there are of each deed, without those of which there are none. */
+/** Omits types with a count of zero. */
 export function deedCounts(planned: readonly PlannedDeed[]): [Deed, number][] {
   return deeds.map((deed): [Deed, number] => [deed, planned.filter((one) => one.deed === deed).length]).filter(([, n]) => n > 0);
 }
 
-/** Whether something is lost by it. */
 export const isDestructive = (deed: Deed): boolean => deed === 'delete' || deed === 'replace';
 
 export function deedsOf(line: LineReport): PlannedDeed[] {

@@ -7,10 +7,8 @@ import { context, section } from './slack/block-kit.ts';
 import { code as slackCode } from './slack/mrkdwn.ts';
 import { count } from './words.ts';
 
-/** How many resources a notice names. */
 const mostNamed = 10;
 
-/** How many paths of one. */
 const mostPaths = 5;
 
 interface Named {
@@ -20,7 +18,7 @@ interface Named {
   readonly paths: readonly string[];
 }
 
-/** The drift of a scan that is news. Paths and names alone: a notice goes to more people than may see a value. */
+/** Drift that has not been reported yet. Omits values, because a notice reaches users who may not be allowed to see them. */
 function newsOf(lines: readonly LineFinding[]): Named[] {
   return lines.flatMap(({ id, resources, news = [] }) =>
     resources.flatMap(({ label, drifted, fingerprint, change }) => {
@@ -42,14 +40,14 @@ const listed = (news: readonly Named[], as: Code): string[] => [
   ...(news.length > mostNamed ? [`and ${count(news.length - mostNamed, 'more resource')}`] : []),
 ];
 
-/** What people have been told of before has not gone away for that. */
+/** Also counts earlier drift, so that readers do not assume it was resolved. */
 function headline({ plan, environment, lines }: Findings, news: readonly Named[], as: Code): string {
   const known = lines.flatMap(({ resources }) => resources).filter(({ drifted }) => drifted !== undefined).length - news.length;
   const beside = known <= 0 ? '' : `, beside ${known} that ${known === 1 ? 'was' : 'were'} told of before`;
   return `New drift in ${as(environment)}${plan === 'main' ? '' : ` (plan ${as(plan)})`}: ${count(news.length, 'resource')}${beside}`;
 }
 
-/** The three ways on, as they are typed anywhere; the first stands on the dashboard as a box, too. What a stack holds stands in its own files. */
+/** Suggests repair, absorb or accept. A stack's drift has to be absorbed in its own source files. */
 function waysText({ environment, repository }: Findings, news: readonly LineFinding[], stack: string | undefined, as: Code): string {
   if (news.every((line) => line.stack)) return 'Put it back: tick **Repair** on the dashboard. Or write what is live into the stack’s own files.';
   const where = `--env ${typedWord(environment)} --branch ${typedWord(repository.defaultBranch)}${inStack({ branch: repository.defaultBranch, ...(stack === undefined ? {} : { stack }) })}`;
@@ -57,10 +55,10 @@ function waysText({ environment, repository }: Findings, news: readonly LineFind
   return `Put it back: tick **Repair** on the dashboard. Make it the plan: ${typed('absorb <line>')}. Leave it for now: ${typed('accept <line> --until 7d --reason "why"')}.`;
 }
 
-/** Hidden in the comment: a step that is repeated finds its own. */
+/** Lets a retried step find its comment instead of posting a duplicate. */
 export const driftNoticeMarker = (run: string): string => `<!-- lockkeeper drift: ${run} -->`;
 
-/** One comment for all that a scan found anew. */
+/** Renders one comment for all new drift in a scan. */
 export function renderDriftNotice(findings: Findings, lines: readonly LineFinding[], stack?: string): { readonly marker: string; readonly body: string } {
   const news = newsOf(lines);
   const marker = driftNoticeMarker(findings.run);
@@ -69,7 +67,7 @@ export function renderDriftNotice(findings: Findings, lines: readonly LineFindin
   return { marker, body: `${marker}\n🔀 ${headline(findings, news, code)}.\n\n${rows.join('\n')}\n\n${waysText(findings, lines, stack, code)}\n\n${foot}\n` };
 }
 
-/** The same for a channel in Slack. @param id by which it is found again. */
+/** Renders the drift notice for Slack. @param id the block id used to find the message again. */
 export function slackDriftNotice(id: string, findings: Findings, lines: readonly LineFinding[], stack?: string): ChatMessage {
   const news = newsOf(lines);
   const { owner, name } = findings.repository;

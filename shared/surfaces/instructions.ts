@@ -5,22 +5,22 @@ import type { Block } from './shorten.ts';
 import type { ShownReport } from './shown-report.ts';
 import { count } from './words.ts';
 
-/** So many lines of one step's instructions are shown; the whole lies in the receipt. */
+/** The receipt holds the full instructions. */
 const mostLines = 100;
 
-/** The instructions line by line, with nothing in them that a reader cannot see. */
+/** Splits instructions into sanitized lines. */
 export function instructionLines({ instructions }: Pick<ManualTodo, 'instructions'>): string[] {
   const rows = instructions.split(/\r\n|\r|\n/);
   const shown = rows.slice(0, mostLines).map((row) => `${' '.repeat(indentOf(row))}${plain(row)}`);
   return rows.length > mostLines ? [...shown, `(${count(rows.length - mostLines, 'line')} more in the receipt)`] : shown;
 }
 
-/** Indentation says something in Markdown, and in the code inside it. */
+/** Indentation is kept because it is significant in Markdown and code. */
 const indentOf = (row: string): number => Math.min(40, row.length - row.trimStart().length);
 
 /**
- * What people have to do, one block a line. The instructions are Markdown that somebody else wrote; they are shown as they are written,
- * so that nothing in them can mention anybody, hide text, link elsewhere than it says, or pass for ours.
+ * Renders manual steps. Instructions are untrusted, so they are shown verbatim and cannot mention users, hide text, disguise links or imitate
+ * Lockkeeper's output.
  */
 export function todos(report: ShownReport): Block {
   const items = report.lines.flatMap(({ id, manual }) => (manual ? [todoText(id, manual, report)] : []));

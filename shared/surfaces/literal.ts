@@ -18,7 +18,7 @@ const graphemes = new Intl.Segmenter('en');
 export function showLiteral(value: string, longest: number): ShownLiteral {
   const text = maskUrlPasswords(value);
   const escaped = escapeInvisible(JSON.stringify(text.slice(0, longest + 32)).slice(1, -1))
-    // Ours: the mark for a space, and the stand-in for a backtick in Slack.
+    // Escape the characters that Lockkeeper itself uses to display a space and, in Slack, a backtick.
     .replace(/[␣ˋ]|^\u3000|\u3000$/g, unicodeEscape)
     .replace(/ {2,}|^ | $/g, (spaces) => '␣'.repeat(spaces.length));
   const isCut = escaped.length > longest;

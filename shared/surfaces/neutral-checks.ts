@@ -1,7 +1,6 @@
-/** Checks that pass without saying that anything was done. */
+/** Neutral checks for commits that start no run. */
 import { type Check, checkName } from './check.ts';
 
-/** The check of a commit whose event touches no environment. */
 export const renderNothingToDo = (): Check => ({
   name: 'lockkeeper',
   title: 'Nothing to do',

@@ -5,13 +5,13 @@ import { type Deed, deedCounts, deedsOf, plannedDeeds } from './deeds.ts';
 import { plain } from './escape.ts';
 import { count, isTaken, statusWords } from './words.ts';
 
-/** How a run ended, for a reader in a hurry. `title` has at most ten words, no environment and no foreign text but line ids. */
+/** A one-line summary of a run. `title` has at most ten words and no user text except line ids. */
 export interface Outcome {
   readonly glyph: '✅' | '⏳' | '❌' | '⛔' | '⏭️' | '🗑️' | '🔎';
   readonly title: string;
 }
 
-/** What a run's end is called. It claims that nothing was written only where no line could have written. */
+/** Summarizes a run. Says that nothing changed only if no line could have made a change. */
 export function outcomeOf(report: RunReport): Outcome {
   const { status, kind } = report;
   if (status === 'superseded') return { glyph: '⏭️', title: `${ofKind(report, 'Superseded')}, ${remains(report)}` };
@@ -35,23 +35,22 @@ function ranOut({ problem, decisions = [] }: RunReport): string {
   return `${decisions.length > 0 ? 'Too few' : 'Nobody'} approved in time`;
 }
 
-/** Whether the run stopped because nobody has approved what it would write. */
+/** Whether the run failed because it lacked approval. */
 export const isUnapproved = (report: RunReport): boolean => report.status === 'failed' && report.problem?.code === 'ENV_NOT_APPROVED';
 
-/** Whether the round ended with something that a person has to do, or undo, before it goes on. */
 export const waitsForPerson = (report: RunReport): boolean => report.status === 'partial' && report.lines.some((line) => line.manual !== undefined);
 
-/** Whether a person's word about a step would be taken: only while the run goes on. */
+/** Manual steps can be confirmed only while the run is paused. */
 export const asksForWord = ({ kind, status }: RunReport): boolean => kind !== 'plan' && kind !== 'drift' && status === 'partial';
 
-/** Lines a reader must look at: with a problem of their own, and not merely held up by another line. */
+/** Failed or blocked lines, excluding those that are only blocked by a dependency. */
 export const badLines = (report: RunReport): readonly LineReport[] =>
   report.lines.filter((line) => statusWords[line.status].tone === 'bad' && line.problem?.code !== 'DEPENDENCY_BLOCKED');
 
-/** Whether a run's problem is the one its line tells already. */
+/** Whether the line already reports this problem. */
 export const isProblemOf = ({ problem }: LineReport, { code, message }: Problem): boolean => problem?.code === code && problem.message === message;
 
-/** What is asked about, when it is no apply: whoever reads `delete 7` must know that all of it goes. */
+/** The label for a run that removes resources, or undefined for other runs. */
 export function removalOf({ kind, undoes }: Pick<RunReport, 'kind' | 'undoes'>): 'Undo' | 'Destroy' | 'Prune' | undefined {
   if (undoes !== undefined) return 'Undo';
   if (kind === 'destroy') return 'Destroy';
@@ -60,7 +59,7 @@ export function removalOf({ kind, undoes }: Pick<RunReport, 'kind' | 'undoes'>):
 
 const asksFor = (report: RunReport): string => ofKind(report, 'Waits for approval');
 
-/** `Destroy rejected`: what came of a run, and of which kind where it is no apply. */
+/** Prefixes a title with the kind of removal, as in `Destroy rejected`. */
 function ofKind(report: RunReport, words: string): string {
   const removal = removalOf(report);
   return removal === undefined
@@ -81,13 +80,13 @@ const deedTitles: Readonly<Record<Deed, (n: number) => string>> = {
   todo: (n) => `${n} by hand`,
 };
 
-/** What a plan would do, counted by resource: a line may create one and change another. */
+/** Counts the planned changes by resource, since one line can change several. */
 export function plannedText(report: RunReport): string {
   const counts = deedCounts(plannedDeeds(report)).map(([deed, n]) => deedTitles[deed](n));
   return [...counts, ...stillOpen(report)].join(', ') || 'nothing';
 }
 
-/** Lines of which nobody can say yet what they would do. */
+/** Counts the lines whose changes are not known yet. */
 function stillOpen({ lines }: RunReport): string[] {
   const n = lines.filter((line) => line.status === 'pending' && deedsOf(line).length === 0).length;
   return n > 0 ? [`${count(n, 'line')} pending`] : [];
@@ -106,7 +105,7 @@ function planOutcome(report: RunReport): Outcome {
   return { glyph: '🔎', title: would.length === 0 ? open.join('') || 'Nothing to change' : [`Would ${would.join(', ')}`, ...open].join(', ') };
 }
 
-/** A scan that could not look at everything says so, whatever the rest of it came to. */
+/** An incomplete scan is reported as failed, regardless of what it found. */
 function scanOutcome(report: RunReport): Outcome {
   if (report.status === 'failed') return { glyph: '❌', title: `Drift scan failed${cause(report)}` };
   const drifted = report.drift.filter(({ kind, accepted }) => (kind === 'changed' || kind === 'missing') && !accepted).length;
@@ -136,7 +135,6 @@ function destroyOutcome(report: RunReport): Outcome {
 
 const leftAlone = (report: RunReport): string => `${count(report.kept.length, 'resource')} left alone`;
 
-/** What becomes of a run's creations. A run's id says nothing to whoever reads a title. */
 function undoOutcome(report: RunReport): Outcome {
   if (report.status === 'failed') return { glyph: '❌', title: `Undoing a run failed${cause(report)}` };
   if (report.restores) return restoreOutcome(report);
@@ -174,7 +172,7 @@ function recoverOutcome(report: RunReport): Outcome {
   };
 }
 
-/** Where it failed: the line when it is one, their number when they are several, else the run's own code. */
+/** Names the failed line, the number of failed lines, or the run's error code. */
 function cause(report: RunReport): string {
   const bad = badLines(report);
   const [first] = bad;
@@ -196,13 +194,13 @@ function afterwards(report: RunReport): string {
   return tally(report, 'failed') > 0 ? 'nothing else applied' : 'nothing written';
 }
 
-/** Lines that deleted what was to be made anew, and could not make it. */
+/** Whether a replacement deleted the old resource but failed to create the new one. */
 const isGone = ({ status, notes }: LineReport): boolean => (status === 'failed' || status === 'rollback_failed') && notes?.['deleted'] !== undefined;
 
-/** What a run that gave way left behind. */
+/** Summarizes what a run had applied before it ended early. */
 function remains(report: RunReport): string {
   const { stays = [] } = report;
-  // An earlier round may have removed what this one does not speak of.
+  // An earlier round may have removed resources that this report does not list.
   if (isRemoval(report.kind) && report.stops !== undefined) return `${count(report.managed, 'resource')} still managed`;
   if (stays.length > 0) return `${count(stays.length, 'resource')} applied before ${stays.length === 1 ? 'stays' : 'stay'}`;
   const written = report.lines.filter((line) =>
@@ -213,7 +211,7 @@ function remains(report: RunReport): string {
   return applied > 0 ? `${count(applied, 'line')} applied before` : 'see the lines';
 }
 
-/** What the open lines wait for: the event when it is one, their number otherwise. */
+/** Counts the waiting lines and names the event if they all wait for the same one. */
 function awaited(report: RunReport): string {
   const waiting = report.lines.filter((line) => line.status === 'waiting');
   const events = new Set(waiting.map((line) => line.waitingFor));
@@ -225,7 +223,7 @@ function awaited(report: RunReport): string {
 
 const tally = (report: RunReport, status: LineReport['status']): number => report.lines.filter((line) => line.status === status).length;
 
-/** A problem that stands for several, the mistakes of a plan file, holds them all in its details, itself first. */
+/** Expands an aggregate problem, such as a plan file's errors, into its individual problems. */
 export function everyProblem(problem: Problem): readonly Problem[] {
   const all = problem.details?.['problems'];
   return Array.isArray(all) ? (all as Problem[]) : [problem];

@@ -1,4 +1,4 @@
-/** A stored plan for a person at a terminal, and two of them held against each other. What stands in clear was shown with the question. */
+/** Terminal output for a stored plan and for a comparison of two plans. Shows only values that the approval request showed. */
 
 import type { PlanComparison, ResourceComparison } from '../approvals/compare-plans.ts';
 import { resourceOf } from '../approvals/differences.ts';
@@ -13,7 +13,6 @@ import { sideText } from './side.ts';
 import { isToolLine } from './values-hint.ts';
 import { count, driftWords, forcesText, type StatusWords, utc } from './words.ts';
 
-/** How an action is shown. */
 const actionWords: Readonly<Record<Action, Pick<StatusWords, 'tone' | 'word'> & { readonly symbol: string }>> = {
   'no-op': { symbol: '=', tone: 'same', word: 'left as it is' },
   read: { symbol: '=', tone: 'same', word: 'read, and not written' },
@@ -30,10 +29,9 @@ const actionWords: Readonly<Record<Action, Pick<StatusWords, 'tone' | 'word'> & 
 };
 
 /**
- * What an approval of this plan binds: its head, each resource with what would become of it, and what is not looked at.
- *
- * @param became what came of a question that is closed.
- * @param diffFollows the caller prints the complete diff of the stacks, so their attributes are left out here.
+ * Renders everything that an approval of the plan covers.
+ * @param closedOutcome describes the result of a closed approval request.
+ * @param diffFollows omits stack attributes because the caller prints the complete diff.
  */
 export function planText(plan: AskedPlan, paint: Painter, became?: (run: string, q: number) => string | undefined, diffFollows = false): string {
   const { digest, document } = plan;
@@ -56,14 +54,14 @@ export function planText(plan: AskedPlan, paint: Painter, became?: (run: string,
 
 const changesOf = ({ shown }: Pick<AskedPlan, 'shown'>, line: string): readonly ShownChange[] => shown?.lines.find(({ id }) => id === line)?.changes ?? [];
 
-/** In the order in which people were shown them; the document has one of its own. */
+/** Sorts lines as approvers saw them, which can differ from the document's order. */
 function inPlanOrder({ document: { lines }, shown }: AskedPlan): readonly PlannedLine[] {
   const order = new Map((shown?.lines ?? []).map(({ id }, at) => [id, at]));
   const last = order.size;
   return lines.toSorted((one, other) => (order.get(one.id) ?? last) - (order.get(other.id) ?? last));
 }
 
-/** A resource as it was called when people were asked; by its key where nobody knows any more. */
+/** Looks up the resource labels that approvers saw, falling back to the key. */
 function labelIn({ shown }: AskedPlan): (key: string) => string {
   const seen = (shown?.drift ?? []).map(({ resource: { key, label = key } }) => ({ key, label }));
   const labels = new Map([...seen, ...(shown?.lines ?? []).flatMap(({ changes }) => changes)].map(({ key, label }) => [key, label]));
@@ -111,7 +109,7 @@ function effectTexts(effect: Effect, changes: readonly ShownChange[], paint: Pai
 
 const fieldOf = (change: ShownChange | undefined, path: string): ShownField | undefined => change?.fields.find((field) => field.path === path);
 
-/** Both values where they were shown with the question; of anything else that it changes, and what it waits for. */
+/** Shows the old and new values if approvers saw them. Otherwise only says that the attribute changes. */
 export function pathText({ waitsFor }: Pick<PathEffect, 'waitsFor'>, field: ShownField | undefined): string {
   const isShown = field?.before.state === 'literal' || field?.after.state === 'literal';
   if (field && (isShown || field.before.state === 'absent')) return `${sideText(field.before, field.after)} → ${sideText(field.after, field.before)}`;
@@ -131,7 +129,7 @@ const headWords: Readonly<Record<PlanComparison['head'][number], string>> = {
 
 const stateWords = { new: 'is managed by now', gone: 'is not managed any more', changed: 'has been written since' } as const;
 
-/** What the later of two plans says otherwise; in one sentence where it says the same. */
+/** Renders the differences between two plans. */
 export function comparisonText(earlier: AskedPlan, later: AskedPlan, found: PlanComparison, paint: Painter): string {
   const rows = [
     `From plan ${shortDigest(earlier.digest)} to plan ${shortDigest(later.digest)}`,
@@ -148,7 +146,7 @@ export function comparisonText(earlier: AskedPlan, later: AskedPlan, found: Plan
   return `${rows.join('\n')}\n`;
 }
 
-/** What one of two plans says of that kind, by name. */
+/** Formats an informational field of a plan or line, such as its warnings. */
 function toldIn(plan: AskedPlan, line: string | undefined, what: keyof typeof tellingWords): string {
   const label = labelIn(plan);
   const from = line === undefined ? { warnings: plan.document.warnings } : plan.document.lines.find(({ id }) => id === line);
@@ -190,7 +188,7 @@ function resourceTexts({ line, resource, what, before, after, paths }: ResourceC
   ];
 }
 
-/** What the earlier plan would have made of an attribute, and what the later one would. */
+/** Shows an attribute's change in the earlier and in the later plan. */
 function bothTexts(then: ShownField | undefined, now: ShownField | undefined): string {
   if (!then && !now) return 'changed';
   const [earlier, later] = [then, now].map((field) => (field ? pathText(waitOf(field), field) : 'not in that plan')) as [string, string];

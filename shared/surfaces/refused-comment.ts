@@ -7,11 +7,7 @@ import { problemText } from './sections.ts';
 
 type Place = Pick<RunReport, 'environment'> & { readonly plan: { readonly path: string } };
 
-/**
- * The answer to a comment that spoke of a line and was not followed: why, and what to write instead. One for each comment.
- *
- * @param place where it was refused; absent: wherever the line is.
- */
+/** Renders the reply to a refused line command. @param place set if the refusal applies to only one plan and environment. */
 export function renderRefusedComment(intake: string, { verb, line }: Said, author: string, problem: Problem, place?: Place): Comment {
   const marker = `<!-- lockkeeper: answer to ${intake} -->`;
   const where = place ? ` for the plan ${code(place.plan.path)} in ${code(place.environment)}` : '';

@@ -25,7 +25,7 @@ import {
   wordsOf,
 } from './words.ts';
 
-/** Refusals and failures: what happened and what to do next, the run's own first. */
+/** Lists errors with their hints, run-level errors first. */
 export function problems(report: ShownReport): Block {
   const bad = badLines(report);
   const ofRun = report.problem ? everyProblem(report.problem).filter((problem) => !bad.some((line) => isProblemOf(line, problem))) : [];
@@ -41,11 +41,11 @@ export function problems(report: ShownReport): Block {
   };
 }
 
-/** Updates of a failed run that stand as they are (invariant I2). */
+/** Lists the updates that a failed run did not roll back. */
 export const notUndone = (report: RunReport): Block =>
   list('**Not undone**, these updates stand:', report.notUndone, (n) => `${count(n, 'update')} not undone`, 1);
 
-/** What a run that ended before its end had written, and nothing takes away but a person's word. */
+/** Lists the changes that a run applied before it ended early. */
 export const stays = (report: ShownReport): Block =>
   list(
     `**Applied before, and stays**; ${message(spoken(`\`${undoOf(report)}\``, report.pullRequest !== undefined, report.stack))} removes what this run created:`,
@@ -54,11 +54,10 @@ export const stays = (report: ShownReport): Block =>
     1,
   );
 
-/** What a destroy or a rollback let go of and left where it is; the reason stands behind each name. */
+/** Lists the resources that a destroy or rollback did not delete, with the reasons. */
 export const kept = (report: RunReport): Block =>
   list(isRemoval(report.kind) ? '**Left alone**, and not managed any more:' : '**Left alone**:', report.kept, (n) => `${count(n, 'resource')} left alone`, 3);
 
-/** One row a line. */
 export function lines(report: RunReport): Block {
   const row = (line: LineReport) => {
     const { glyph, word } = plannedWords(line, report);
@@ -67,7 +66,7 @@ export function lines(report: RunReport): Block {
   };
   return {
     head: '\n| | Line | Op | Status | What |\n|---|---|---|---|---|\n',
-    // What nothing is done to stands below what is read.
+    // Unchanged lines go last.
     items: report.lines.toSorted((one, other) => Number(isIdle(one)) - Number(isIdle(other))).map(row),
     tail: '',
     left: (n) => `${count(n, 'row')} of the table`,
@@ -75,7 +74,7 @@ export function lines(report: RunReport): Block {
   };
 }
 
-/** A line that would do more than one thing says how much of each: its status is but the first of them. */
+/** Shows counts for a line with several change types, because its status names only one. */
 function plannedWords(line: LineReport, report: RunReport): Pick<StatusWords, 'glyph' | 'word'> {
   const words = wordsOf(line, report);
   if (words !== statusWords[line.status] || !planned.has(line.status)) return words;
@@ -87,7 +86,7 @@ function plannedWords(line: LineReport, report: RunReport): Pick<StatusWords, 'g
 
 const planned: ReadonlySet<LineReport['status']> = new Set(['create', 'update', 'delete', 'adopt']);
 
-/** What differs from what the ledger remembers, apart from what the run changes (rule R0.1). */
+/** Lists the resources that differ from the ledger. */
 export function drift(report: RunReport): Block {
   const row = (item: DriftItem) => {
     const [whole, where] = [wholeMessage(item), item.line === undefined ? '' : ` (line ${code(item.line)})`];
@@ -107,7 +106,7 @@ export function warnings(report: ShownReport): Block {
   };
 }
 
-/** One folded block a line that changes something: attribute by attribute, before and after. */
+/** Renders a collapsible attribute diff for each changed line. */
 export function details(report: RunReport): Block {
   const items = report.lines.filter((line) => !isNamedAbove(line, report) && (changesOf(line).length > 0 || hasNotes(line))).map(lineDetails);
   return { head: '', items, tail: '', left: (n) => `the details of ${count(n, 'line')}`, rank: 5 };
@@ -124,7 +123,7 @@ export const valuesNote = (report: ShownReport): Block => ({
 
 const hasNotes = ({ notes = {} }: LineReport): boolean => Object.keys(notes).length > 0;
 
-/** A question names everything that it deletes before anything else. */
+/** Whether the approval section's list of deletions already covers this line. */
 const isNamedAbove = (line: LineReport, { status, question }: RunReport): boolean =>
   status === 'awaiting' && question !== undefined && !hasNotes(line) && line.status === 'delete' && line.changes.every(isBareDeletion);
 
@@ -144,7 +143,7 @@ function list(title: string, entries: readonly string[], left: Block['left'], ra
 
 const changesOf = (line: LineReport): LineReport['changes'] => line.changes.filter((change) => change.kind !== 'unchanged');
 
-/** The last cell of a row: what the line waits for, its code, or what it changes; and what it would take over. */
+/** The last table cell: the line's wait reason, error code or changes. Adoptions are always named. */
 function what(line: LineReport): string {
   const changes = changesOf(line);
   const adopted = changes.filter(({ adopts }) => adopts).map(({ label }) => code(label));
@@ -160,10 +159,9 @@ function what(line: LineReport): string {
   return `${named.map((change) => `${changeText(change)} ${code(change.label)}`).join(', ')}${more}`;
 }
 
-/** As many resources as a row of the table names; the details name all. */
 const mostNamed = 3;
 
-/** What is lost or taken over is named before anything else. */
+/** Sorts destructive changes first, then adoptions. */
 const weightOf = ({ kind, replaces, adopts }: LineReport['changes'][number]): number => (kind === 'delete' || replaces ? 0 : adopts ? 1 : 2);
 
 const isIdle = ({ status, earlier }: LineReport): boolean => status === 'unchanged' && earlier === undefined;
@@ -173,7 +171,7 @@ const changeText = (change: LineReport['changes'][number]): string =>
 
 function lineDetails(line: LineReport): string {
   const changes = changesOf(line);
-  // What is deleted has no values that could be shown: its names alone are no table.
+  // Use a list instead of a table when there are no attributes, as with deletions.
   const isBare = changes.every(({ fields }) => fields.length === 0);
   const rows = changes.flatMap((change) => {
     const resource = `${changeText(change)} ${code(change.label)}`;
@@ -194,7 +192,7 @@ function notes(line: LineReport): string[] {
   return entries.length === 0 ? [] : ['', ...entries.map(([name, text]) => `- ${prose(name)}: ${message(text)}`)];
 }
 
-/** A literal as code; a mark in italics, so that a literal spelled like one is not taken for it. */
+/** Literals are code and placeholders are italic, so a value cannot imitate a placeholder. */
 function sideCell(one: Side, other: Side): string {
   return sideMarkup(one, other, { code, mark: (text) => `*${prose(text)}*`, longest: 200 });
 }

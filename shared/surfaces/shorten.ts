@@ -1,25 +1,25 @@
-/** A part of a text that may be left out item by item. Its frame is only there with at least one item in it. */
+/** A section that can be shortened item by item. `head` and `tail` appear only if an item does. */
 export interface Block {
   readonly head: string;
   readonly items: readonly string[];
   readonly tail: string;
-  /** What its items are called when some are left out: `details of 3 lines`. */
+  /** Describes `n` omitted items, such as `details of 3 lines`. */
   readonly left: (n: number) => string;
   /** Blocks of the highest rank are the first to lose items. */
   readonly rank: number;
-  /** Part of the whole budget that it may take, 0 to 1; all of it when absent. */
+  /** The largest fraction of the budget to use. Defaults to 1. */
   readonly share?: number;
 }
 
 export interface Shortened {
   readonly text: string;
-  /** What was left out, in words; empty when all fitted. */
+  /** Descriptions of the omitted items. */
   readonly left: readonly string[];
 }
 
 /**
- * Joins blocks in their order within `budget`, in UTF-8 bytes unless `size` measures otherwise.
- * Items are whole or absent; those of the lowest rank are placed first, and an item that does not fit leaves the later ones of its block their chance.
+ * Joins blocks in order within `budget` (UTF-8 bytes by default). Lower ranks get space first. An item that does not fit is skipped whole, and
+ * later items are still tried.
  */
 export function shorten(blocks: readonly Block[], budget: number, size: (text: string) => number = Buffer.byteLength): Shortened {
   const placed = new Map<Block, string[]>();

@@ -1,7 +1,7 @@
 import type { RunReport } from '../run/report.ts';
 
-/** A report as it is shown at the code host and in Slack, and the name of the stack that its commands are typed for. */
+/** A report for display on GitHub or in Slack. */
 export interface ShownReport extends RunReport {
-  /** Absent where nobody knows it: whoever types a command does. */
+  /** The installation name for suggested commands. Shown as `<stack>` if absent. */
   readonly stack?: string;
 }

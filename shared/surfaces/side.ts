@@ -2,10 +2,10 @@ import type { Side } from '../engine/value.ts';
 import { plain } from './escape.ts';
 import { showLiteral } from './literal.ts';
 
-/** A side in words: `literal` is text to show in clear; `mark` stands in place of a value that is not shown. */
+/** The old or new value of a change: a visible `literal`, or a placeholder (`mark`). */
 type SideWords = { readonly literal: string } | { readonly mark: string };
 
-/** Literals in clear; everything else by where it comes from (design 4, "Values"). `mark` may hold a line's id: escape it. */
+/** A placeholder can contain a line id, so the caller must escape it. */
 function sideWords(side: Side): SideWords {
   switch (side.state) {
     case 'literal':
@@ -25,7 +25,7 @@ function sideWords(side: Side): SideWords {
   }
 }
 
-/** A literal in quotes, so that one spelled like a mark is not taken for it. Plain text: whoever shows it in Markdown escapes it. */
+/** Formats a value as plain text. Literals are quoted, so they cannot imitate a placeholder. */
 export function sideText(side: Side, other?: Side): string {
   const words = sideWords(side);
   if ('mark' in words) return plain(words.mark);
@@ -33,14 +33,14 @@ export function sideText(side: Side, other?: Side): string {
   return quoted + note + typeNote(side, other);
 }
 
-/** How a surface writes a literal and a mark. Both escape their text. */
+/** A channel's formatters for literals and placeholders. Both must escape their input. */
 export interface SideMarkup {
   readonly code: (text: string, longest: number) => string;
   readonly mark: (text: string) => string;
   readonly longest: number;
 }
 
-/** One side of a change in a surface's markup. @param other the opposite side. */
+/** Formats the old or new value of a change for a channel. @param other the opposite value. */
 export function sideMarkup(side: Side, other: Side, { code, mark, longest }: SideMarkup): string {
   const words = sideWords(side);
   if ('mark' in words) return mark(words.mark);

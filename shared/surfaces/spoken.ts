@@ -1,21 +1,15 @@
-/** A command that a hint names, as it is typed. */
+/** Matches a CLI command in a hint. */
 const command = /`lockkeeper ([\w-]+)([^`]*)`/g;
-/** What is looked at or changed in a stack; `validate` and the like read what lies in the folder. */
+/** Commands that take `--stack`. Others, such as `validate`, only read local files. */
 const ofTheStack: ReadonlySet<string> = new Set(
   'absorb accept adopt apply approve cancel confirm destroy diff drift freeze log plan prune receipt reconcile recover recreate reject retry runs show tool-output undo unfreeze unsaved-state withdraw'.split(
     ' ',
   ),
 );
-/** What can be written on a pull request as well. */
+/** Commands that also work as pull request comments. */
 const asComment: ReadonlySet<string> = new Set('accept adopt approve cancel confirm prune reconcile recreate reject retry undo withdraw'.split(' '));
 
-/**
- * A hint as it is read at the code host: its commands name the stack, as they must from a clone, and where they are about a pull request
- * the comment that does the same stands beside them.
- *
- * @param stack its name; absent: a word in its place.
- * @param onPullRequest whether whoever reads it stands on the pull request it is about.
- */
+/** Adapts a hint for GitHub or Slack: adds `--stack` to its commands and, on a pull request, the equivalent comment. */
 export function spoken(hint: string, onPullRequest: boolean, stack = '<stack>'): string {
   return hint.replaceAll(command, (whole, verb: string, rest: string) => {
     if (!ofTheStack.has(verb) || / --(stack|sim|local)\b/.test(rest)) return whole;
@@ -24,7 +18,7 @@ export function spoken(hint: string, onPullRequest: boolean, stack = '<stack>'):
   });
 }
 
-/** The words of a comment, which `retry` needs none of: it stands where it is about, and says until when and why without flags. */
+/** Converts CLI arguments to comment syntax, where the pull request implies the scope and there are no flags. */
 const written = (words: string): string =>
   words
     .replaceAll(/ --(?:env|pr|branch|plan) (?:'[^']*'|\S+)/g, '')

@@ -4,7 +4,6 @@ import { asciiJson, jsonBlock } from './escape.ts';
 import { badLines } from './outcome.ts';
 import { statusWords } from './words.ts';
 
-/** Longest JSON of a status block, in bytes: what a program reads without thinking about it. */
 export const LONGEST_STATUS_BLOCK = 8 * 1024;
 
 /** One line in a status block. */
@@ -17,7 +16,7 @@ export interface LineState {
   readonly hint?: string;
 }
 
-/** What a status block holds, format 1: for programs and agents that read a check run. Never a value. */
+/** The machine-readable summary in a check run. Never contains attribute values. */
 export interface StatusBlock {
   readonly format: 1;
   readonly run: string;
@@ -30,16 +29,16 @@ export interface StatusBlock {
   readonly managed: number;
   readonly code?: string;
   readonly hint?: string;
-  /** The plan that waits for an answer, or was decided on. */
+  /** The open or most recent approval request. */
   readonly question?: { readonly digest: string; readonly expiresAt: string; readonly approved?: number; readonly required?: number };
-  /** Until when nothing is applied there, whoever approves it. */
+  /** When the active freeze ends. */
   readonly frozenUntil?: string;
-  /** Who decided; the first ten. */
+  /** The first ten decisions. */
   readonly decisions?: readonly Pick<ReportedDecision, 'verdict' | 'person' | 'standing'>[];
-  /** The latest time the world moved under an approved plan. */
+  /** The most recent time that an approved plan became stale. */
   readonly stale?: Omit<PlanStale, 'different' | 'moved'>;
   readonly lines: readonly LineState[];
-  /** How many lines are not in `lines`, for length; unchanged ones are the first to go. */
+  /** Number of lines omitted for length. Unchanged lines are dropped first. */
   readonly omitted: number;
 }
 
@@ -48,7 +47,7 @@ export function statusBlock(report: RunReport): string {
   return jsonBlock(statusJson(report));
 }
 
-/** The JSON alone: everything, else without unchanged lines, else without hints, else what needs a person first. */
+/** Fits the JSON to the limit by dropping unchanged lines, then hints, then the least urgent lines. */
 export function statusJson(report: RunReport): string {
   const all = report.lines;
   const moved = all.filter((line) => statusWords[line.status].tone !== 'same');
@@ -63,7 +62,7 @@ export function statusJson(report: RunReport): string {
   return asciiJson(blockOf(report, mostUrgent(report, moved), false));
 }
 
-/** As many lines as fit, bad ones first, then open ones; in the report's order. */
+/** Selects the lines that fit, preferring failed and then waiting ones. Keeps the report's order. */
 function mostUrgent(report: RunReport, lines: readonly LineReport[]): readonly LineReport[] {
   const bad = new Set(badLines(report));
   const urgency = (line: LineReport) => (bad.has(line) ? 0 : statusWords[line.status].tone === 'done' ? 2 : 1);
@@ -112,7 +111,7 @@ function gateOf(
 
 const quorumOf = ({ required = 1, approvedBy = [] }: NonNullable<RunReport['question']>) => (required > 1 ? { approved: approvedBy.length, required } : {});
 
-/** Without what differs: the plan that is asked about tells it. */
+/** Omits the lists of differences, which can be long. */
 function staleOf({ different: _different, moved: _moved, ...stop }: PlanStale, short: (text: string) => string): Omit<PlanStale, 'different' | 'moved'> {
   return { ...stop, step: short(stop.step) };
 }

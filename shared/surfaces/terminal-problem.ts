@@ -4,7 +4,7 @@ import { plain } from './escape.ts';
 import { sentence } from './words.ts';
 import { wrap } from './wrap.ts';
 
-/** One problem as one sentence or two: code, place, what happened, what to do next. For `--json`-less errors too. */
+/** Formats a problem on one line: position, code, message and hint. */
 export const problemText = (problem: Problem): string => `${whatHappened(problem)} ${wayOn(problem)}`;
 
 function whatHappened({ code, message, at }: Problem): string {
@@ -15,10 +15,8 @@ function whatHappened({ code, message, at }: Problem): string {
 const wayOn = ({ code, hint }: Problem): string => plain(hint ?? codes[code].hint);
 
 /**
- * The same in rows. Where there are several ways on, each begins a row, and its command stands on one of its own as it is typed: it can be
- * copied, however narrow the screen.
- *
- * @param hang what later rows begin with. @param width columns.
+ * Wraps a problem to `width` columns. If the hint has several options, each command gets its own row so that it can be copied.
+ * @param indent prefix for continuation rows.
  */
 export function problemRows(problem: Problem, hang: string, width: number, start = hang): string[] {
   const hint = wayOn(problem);
@@ -27,7 +25,7 @@ export function problemRows(problem: Problem, hang: string, width: number, start
   return [...wrap(whatHappened(problem), hang, width, start), ...ways.flatMap((way) => wayRows(way, hang, width))];
 }
 
-/** One way on: its words, and its command below them where they end with it. */
+/** Puts an option's trailing command on its own row. */
 function wayRows(way: string, hang: string, width: number): string[] {
   const [words, typed] = /^([^`]*)`(lockkeeper [^`]+)`\.?$/.exec(way)?.slice(1) ?? [];
   if (typed === undefined) return wrap(way, `${hang}  `, width, hang);

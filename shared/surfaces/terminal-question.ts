@@ -5,22 +5,20 @@ import { plain } from './escape.ts';
 import { utc } from './words.ts';
 import { wrap } from './wrap.ts';
 
-/** What a question at a terminal says beside its report. */
 export interface Asking {
-  /** What to type to answer it. */
   readonly commands?: { readonly approve: string; readonly reject: string };
-  /** How what is approved goes on when a freeze is over that keeps it. */
+  /** Explains how the approved run resumes after a freeze. */
   readonly goesOn?: string;
-  /** Who may answer it here. */
+  /** Describes who can approve. */
   readonly decides?: string;
-  /** A text with its commands as they have to be typed where the reader is. */
+  /** Adds the flags that the user needs to the commands in a text. */
   readonly asTyped: (text: string) => string;
 }
 
-/** One row: its name, and what stands behind it. A command is never broken. */
+/** A labeled row. Commands are never wrapped. */
 type Row = readonly [name: string, text: string, command?: 'command'];
 
-/** What is asked, and what to type, one command a row. */
+/** Renders an open approval request and the commands to approve or reject it. */
 export function questionTexts(report: RunReport, asking: Asking, width: number): string[] {
   const { question } = report;
   if (report.status !== 'awaiting' || !question) return [];
@@ -55,7 +53,7 @@ function rowsOf(report: RunReport, question: NonNullable<RunReport['question']>,
   return rows.filter((row) => row !== undefined);
 }
 
-/** What a freeze makes of the question; and once it is approved, what ends the waiting before. */
+/** Describes the freeze and, for an approved plan, the commands that end the wait. */
 function frozenRows(report: RunReport, frozen: NonNullable<RunReport['frozen']>, goesOn: string | undefined, typed: (command: string) => string): Row[] {
   const { question, run } = report;
   const then: Row[] = isOutlasted(report)

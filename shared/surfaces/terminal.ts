@@ -14,13 +14,13 @@ import { wrap } from './wrap.ts';
 
 export interface TerminalOptions extends Partial<Asking> {
   readonly colour: boolean;
-  /** Columns; longer lines are broken between words, values and commands never. */
+  /** The wrap width in columns. Values and commands are never split. */
   readonly width: number;
-  /** Columns that nothing but a value may pass: of a terminal. Elsewhere the first and the last line are one line each. */
+  /** The terminal's width, if the output is a TTY. Otherwise the first and last lines are not wrapped. */
   readonly columns?: number;
 }
 
-/** A run's report for a person at a terminal: one line a line, its changes below it, and the outcome last. */
+/** Renders a run report for the terminal: each line with its changes, then the outcome. */
 export function renderTerminal(
   report: RunReport,
   { colour, width, columns = Number.POSITIVE_INFINITY, asTyped = (text) => text, ...asking }: TerminalOptions,
@@ -69,11 +69,11 @@ function stopsHeading(report: RunReport): string {
   return isAskedAnew(report) ? 'Stopped instead of applying what nobody has seen' : 'Earlier in this run, stopped instead of applying what nobody had seen';
 }
 
-/** Whether the question that is open came of a stop: then what moved is news. */
+/** Whether the open approval request resulted from the latest stop. */
 const isAskedAnew = ({ status, stops, question }: RunReport): boolean =>
   status === 'awaiting' && question !== undefined && stops?.at(-1)?.replanned === question.digest;
 
-/** How it went, before the lines where they read otherwise: of what came to nothing, they say what would have been done. */
+/** States an unsuccessful outcome first, so that the planned changes below are not mistaken for applied ones. */
 function verdictTexts(report: RunReport, paint: Painter, columns: number): string[] {
   const { status, question, stops, done = [], lines } = report;
   if (isAskedAnew(report)) {
@@ -88,7 +88,7 @@ function verdictTexts(report: RunReport, paint: Painter, columns: number): strin
   return wrap(paint('bad', `${outcomeOf(report).title}.`), '', columns);
 }
 
-/** What people have to do, in the plan file's words, with what to type as it is typed. Lines are not broken: instructions hold commands. */
+/** Renders manual steps. Instructions are not wrapped, because they can contain commands. */
 function todoTexts(report: RunReport): string[] {
   return report.lines.flatMap(({ id, manual }) => {
     if (!manual) return [];
@@ -99,11 +99,11 @@ function todoTexts(report: RunReport): string[] {
   });
 }
 
-/** What is wrong with the run as a whole; what a line says is not said again. */
+/** Run-level problems that no line already reports. */
 const ownProblems = ({ problem, lines }: RunReport): readonly Problem[] =>
   problem ? everyProblem(problem).filter((one) => !lines.some((line) => isProblemOf(line, one))) : [];
 
-/** A plan takes no lease, so it does not say what is managed. */
+/** Plans and scans hold no lease, so they have no reliable resource count. */
 const managedText = ({ kind, managed }: RunReport): string => (kind === 'plan' || kind === 'drift' ? 'Run ' : `${count(managed, 'resource')} managed; run `);
 
 function lineText(line: LineReport, report: RunReport, widest: number, paint: Painter, width: number): string[] {
@@ -124,7 +124,7 @@ function lineText(line: LineReport, report: RunReport, widest: number, paint: Pa
   ];
 }
 
-/** What a person has to do, and what to type then, stands in a section of its own. */
+/** Pending manual steps have their own section, so their problem is not repeated. */
 const isSaidByHand = ({ manual, problem }: LineReport, report: RunReport): boolean =>
   problem?.code === 'MANUAL_STEP_PENDING' && manual !== undefined && asksForWord(report);
 
@@ -147,7 +147,7 @@ function changeTexts(line: LineReport): string[] {
     ]);
 }
 
-/** What a recovery goes by and does, line by line; what it leaves is named with the reason. */
+/** Describes a recovery: its source receipt, each line's result and anything skipped. */
 function recoveryTexts({ recovery }: RunReport): string[] {
   if (!recovery) return [];
   const { from, skipped, lines, head, dry } = recovery;

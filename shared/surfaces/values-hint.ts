@@ -26,7 +26,7 @@ export function valuesHint(report: RunReport, digest: string | undefined = repor
   return { text, commands: lines.slice(0, mostCommands).map(({ id }) => `\`lockkeeper tool-output ${report.run.slice(0, 12)} ${id}\``) };
 }
 
-/** The same as one sentence, for GitHub and Slack; an empty list where there is no hint. */
+/** Formats {@link valuesHint} as one sentence for GitHub and Slack. Empty if there is no hint. */
 export function valuesHintSentences(report: ShownReport): string[] {
   const hint = valuesHint(report);
   return hint ? [`${hint.text} ${spoken(hint.commands.join(', '), false, report.stack)}.`] : [];

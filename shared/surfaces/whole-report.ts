@@ -1,11 +1,11 @@
-/** The shape of a stored report: what everybody who shows one relies on. Fields that later versions add are let pass. */
+/** Validates the fields of a stored report that renderers rely on. Unknown fields from newer versions are allowed. */
 import { z } from 'zod';
 import { codes } from '../errors/codes.ts';
 import { LockkeeperError } from '../errors/error.ts';
 import type { RunKind, RunReport, RunStatus } from '../run/report.ts';
 import { driftWords, statusWords } from './words.ts';
 
-/** Every one of them: one that was missing here would be taken for damage. */
+/** Exhaustive by type, because a missing value would be reported as corruption. */
 const kinds: Readonly<Record<RunKind, true>> = { plan: true, apply: true, destroy: true, prune: true, recover: true, drift: true };
 const statuses: Readonly<Record<RunStatus, true>> = {
   complete: true,
@@ -27,7 +27,7 @@ const texts = z.array(text);
 const moment = text.refine((value) => !Number.isNaN(Date.parse(value)));
 const scalar = z.union([text, z.number(), z.boolean()]);
 
-/** Its hint is looked up by its code, where it has none. */
+/** A problem without a hint needs a known code, which supplies the default hint. */
 const problem = z
   .looseObject({
     code: text,
@@ -140,11 +140,7 @@ const report = z.looseObject({
   managed: z.number(),
 });
 
-/**
- * A report as it was stored, where it can be shown.
- *
- * @param what the report, for a person. @throws LockkeeperError RECEIPT_CORRUPT, with the place of what is damaged.
- */
+/** @param what names the report in the error message. @throws LockkeeperError RECEIPT_CORRUPT with the path of the invalid field. */
 export function wholeReport<R extends RunReport>(stored: R, what: string): R {
   const read = report.safeParse(stored);
   if (read.success) return stored;

@@ -8,11 +8,10 @@ export interface StatusWords {
   readonly glyph: string;
   readonly symbol: '+' | '~' | '=' | '?' | '-' | '!';
   readonly word: string;
-  /** What a reader has to do with it: bad needs a person, open comes by itself, done and same need nothing. */
+  /** `bad`: needs attention. `open`: unfinished. `done`: a change. `same`: no change. */
   readonly tone: 'bad' | 'open' | 'done' | 'same';
 }
 
-/** Every status of a line, for comment, check run and terminal alike. */
 export const statusWords: Readonly<Record<LineStatus, StatusWords>> = {
   create: { glyph: '➕', symbol: '+', word: 'create', tone: 'done' },
   update: { glyph: '✏️', symbol: '~', word: 'update', tone: 'done' },
@@ -34,21 +33,14 @@ export const statusWords: Readonly<Record<LineStatus, StatusWords>> = {
   destroy_failed: { glyph: '❌', symbol: '!', word: 'removal failed', tone: 'bad' },
 };
 
-/** Whether a removal took anything of the line away, rather than only letting go of it. */
+/** Whether a removal deleted any of the line's resources, rather than only forgetting them. */
 export const isTaken = ({ status, notes }: LineReport): boolean => status === 'destroyed' && notes?.['destroyed'] !== undefined;
 
-/** What a plan says that a line would do. */
 const would: ReadonlySet<LineStatus> = new Set(['create', 'update', 'delete', 'adopt', 'run', 'todo']);
 
-/** Statuses of a run that is over without having done what it planned. */
 const cameToNothing: ReadonlySet<RunStatus> = new Set(['failed', 'rejected', 'expired', 'cancelled', 'superseded', 'stale', 'fenced-out']);
 
-/**
- * How a line is shown. One that was let go of, with nothing of it deleted, is not said to be removed; one that an earlier round of the run wrote
- * is not said to be unchanged; and what a run that is over only planned is not said to be done.
- *
- * @param run the line's.
- */
+/** A line's display status. Distinguishes forgotten from removed, applied in an earlier round from unchanged, and planned but never applied from applied. */
 export function wordsOf(line: LineReport, run?: Pick<RunReport, 'kind' | 'status' | 'restores'>): StatusWords {
   const words = statusWords[line.status];
   if (line.status === 'destroyed' && line.notes?.['restored'] !== undefined) return { ...statusWords.rolled_back, symbol: '~', word: 'restored' };
@@ -60,7 +52,6 @@ export function wordsOf(line: LineReport, run?: Pick<RunReport, 'kind' | 'status
   return words;
 }
 
-/** Whether a line would delete a resource and make it anew. */
 export const isReplaced = ({ changes }: Pick<LineReport, 'changes'>): boolean => changes.some(({ replaces }) => replaces === true);
 
 /** Terraform's symbols for the two orders of a replacement. */
@@ -75,17 +66,15 @@ export function byRelevance(fields: readonly ShownField[]): ShownField[] {
   return fields.toSorted((one, other) => rank(one) - rank(other));
 }
 
-/** What is done to one resource. */
 export const changeWord = ({ kind, adopts, as }: Pick<ShownChange, 'kind' | 'adopts' | 'as'>): string => (adopts ? 'adopt' : as ? stateWords[as] : kind);
 
-/** What becomes of a resource in the state of a stack's tool: nothing of the resource itself. */
+/** Operations that change only a tool's state, not the resource. */
 export const stateWords: Readonly<Record<NonNullable<ShownChange['as']>, string>> = {
   import: 'import',
   forget: 'forget, and leave in place,',
   move: 'move',
 };
 
-/** What each kind of drift means, in the words of the reader. */
 export const driftWords: Readonly<Record<DriftKind, string>> = {
   unmanaged: 'not managed here',
   changed: 'edited outside',
@@ -93,16 +82,15 @@ export const driftWords: Readonly<Record<DriftKind, string>> = {
   orphan: 'no line wants it any more',
 };
 
-/** The message of a drift item that names its resource says all of it, but the line, without its full stop; undefined: there is more to say. */
+/** Returns the message without its final period if it already names the resource. Otherwise returns undefined. */
 export function wholeMessage({ resource, message }: DriftItem): string | undefined {
   return message.includes(resource.label ?? resource.key) ? message.replace(/\.$/, '') : undefined;
 }
 
-/** A message with its full stop. */
+/** Adds a period unless the message already ends with punctuation. */
 export const sentence = (message: string): string => (/[.!?…:]$/.test(message) ? message : `${message}.`);
 
 /** `2 lines`, `1 line`. */
 export const count = (n: number, one: string, many = `${one}s`): string => `${n} ${n === 1 ? one : many}`;
 
-/** What to type to take away what a run created. */
 export const undoOf = ({ run }: Pick<RunReport, 'run'>): string => `lockkeeper undo ${run.slice(0, 12)}`;

@@ -1,10 +1,9 @@
-/** What a colour takes in a text, and not on the screen. */
 const colours = new RegExp(`${String.fromCharCode(27)}\\[[0-9;]*m`, 'g');
 
-/** Columns of a text without its colours. */
+/** Text width, excluding color codes. */
 const columnsOf = (text: string): number => text.replace(colours, '').length;
 
-/** What is never broken: a word, and a command between backticks, which is typed as it stands. */
+/** Splits text into words, keeping each command in backticks together. */
 function unbroken(text: string): string[] {
   const parts: string[] = [];
   let open: string[] = [];
@@ -15,7 +14,7 @@ function unbroken(text: string): string[] {
     parts.push(open.join(' '));
     open = [];
   }
-  // A backtick that nothing closes begins no command.
+  // Words after an unmatched backtick are ordinary words.
   return [...parts, ...open];
 }
 
@@ -36,11 +35,11 @@ export function wrap(text: string, hang: string, width: number, start = ''): str
   return [...rows, row];
 }
 
-/** Rows of a text as they fit on a screen: each hangs below itself by two columns more than it is set in. */
+/** Wraps each line to `width`, indenting continuation rows by two more columns. */
 export function fitted(text: string, width = Number.POSITIVE_INFINITY): string {
   const row = (one: string): string => {
     const indent = /^ */.exec(one)?.[0] ?? '';
-    // A command that stands alone is copied as it is.
+    // Keep a standalone command on one row so that it can be copied.
     return columnsOf(one) <= width || one.startsWith(`${indent}lockkeeper `) ? one : wrap(one.slice(indent.length), `${indent}  `, width, indent).join('\n');
   };
   return text.split('\n').map(row).join('\n');

@@ -11,17 +11,12 @@ import { rescanTick } from './rescan-tick.ts';
 import { joinRun, startTicked } from './start-ticked.ts';
 import { whoTicked } from './who-may-tick.ts';
 
-/** How long a tick stands for what it was: its run must have begun to write by then, ms. */
+/** A request expires unless its run starts applying within this time. */
 export const tickLasts = 3_600_000;
-/** How long a host that does not answer keeps a tick waiting, ms: nobody is judged without being looked up. */
+/** How long to retry while GitHub is unavailable. A request is never authorized without a lookup. */
 const unansweredFor = 600_000;
 
-/**
- * Judges a tick: whose it is, whether the row still shows what was ticked, and whether they may, all looked up now. What it comes to is a run,
- * an answer to one that asks, or a word to whoever ticked.
- *
- *     run ─▶ whose it is ─▶ tick: working          a death in between: found again by the run, which names the tick
- */
+/** Authorizes a new request, then starts a run, approves a waiting run or refuses. A retry after a crash finds the run that this request already started. */
 export async function answerTick(world: ControlWorld, tick: Tick, sk: string): Promise<void> {
   // mutation-point: dashboard.join-run
   if (await joinRun(world, tick, sk)) return;
@@ -46,7 +41,7 @@ async function judgeAndStart(world: ControlWorld, tick: Tick, sk: string): Promi
   return undefined;
 }
 
-/** @throws what the host throws, until that has been long: then the box is cleared, and a fresh tick is asked for. */
+/** Rethrows transient errors so that the message is retried. After the deadline, a GitHub failure refuses the request instead. */
 async function orUnanswered(world: ControlWorld, tick: Tick, judge: () => Promise<Problem | undefined>): Promise<Problem | undefined> {
   try {
     return await judge();
@@ -58,10 +53,9 @@ async function orUnanswered(world: ControlWorld, tick: Tick, judge: () => Promis
   }
 }
 
-/** The table's or our own failure, and not the host's. */
 const isOurs = ({ code }: Problem): boolean => code === 'INTERNAL' || code === 'STORE_UNREACHABLE';
 
-/** The repository as the host tells it now: it may have another name, and another default branch. */
+/** Fetches the repository again, because its name or default branch may have changed. */
 async function repositoryOf(world: ControlWorld, id: string): Promise<Repository | undefined> {
   const known = issueItemOf(await world.table.get(issueKey(id)))?.repository;
   const found = known && (await world.codeHost.repository(known));

@@ -8,8 +8,8 @@ import { readTickers } from './tickers.ts';
 import { whyNotTick } from './who-may-tick.ts';
 
 /**
- * The guard of what nobody is asked about and a tick is bound to: that its time has not run out while the run waited, that nothing is frozen, and
- * that whoever ticked still may, looked up again. False: the run has ended.
+ * The final check for a dashboard run that needs no approval: the request has not expired, there is no freeze, and a requester is still
+ * authorized. Otherwise ends the run and returns false.
  */
 export async function honourTicked(world: ControlWorld, run: Run, policy: Policy): Promise<boolean> {
   const found = await refusal(world, run, policy);

@@ -17,22 +17,20 @@ import { rowKey } from '../table/keys.ts';
 import type { RowBox } from './ticked.ts';
 import { whyNotTick } from './who-may-tick.ts';
 
-/** A tick of a row's box. */
+/** An apply or repair request. */
 export type RowTick = Tick & { readonly box: RowBox };
 
-/** What a tick asks for and may have. */
 export interface TickAllowed {
-  /** What its run is to be, but for the tick itself. */
+  /** The run to create. */
   readonly run: Omit<NewRun, 'options'>;
-  /** The run that asks about exactly this: the tick answers it, and starts none. */
+  /** A run that awaits approval for the same changes. The request approves it instead of starting another. */
   readonly asking?: Run;
 }
 
 /**
- * Whether a tick may have what it asks for: the row shows exactly that now, nobody is at work on it, nothing is frozen, and the person may. The
- * row is what says what was shown: of the marker only what stands in the row as well is believed.
- *
- * @throws what the host throws; mistakes of plan file and policy.
+ * Checks that the checkbox is current, no run is in progress, there is no freeze and the user is authorized. Markers can be edited, so only
+ * data that matches the stored row is trusted.
+ * @throws code host, plan file and policy errors.
  */
 export async function judgeTick(world: ControlWorld, tick: RowTick, repository: Repository, login: string): Promise<TickAllowed | Problem> {
   const found = await world.table.get(rowKey(repository.id, tick.plan, tick.environment, tick.line));
@@ -55,7 +53,6 @@ export async function judgeTick(world: ControlWorld, tick: RowTick, repository: 
   return { run, ...asking };
 }
 
-/** Why the box is not one of the row as it is now. */
 function whyOld({ box, digest, run }: RowTick, row: Row | undefined): Problem | undefined {
   const now = box === 'apply' ? row?.pending : row?.drift;
   if (now?.digest === digest && now.run === run) return undefined;
@@ -69,7 +66,7 @@ const atWork = ({ id, phase }: Run): Problem => ({
   hint: 'Look at the row when it has ended, and tick its box then.',
 });
 
-/** At the tip of the default branch as it is now: what the row shows may come from an older commit, and is held against what this one wants. */
+/** Targets the current tip of the default branch. The row may be from an older commit, so the new plan is later compared with it. */
 async function runOf(world: ControlWorld, { plan, environment }: RowTick, repository: Repository): Promise<Omit<NewRun, 'options'> | Problem> {
   const branch = repository.defaultBranch;
   const commit = await world.codeHost.branchTip(repository, branch);
@@ -78,14 +75,14 @@ async function runOf(world: ControlWorld, { plan, environment }: RowTick, reposi
   return { intent: 'follow', repository, plan: { name: plan, path }, environment, scope: mainScope, commit, branch };
 }
 
-/** The protected environments of the lines that were ticked, as policy and plan are now. */
+/** The protected environments that the requested lines change, under the current plan and policy. */
 async function protectedOf(world: ControlWorld, { digest }: RowTick, run: Omit<NewRun, 'options'>): Promise<string[]> {
   const ticked = (await findEffects(world.objects, digest)).map(({ id }) => id);
   const loaded = await loadPlan(world, run);
   return protectedBy(world, run, { ...loaded, lines: withNeeds(loaded.lines, ticked) });
 }
 
-/** Whether a run asks people about exactly what was ticked. */
+/** Whether the run awaits approval for exactly the requested changes. */
 async function asksAbout(world: ControlWorld, { phase, question }: Run, digest: string): Promise<boolean> {
   if (phase !== 'awaiting' || !question) return false;
   const { document } = await findPlanDocument(world.objects, question.digest);

@@ -8,18 +8,13 @@ import type { Run, RunLine } from '../run/items.ts';
 import type { ControlWorld } from '../run/world.ts';
 import type { Ticked } from './ticked.ts';
 
-/** What a fresh plan says of what was ticked. `left`: that nothing of it, or not all of it, is left to do. */
+/** `moved`: the plan has changes that were not requested. `left`: some or all requested changes are no longer needed. */
 export type TickedStands = { readonly moved: Problem } | { readonly left?: Problem };
 
-/** Refusals that say that what was ticked is another thing by now. */
+/** Line errors that mean the live state changed after the checkbox was shown. */
 const moves: ReadonlySet<string> = new Set(['ADOPT_REQUIRED', 'OWNED_BY_OTHER_SCOPE', 'DRIFT_CHANGED']);
 
-/**
- * Whether all that a run would do is among what was ticked. It is planned anew, and read from what is real, so that this says whether the tick
- * still means what it showed; each line asks once more, right before its first write (P7).
- *
- * @throws LockkeeperError PLAN_CORRUPT.
- */
+/** Checks that a fresh plan contains only requested changes. Each line checks again just before its first write (P7). @throws LockkeeperError PLAN_CORRUPT. */
 export async function judgeTicked(world: Pick<ControlWorld, 'objects'>, ticked: Ticked, { lines }: Pick<PlanDocument, 'lines'>): Promise<TickedStands> {
   const fresh = writingOf(lines);
   if (fresh.length === 0) return { left: { code: 'DRIFT_GONE', message: goneText } };
@@ -32,9 +27,9 @@ export async function judgeTicked(world: Pick<ControlWorld, 'objects'>, ticked: 
 
 const goneText = 'What was ticked had gone away before anything was written: there was nothing to do.';
 
-/** Resources of a line that were ticked and that the run leaves, as whoever ticked may know them. */
+/** Names a line's requested resources that the fresh plan does not change. */
 function leftOf(id: string, approved: readonly Effect[], fresh: LineEffects[number]['effects']): string[] {
-  // What waits for another line's output is named otherwise once that is known: then the number tells.
+  // Compare counts first, because an address changes once its outputs are resolved.
   if (approved.length === fresh.length) return [];
   const now = new Set(fresh.map(({ address }) => address));
   return approved.filter(({ address, waitsFor }) => !now.has(address) && waitsFor.length === 0).map(({ address }) => `${keyOf(address)} (line ${id})`);
@@ -47,7 +42,7 @@ function leftOut(left: readonly string[], all: number): Problem {
   return { code: 'DRIFT_GONE', message };
 }
 
-/** Why a refused line is no failure: what was ticked of it is what is refused now. Undefined: it is one. */
+/** Returns TICK_STALE if lines were blocked only because the live state changed. Undefined for other failures. */
 export function refusedSince({ options: { ticked } }: Pick<Run, 'options'>, lines: readonly RunLine[]): Problem | undefined {
   if (ticked === undefined) return undefined;
   const stopped = lines.flatMap(({ spec, result }) => (result?.status === 'blocked' || result?.status === 'error' ? [{ id: spec.id, result }] : []));
@@ -62,7 +57,7 @@ function stale({ digest, box }: Ticked, lines: readonly { readonly id: string }[
   return { code: 'TICK_STALE', message };
 }
 
-/** As a line asks before it writes; but what waits for another line's output is approved as exactly that. */
+/** Like `areEffectsApproved`, but also accepts an identical effect with unresolved outputs. */
 function isAmong(fresh: LineEffects[number]['effects'], approved: readonly Effect[]): boolean {
   const left = [...approved];
   return fresh.every((effect) => {

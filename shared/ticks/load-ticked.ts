@@ -7,16 +7,12 @@ import type { Run } from '../run/items.ts';
 import { type LoadedPlan, loadOrEnd } from '../run/load-plan.ts';
 import type { ControlWorld } from '../run/world.ts';
 
-/** A plan cut down to what was ticked, with what that is by line. */
 export interface TickedPlan {
   readonly loaded: LoadedPlan;
   readonly effects: LineEffects;
 }
 
-/**
- * The plan file of a run that a tick started: the lines of which something was ticked, and those whose outputs these need. The others are not
- * even looked at. Undefined: what was ticked, or the plan, cannot be read, and the run has ended.
- */
+/** Loads only the requested lines and their dependencies. If the plan or stored effects are unreadable, ends the run and returns undefined. */
 export async function loadTicked(world: ControlWorld, run: Run): Promise<TickedPlan | undefined> {
   const loaded = await loadOrEnd(world, run);
   if (!loaded) return undefined;
@@ -39,5 +35,5 @@ export async function loadTicked(world: ControlWorld, run: Run): Promise<TickedP
   }
 }
 
-/** What was ticked of each line, for its job: of one that is only looked at, nothing. */
+/** Lines included only as dependencies have no entry. */
 export const tickedByLine = (effects: LineEffects): ReadonlyMap<string, readonly Effect[]> => new Map(effects.map((line) => [line.id, line.effects]));

@@ -10,8 +10,8 @@ import { lookAgain } from './look-again.ts';
 import { readTickers } from './tickers.ts';
 
 /**
- * What becomes of a tick whose run asks, or has ended. Its person is told of what did not come out as it was ticked; where it did, the row says
- * so. What the row shows is looked at anew where the run found it to be something else.
+ * Finishes a request once its run awaits approval or ends. Stores a message for the requester if there was a problem, and rescans the row if
+ * the run did not succeed.
  */
 export async function lookAfter(world: ControlWorld, tick: Tick): Promise<void> {
   const run = tick.started === undefined ? undefined : await readRun(world.table, tick.started);
@@ -25,7 +25,7 @@ export async function lookAfter(world: ControlWorld, tick: Tick): Promise<void> 
   await moveTick(world, tick, { state, started: run.id, ...(problem ? { say: sayOf(world, tick, problem) } : {}) });
 }
 
-/** What whoever ticked is told: why the run ended as it did, or else why the first of its lines that failed did, in the order of the plan. */
+/** The problem to report: the run's own, or that of its first failed line. */
 async function problemOfRun({ table }: Pick<ControlWorld, 'table'>, run: Run): Promise<Problem | undefined> {
   const { id, outcome, problem, warnings = [] } = run;
   if (outcome === 'complete') return warnings.find(({ code }) => code === 'DRIFT_GONE');
@@ -37,7 +37,7 @@ async function problemOfRun({ table }: Pick<ControlWorld, 'table'>, run: Run): P
   return { code: 'INTERNAL', message: `Run ${id.slice(0, 12)} ended ${outcome ?? 'nowhere'}.`, hint: more };
 }
 
-/** Wakes each tick of a run that asks or has ended, whether it started the run or answered it: repeated it says the same. */
+/** Queues every dashboard request that started or approved the run. Idempotent. */
 export async function wakeTickers(world: Pick<ControlWorld, 'table' | 'queues'>, run: Pick<Run, 'id' | 'repository' | 'options' | 'board'>): Promise<void> {
   if (run.options.ticked === undefined && !run.board) return;
   for (const { tick } of await readTickers(world.table, run)) await world.queues.control({ format: 5, look: 'dashboard', tick, group: run.repository.id });

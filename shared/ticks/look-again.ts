@@ -3,10 +3,7 @@ import type { Run } from '../run/items.ts';
 import type { ControlWorld } from '../run/world.ts';
 import { startScan } from '../scans/start-scan.ts';
 
-/**
- * Has a row looked at anew, because what its box stood for is not what a run found: once for each run. At the tip as it is now, or, where the
- * host says nothing, at the run's own commit.
- */
+/** Starts at most one scan per run to refresh its row. Uses the default branch's tip, or the run's commit if GitHub is unavailable. */
 export async function lookAgain(world: ControlWorld, { id, repository, plan, environment, commit, options }: Run): Promise<void> {
   const person = options.ticked?.by;
   const scan = { by: 'person', slot: id, ...(person === undefined ? {} : { person }) } as const;

@@ -9,10 +9,7 @@ import type { ControlWorld } from '../run/world.ts';
 import { judgeHead } from '../run/world-judgement.ts';
 import { loadTicked, tickedByLine } from './load-ticked.ts';
 
-/**
- * A run that a tick started is planned first, whether or not its environment is protected: what the tick showed is its approval, or one of
- * them, and it goes on only where what it would do is among that.
- */
+/** Prepares a run started from the dashboard. It is planned first even in unprotected environments, because it may apply only the requested changes. */
 export async function prepareTicked(world: ControlWorld, run: Run): Promise<void> {
   const ticked = await loadTicked(world, run);
   if (!ticked) return;

@@ -8,7 +8,7 @@ import type { ControlWorld } from '../run/world.ts';
 import { type NewScan, startScan } from '../scans/start-scan.ts';
 import { whyNotPush } from './who-may-tick.ts';
 
-/** A person wants everything looked at: one scan for each row (R2.3), and for what policy releases from the default branch and has no row yet. It writes nothing real. */
+/** Handles the rescan checkbox: scans every row, and every default-branch environment that has no row yet. */
 export async function rescanTick(world: ControlWorld, tick: Tick, sk: string, repository: Repository, login: string): Promise<Problem | undefined> {
   const refused = await whyNotPush(world, repository, login);
   if (refused) return refused;

@@ -6,28 +6,28 @@ import { readRun } from '../run/run-store.ts';
 import type { JobWorld } from '../run/world.ts';
 import { readTickers } from './tickers.ts';
 
-/** More of the same tick than anybody makes before the row shows something else. */
+/** A safety limit on runs for the same checkbox and digest. */
 const mostAttempts = 100;
 
-/** What starts a run of a box: everything that the box stands for, and how many runs of exactly that are over. */
+/** The idempotency key of a checkbox's nth run. */
 const startOf = ({ repository, box, plan, environment, line, digest, run }: Tick, attempt: number): string =>
   `tick#${createHash('sha256')
     .update(JSON.stringify([repository, box, plan, environment, digest, run, attempt, ...(line === undefined ? [] : [line])]))
     .digest('hex')}`;
 
-/** Where a box's run is, or is to be. */
+/** Identifies a checkbox's existing or next run. */
 export interface BoxRun {
   readonly start: string;
   readonly id: string;
-  /** It is at work, or asks. */
+  /** The run, if it exists and is unfinished. */
   readonly open?: Run;
-  /** The run that this tick has started or joined already. */
+  /** The run id, if this request already started or joined the run. */
   readonly mine?: string;
 }
 
 /**
- * The run of a box: the one that is not over, whoever ticked, so that two people start one; else the next one. The run of a tick that was told
- * of before is that tick's for good, over or not.
+ * Finds the checkbox's unfinished run, so that concurrent requesters share it, or else the next free run id. A redelivered request gets its
+ * original run, even if finished.
  */
 export async function runOfBox(world: Pick<JobWorld, 'table'>, tick: Tick, sk: string): Promise<BoxRun> {
   for (let attempt = 0; attempt < mostAttempts; attempt += 1) {

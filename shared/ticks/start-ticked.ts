@@ -12,9 +12,7 @@ import { runOfBox } from './run-of-box.ts';
 import type { Ticked } from './ticked.ts';
 import { noteTicker } from './tickers.ts';
 
-/**
- * Goes on with the run that this very tick has started or answered, where a death cut off what follows. False: there is none.
- */
+/** Resumes a request that had started or approved a run before a crash. Returns false if there is no such run. */
 export async function joinRun(world: ControlWorld, tick: Tick, sk: string): Promise<boolean> {
   const { box, by } = tick;
   if (box === 'rescan' || !by) return false;
@@ -25,7 +23,7 @@ export async function joinRun(world: ControlWorld, tick: Tick, sk: string): Prom
   return true;
 }
 
-/** A tick that may have what it asks for: it answers the run that asks about just that, joins the one that is on its way, or starts one. */
+/** Carries out an authorized request: approves a run waiting on the same changes, joins the checkbox's unfinished run, or starts a new one. */
 export async function startTicked(
   world: ControlWorld,
   tick: RowTick,
@@ -44,21 +42,14 @@ export async function startTicked(
   await joined(world, tick, sk, id, by);
 }
 
-/**
- * One more person's tick of a run. Where that asks, the tick is one answer among several: its box is free for the next person's, and the run's
- * own step makes a decision of it.
- */
+/** Adds the requester to a run. If the run needs approval, its next step records the request as this user's approval. */
 async function joined(world: ControlWorld, tick: RowTick, sk: string, run: string, login: string): Promise<void> {
   await noteTicker(world, run, { login, at: tick.at, tick: sk });
   await moveTick(world, tick, { state: 'working', started: run });
   await queueStep(world, { id: run, repository: { id: tick.repository } as Run['repository'] });
 }
 
-/**
- * The run that asks is another's; whoever ticked is told all the same where nothing comes of it.
- *
- *     tick: which run ─▶ its answer ─▶ tick: done      a death in between: the run may be over by the next look, and the row show something else
- */
+/** Approves a run that was started elsewhere. The run id is stored on the request first, because after a crash the row may no longer point to that run. */
 async function answered(world: ControlWorld, tick: RowTick, sk: string, run: Run, login: string): Promise<void> {
   await noteTicker(world, run.id, { login, at: tick.at, tick: sk });
   const named = tick.started === run.id ? tick : await moveTick(world, tick, { state: 'asked', started: run.id });
@@ -67,7 +58,7 @@ async function answered(world: ControlWorld, tick: RowTick, sk: string, run: Run
   await moveTick(world, named, { state: 'done', started: run.id });
 }
 
-/** Whether a tick is an answer that stands already: then nothing is left but to say so, and to wake the run. */
+/** If the request's decision is already stored, wakes the run, finishes the request and returns true. */
 async function hasAnswered(world: ControlWorld, tick: Tick, login: string): Promise<boolean> {
   const run = tick.started === undefined ? undefined : await readRun(world.table, tick.started);
   if (!run?.question) return false;

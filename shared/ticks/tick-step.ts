@@ -4,11 +4,7 @@ import { dashboardPartition } from '../table/keys.ts';
 import { answerTick } from './answer-tick.ts';
 import { lookAfter } from './look-after.ts';
 
-/**
- * What is due of one tick: nobody has judged it yet, or the run that it started has ended. Repeated it changes nothing.
- *
- * @param sk of the tick's item.
- */
+/** Processes a new request, or updates one from its run's state. Idempotent. @param sk the request item's sort key. */
 export async function tickStep(world: ControlWorld, repository: string, sk: string): Promise<void> {
   const item = await world.table.get({ pk: dashboardPartition(repository), sk });
   if (!item) return world.log.warn('a message names a tick that is not recorded', { repository, tick: sk });

@@ -8,22 +8,22 @@ import { absent } from '../table/condition.ts';
 import { runPartition, tickerKey, tickerPrefix } from '../table/keys.ts';
 import { write } from '../table/write.ts';
 
-/** One person whose tick started a run, or is a decision on it: the item `RUN#<id>` / `TICKED#<login>`, the first of their ticks. */
+/** A user who started or approved a run from the dashboard, stored at `RUN#<id>` / `TICKED#<login>`. */
 export interface Ticker {
   readonly login: string;
-  /** When they ticked, ISO 8601. */
+  /** Time of the user's first request, ISO 8601. */
   readonly at: string;
-  /** The sort key of the tick's item: whoever ends the run looks after it. */
+  /** Sort key of the request item, which is updated when the run ends. */
   readonly tick: string;
 }
 
-/** Notes whose tick a run is of, once. */
+/** Keeps only each user's first request. */
 export async function noteTicker(world: Pick<JobWorld, 'table' | 'ids' | 'clock'>, run: string, ticker: Ticker): Promise<void> {
   const ttl = Math.floor(world.clock.now() / 1000) + runLifetime;
   await write(world, tickerKey(run, ticker.login.toLowerCase()), { put: { ...ticker, ttl } }, absent);
 }
 
-/** Whose ticks a run is of, the first one first. Whose tick started it the run says itself: a death may have cut off the note of it. */
+/** A run's requesters, oldest first. The initiator comes from the run item, because a crash may have prevented their own record. */
 export async function readTickers(table: Table, { id, options: { ticked } }: Pick<Run, 'id' | 'options'>): Promise<Ticker[]> {
   const items = await table.query(runPartition(id), tickerPrefix);
   const noted = items.map(({ login, at, tick }): Ticker => ({ login: String(login), at: String(at), tick: String(tick) }));
@@ -33,11 +33,8 @@ export async function readTickers(table: Table, { id, options: { ticked } }: Pic
 }
 
 /**
- * Each tick as an answer to the question that its run puts: a question has its digest only once the run is planned, and people ticked before.
- *
- *     question ─▶ ticks noted so far ─▶ decisions          whoever ticks later notes it, and then looks for the question
- *
- * Repeated it says the same, and brings nothing back that was taken back.
+ * Records each dashboard request as an approval, which is possible only once the run has a plan digest. Idempotent, and does not restore
+ * withdrawn approvals.
  */
 export async function decideAsTicked(
   world: Pick<JobWorld, 'table' | 'ids'>,

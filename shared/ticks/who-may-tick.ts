@@ -7,20 +7,17 @@ import type { Permission, Repository } from '../ports/code-host.ts';
 
 const mayPush: ReadonlySet<Permission> = new Set(['write', 'maintain', 'admin']);
 
-/** What somebody ticked, as far as it says who may. */
 export interface TickedPlace {
   readonly repository: Repository;
   readonly environment: string;
   readonly commit: string;
-  /** The protected environments that it would write. */
+  /** The protected environments that the request would change. */
   readonly protects: readonly string[];
 }
 
 /**
- * Why somebody may not tick this now, looked up at this moment; undefined: they may. In a protected environment a tick is an answer, and is
- * judged as one; elsewhere whoever may push may, and it has to be a person.
- *
- * @throws what the host throws: whom nobody could look up has ticked nothing.
+ * Returns a problem if the user may not make this request. Protected environments require an approver; others require write access.
+ * @throws code host errors, so that a failed lookup never authorizes a request.
  */
 export async function whyNotTick(world: PeopleWorld, policy: Policy, place: TickedPlace, login: string): Promise<Problem | undefined> {
   const person = { name: login, through: 'tick' } as const;
@@ -31,7 +28,7 @@ export async function whyNotTick(world: PeopleWorld, policy: Policy, place: Tick
   return whyNotPush(world, place.repository, login);
 }
 
-/** The same of what writes nothing real. */
+/** Returns a problem unless the login is a personal account with write access. */
 export async function whyNotPush({ codeHost }: Pick<PeopleWorld, 'codeHost'>, repository: Repository, login: string): Promise<Problem | undefined> {
   if (!(await codeHost.isPerson(repository, login))) return notAPerson(login);
   if (mayPush.has(await codeHost.permission(repository, login))) return undefined;
@@ -44,7 +41,6 @@ export const notAPerson = (login: string): Problem => ({
   hint: 'A person has to tick it: an app’s tick starts nothing.',
 });
 
-/** Whose tick it is, as the host's history tells; or why it is nobody's. */
 export function whoTicked({ by }: Pick<Tick, 'by'>): { readonly login: string } | Problem {
   if (!by) return { code: 'TICK_UNVERIFIED', message: 'GitHub does not say whose tick it is.' };
   return by.type === 'User' ? { login: by.login } : notAPerson(by.login);

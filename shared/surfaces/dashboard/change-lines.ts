@@ -5,7 +5,7 @@ import { sideMarkup } from '../side.ts';
 import { byRelevance, changeWord, forcesText, replaceSymbol, utc } from '../words.ts';
 import { driftedWords, runName } from './row-words.ts';
 
-/** A delete or replacement, with every path it is for: these lines are shown all or none. */
+/** Renders a deletion or replacement. A row shows either all of these or none. */
 export const destructiveLine = (one: PendingChange): string =>
   `* ⚠️ **${one.change.replaces ? 'REPLACE' : 'DELETE'}** ${code(one.change.label)}, line ${code(one.line)}${one.change.replaces ? ` (${replaceSymbol(one.change)}): ${fields(one).join(', ')}` : ''}\n`;
 
@@ -16,7 +16,6 @@ export const changeLine = (one: PendingChange): string => {
   return `- ${changeWord(one.change)} ${code(one.change.label)}, line ${code(one.line)}${also}${listed.length === 0 ? '' : `: ${listed.join(', ')}`}\n`;
 };
 
-/** At most ten attributes of a resource: a reader wants to know what it is about. */
 const most = 10;
 const capped = (texts: readonly string[]): string[] => (texts.length <= most ? [...texts] : [...texts.slice(0, most), `and ${texts.length - most} more`]);
 
@@ -28,7 +27,7 @@ const fields = ({ change }: PendingChange): string[] =>
     ),
   );
 
-/** A value in clear only where it is a literal of the plan; anything else by where it comes from. */
+/** Shows literal values, and a placeholder for all others. */
 function side(one: Side, other: Side): string {
   return sideMarkup(one, other, { code, mark: (text) => `*${prose(text, 80)}*`, longest: 40 });
 }
@@ -50,8 +49,8 @@ export function driftLine({ line, label, kind, fields: paths, firstSeen, lastCle
 const value = (text: string | undefined): string => (text === undefined ? '*(not shown)*' : code(text, 40));
 
 /**
- * The changes of a row as lines. `destructive` is all of them or, where the row itself had no room for them all, what is said instead: they stand
- * first in it, so that nothing else is listed then.
+ * Renders a row's pending changes. Destructive changes are stored first, so a truncated list with nothing else may be missing some. It is then
+ * replaced by a warning.
  */
 export const pendingLines = ({ pending }: Row): { readonly destructive: string; readonly others: readonly string[] } => {
   const changes = pending?.changes ?? [];
@@ -60,5 +59,4 @@ export const pendingLines = ({ pending }: Row): { readonly destructive: string; 
   return { destructive: isCut ? unlisted : taken.map(destructiveLine).join(''), others: changes.filter((one) => !destroys(one)).map(changeLine) };
 };
 
-/** Instead of lines that found no room. */
 export const unlisted = '* ⚠️ What would be deleted or replaced found no room here.\n';

@@ -1,4 +1,4 @@
-/** The body of the dashboard issue, as a pure function of what is known: no clock, no relative time, the same facts the same bytes. */
+/** Renders the dashboard issue. The output is deterministic, with no relative times, so unchanged data causes no update. */
 
 import { rootMarker } from '../../dashboard/marker.ts';
 import { type Row, type RowState, stateOf } from '../../dashboard/row.ts';
@@ -18,7 +18,7 @@ import { takesAway, tally } from './tally.ts';
 /** GitHub refuses a body over 65,536 characters. */
 export const longestBody = 60_000;
 
-/** Who gets room first: what can be acted on before what is only told. */
+/** Lower ranks get space first, so actionable content is omitted last. */
 const rank = {
   head: 0,
   row: { deploying: 1, pending: 2, 'preview-failed': 3, drift: 3, unknown: 4, 'in-sync': 5 },
@@ -45,10 +45,7 @@ const sections: readonly { readonly state: RowState; readonly title: string; rea
   { state: 'in-sync', title: 'In sync' },
 ];
 
-/**
- * Room is given by rank: names and boxes of rows before what would be deleted, that before the other changes. What is left out is said.
- * Boxes survive every shortening of their row; a row that finds no room is counted.
- */
+/** Fits the body into `longest` characters: row names and checkboxes first, then destructive changes, then other changes. Every omission is noted. */
 export function renderDashboard(facts: DashboardFacts, longest = longestBody): string {
   const rows = facts.rows.toSorted(byName);
   const byState = Object.groupBy(rows, stateOf);
@@ -70,10 +67,10 @@ export function renderDashboard(facts: DashboardFacts, longest = longestBody): s
   return `${text.trimEnd()}\n\n> [!NOTE]\n> ${count(hidden, 'row')} found no room here: fewer stand below a heading than it counts. ${code(`lockkeeper plan --env <environment>${inStack(facts.at)}`)} and ${code(`lockkeeper drift --env <environment>${inStack(facts.at)}`)} show what is pending and what drifted in one of them.`;
 }
 
-/** Room for the sentences about rows without room. */
+/** Space reserved for the notes about omitted rows. */
 const leftOutRoom = 900;
 
-/** A heading none of whose rows found room says so: it stands over nothing otherwise. No name or value can make such a line. */
+/** Adds a note under a heading whose rows were all omitted. User text is escaped, so it cannot match the heading. */
 function withEmpty(body: string, title: string, rows: readonly Row[], left: readonly RowPart[]): string {
   const hidden = new Set(left.flatMap((part) => part.rows ?? []));
   if (rows.length === 0 || !rows.every((row) => hidden.has(row))) return body;
@@ -81,12 +78,12 @@ function withEmpty(body: string, title: string, rows: readonly Row[], left: read
   return body.replace(heading, () => `${heading}\nNone of these found room here.\n`);
 }
 
-/** A part that names rows: it is there, or they are counted. */
+/** `rows` are counted as omitted if the part does not fit. */
 type RowPart = Part & { readonly rows?: readonly Row[] };
 
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
-/** Names as people count: `web-2` before `web-10`. */
+/** Sorts `web-2` before `web-10`. */
 function inCount(a: string, b: string): number {
   const [ours, theirs] = [a, b].map((name) => name.split(/(\d+)/)) as [string[], string[]];
   for (const [at, part] of ours.entries()) {
@@ -109,10 +106,9 @@ function section(state: RowState, title: string, says: string | undefined, rows:
   return [heading, ...telling.flatMap((row, at) => rowParts(row, facts, telling.length - at)), ...namesAlone(silent)];
 }
 
-/** From so many rows on, those in sync of which there is nothing else to say are named alone: what asks for somebody needs the room. */
+/** Above this count, in-sync rows without notes are listed by name only, to save space. */
 const mostSilent = 20;
 
-/** So many names in one part: those that find no room are counted. */
 const namesAtOnce = 20;
 
 const namesAlone = (rows: readonly Row[]): RowPart[] =>
@@ -121,7 +117,7 @@ const namesAlone = (rows: readonly Row[]): RowPart[] =>
     return { rows: some, ...whole(`\n${some.map(rowName).join(', ')}${some.at(-1) === rows.at(-1) ? '.' : ','}\n`, rank.row['in-sync']) };
   });
 
-/** A row: its name and boxes as one part that is there or not; then what it would do, folded, as far as there is room. */
+/** Splits a row into its heading with checkboxes, which is never truncated, and its collapsible details. */
 function rowParts(row: Row, facts: DashboardFacts, left: number): RowPart[] {
   const state = stateOf(row);
   const head = `\n${headOf(row, facts.at)}\n${notesOf(row, facts.at)
@@ -131,7 +127,7 @@ function rowParts(row: Row, facts: DashboardFacts, left: number): RowPart[] {
   const named: RowPart = { rows: [row], ...whole(`${head}${boxes.length === 0 ? '' : `\n${boxes.join('')}`}`, rank.row[state]) };
   const { destructive, others } = pendingLines(row);
   const drifted = (row.drift?.resources ?? []).map(driftLine);
-  // Of three rows the first gets a third of what is left, the second half of the rest: none takes the room of all that follow.
+  // Share the remaining space equally among the remaining rows.
   const share = 1 / left;
   const what = [
     ...(destructive === '' ? [] : [{ ...whole(`\n${destructive}`, rank.destructive), instead: `\n${unlisted}` }]),
@@ -141,7 +137,7 @@ function rowParts(row: Row, facts: DashboardFacts, left: number): RowPart[] {
   return [named, ...what.map((part) => ({ ...part, under: named }))];
 }
 
-/** Lines behind a fold, as many as fit; the rest is counted. */
+/** A collapsible list with as many lines as fit and a count of the rest. */
 function fold(title: string, lines: readonly string[], share: number, more: true | undefined): Part {
   const [open, close] = [`\n<details><summary>${title}</summary>\n\n`, '\n</details>\n'];
   const said = (n: number) => (n === 0 && !more ? '' : `- … and ${n === 0 ? 'more' : `${n} more`} that found no room here\n`);
@@ -179,11 +175,11 @@ function headOf(row: Row, at: TypedAt): string {
   }
 }
 
-/** What to do about a preview that failed. A code of another version has no hint here. */
+/** The hint for a failed plan. Empty for an error code that this version does not know. */
 const nextOf = (failed: Row['failed'], { stack }: TypedAt): string =>
   failed === undefined || !Object.hasOwn(codes, failed.code) ? '' : ` **Next:** ${message(spoken(codes[failed.code].hint, false, stack))}`;
 
-/** What a run of each kind is doing; a plan and a scan are shown in no row. */
+/** Describes a run in progress. Plan runs and scans never appear in a row. */
 const openWords: Readonly<Record<RunKind, (commit: string) => string>> = {
   plan: (commit) => `plans commit ${commit}`,
   apply: (commit) => `applies commit ${commit}`,
@@ -212,7 +208,7 @@ function rescanLine(facts: DashboardFacts): string {
   return boxLine({ box: 'rescan', plan: '', environment: '', ...rescan }, `Look at everything again: nothing is written${last}${now}`, facts);
 }
 
-/** Rows that would take something away, by name as far as they fit, above everything else: this is never left out. */
+/** A warning at the top about destructive changes and missing resources. Never omitted. */
 function caution(rows: Partial<Record<RowState, readonly Row[]>>): Part[] {
   const destructive = (rows.pending ?? []).filter(takesAway).map(rowName);
   const gone = (rows.drift ?? []).filter(({ drift }) => (drift?.counts.gone ?? 0) > 0).map(rowName);
@@ -223,7 +219,6 @@ function caution(rows: Partial<Record<RowState, readonly Row[]>>): Part[] {
   return said.length === 0 ? [] : [whole(`\n> [!CAUTION]\n${said.join('\n>\n')}\n`, rank.head)];
 }
 
-/** Text that the names of rows may take in the warning. */
 const mostNamed = 2_000;
 
 function named(rows: readonly string[]): string {
@@ -238,7 +233,7 @@ function named(rows: readonly string[]): string {
 
 const mostRecent = 10;
 
-/** What was released last, the newest first. */
+/** The latest deployments, newest first. */
 function recent(rows: readonly Row[]): Part[] {
   const applied = rows.flatMap((row) => (row.applied ? [{ row, ...row.applied }] : []));
   const newest = applied.toSorted((a, b) => compare(b.at, a.at)).slice(0, mostRecent);

@@ -2,26 +2,26 @@ import type { BoxMarker } from '../../dashboard/box.ts';
 import type { Row } from '../../dashboard/row.ts';
 import type { Freeze } from '../../freeze/freeze.ts';
 
-/** All that the dashboard's body is made of. The same facts give the same bytes. */
+/** The input for rendering the dashboard. */
 export interface DashboardFacts {
   /** In any order. */
   readonly rows: readonly Row[];
-  /** Boxes that have been ticked and are not answered, by their marker's text, with whose they are. */
+  /** The requesters of active requests, keyed by checkbox marker. */
   readonly ticked: ReadonlyMap<string, { readonly by?: string }>;
-  /** How often a box was ticked and answered before, by {@link answeredKey}. */
+  /** Each checkbox's sequence number, by {@link checkboxKey}. */
   readonly answered: ReadonlyMap<string, number>;
-  /** Pull requests of which something is released in a preview. */
+  /** Number of pull requests with an active preview. */
   readonly previews: number;
-  /** The rows that a scan is looking at, in any order. */
+  /** Rows that are being scanned, in any order. */
   readonly looking: readonly Pick<Row, 'plan' | 'environment'>[];
-  /** Freezes that hold. */
+  /** Active freezes. */
   readonly freezes: readonly Freeze[];
-  /** The box that has everything looked at again. */
+  /** Identifies the rescan checkbox. */
   readonly rescan: Pick<BoxMarker, 'run' | 'digest'>;
-  /** When everything was last looked at because somebody ticked, ISO 8601, and who did. */
+  /** The time (ISO 8601) and requester of the last rescan. */
   readonly lookedFor?: { readonly at: string; readonly by?: string };
   readonly pictures?: string;
-  /** Where commands are typed: of which branch the rows are, and in which stack. Absent: a machine's own. */
+  /** The `--branch` and `--stack` values for suggested commands. Local runs have no `stack`. */
   readonly at: TypedAt;
 }
 

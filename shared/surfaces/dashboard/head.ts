@@ -10,7 +10,7 @@ const headerWords: Readonly<Record<HeaderState, string>> = {
   'in-sync': 'everything is as it was released',
 };
 
-/** The picture, where there is an address for it; its text says what the line of counts says. GitHub fetches it: nothing of the repository is in its address. */
+/** The status image, if a base URL is configured. GitHub fetches the URL, so it contains no repository data. */
 export function picture(tally: Tally, address: string | undefined): string {
   if (address === undefined) return '';
   const state = headerStateOf(tally);
@@ -23,7 +23,7 @@ export function picture(tally: Tally, address: string | undefined): string {
   ].join('\n');
 }
 
-/** How many rows are in which state. Drift and what is seldom is named only where there is some (R2.27). */
+/** Row counts by state. Drift and rare states are omitted when zero. */
 export const counts = (tally: Tally): string => `${countsOf(tally, (text) => `**${text}**`).join(' · ')}\n`;
 
 const plainCounts = (tally: Tally): string => `${countsOf(tally, (text) => text).join(', ')}.`;

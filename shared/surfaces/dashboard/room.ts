@@ -1,21 +1,21 @@
-/** A part of a page that has its place, and may get less room than it asks for, or none. */
+/** A piece of the page that can be shortened or omitted. */
 export interface Part {
-  /** Parts of the lowest rank are given room first; in one rank, in their order. */
+  /** Lower ranks get space first. Ties follow page order. */
   readonly rank: number;
-  /** It stands only where that one does, which is given room before. */
+  /** The parent, which must be placed first. This part is omitted with it. */
   readonly under?: Part;
-  /** What is said in its place where it finds no room. The part that it stands under is there only with room for that as well: nothing below it goes without a word. */
+  /** Fallback text if the part does not fit. The parent reserves space for it, so nothing is omitted silently. */
   readonly instead?: string;
-  /** The most it may take of what is left, as a part of it; all of it where absent. */
+  /** The largest fraction of the remaining space to use. Defaults to 1. */
   readonly share?: number;
-  /** What it comes to in so much room; undefined: it does not fit at all. */
+  /** Renders within `room` characters, or returns undefined if that is impossible. */
   readonly render: (room: number) => string | undefined;
 }
 
-/** A part that is there whole, or not at all. */
+/** A part that cannot be shortened. */
 export const whole = (text: string, rank: number): Part => ({ rank, render: (room) => (text.length <= room ? text : undefined) });
 
-/** The parts in their order, within `budget` UTF-16 units; and which of them found no room. */
+/** Joins the parts within `budget` UTF-16 units. `left` lists the omitted ones. */
 export function inRoom(parts: readonly Part[], budget: number): { readonly text: string; readonly left: readonly Part[] } {
   const placed = new Map<Part, string>();
   const below = Map.groupBy(

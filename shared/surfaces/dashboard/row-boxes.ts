@@ -5,7 +5,7 @@ import { code } from '../escape.ts';
 import { count } from '../words.ts';
 import type { DashboardFacts } from './facts.ts';
 
-/** The boxes of a row: none while a run of it is at work, since what a tick would approve is changing. */
+/** A row has no checkboxes while it is deploying, because its changes are about to become stale. */
 export function boxesOf(row: Row, facts: DashboardFacts): string[] {
   if (stateOf(row) === 'deploying') return [];
   const { plan, environment, line, pending, drift } = row;
@@ -21,7 +21,7 @@ export function boxesOf(row: Row, facts: DashboardFacts): string[] {
   ];
 }
 
-/** One box on one line: nothing of its text is ever parsed. */
+/** Only the marker is parsed back, so the visible text can change freely. */
 export function boxLine(box: Omit<BoxMarker, 'no'>, text: string, { answered, ticked }: Pick<DashboardFacts, 'answered' | 'ticked'>): string {
   const marker = boxMarker({ ...box, no: answered.get(answeredKey(box)) ?? 0 });
   const tick = ticked.get(marker);
@@ -31,7 +31,7 @@ export function boxLine(box: Omit<BoxMarker, 'no'>, text: string, { answered, ti
 
 const sum = (counts: Readonly<Record<string, number | undefined>>): number => Object.values(counts).reduce<number>((all, one) => all + (one ?? 0), 0);
 
-/** What is taken away, and whose edit is written over, is said in the box itself: the list below may be folded, or have found no room. */
+/** Puts destructive changes in the label, because the list below may be collapsed or omitted. */
 function applyText({ counts, changes }: NonNullable<Row['pending']>): string {
   const { delete: deleted = 0, replace: replaced = 0 } = counts;
   const over = changes.filter(({ drifted }) => drifted !== undefined && drifted !== 'gone').length;
@@ -43,7 +43,7 @@ function applyText({ counts, changes }: NonNullable<Row['pending']>): string {
   return `**Apply** ${count(sum(counts), 'pending change')}${told.length === 0 ? '' : `: ${told.join(', ')}`}`;
 }
 
-/** What is gone comes back as the plan makes it, without what was in it. */
+/** Calls out missing resources, because they are recreated without their data. */
 function repairText(counts: NonNullable<Row['drift']>['counts'], isStack: boolean): string {
   const anew =
     counts.gone === undefined || counts.gone === 0
@@ -52,6 +52,6 @@ function repairText(counts: NonNullable<Row['drift']>['counts'], isStack: boolea
   return `**Repair** ${count(sum(counts), 'drifted resource')}${isStack ? ' of the stack' : ', and nothing else'}${anew}`;
 }
 
-/** A stack's tool does all of its plan or nothing: what drifted is put back along with what is pending (R2.25). */
+/** A tool applies its whole plan, so applying a stack also repairs its drift. */
 const ofStack = (drift: Row['drift']): string =>
   ` · all that its tool would do${drift ? `: ${count(sum(drift.counts), 'drifted resource')} put back as well` : ''}`;

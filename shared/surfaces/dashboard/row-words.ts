@@ -4,11 +4,10 @@ import { code } from '../escape.ts';
 import { count, utc } from '../words.ts';
 import type { TypedAt } from './facts.ts';
 
-/** Plan and environment, as a row is called; of a stack, its line first. */
 export const rowName = ({ plan, environment, line }: Pick<Row, 'plan' | 'environment' | 'line'>): string =>
   `${line === undefined ? '' : `stack ${code(line)} of `}${code(plan)} in ${code(environment)}`;
 
-/** A commit as it is read, and a link to it beside the issue. */
+/** A short commit hash, linked relative to the issue. */
 export const commitLink = (commit: string): string =>
   /^[0-9a-f]{40,64}$/.test(commit) ? `[${code(commit.slice(0, 7))}](../commit/${commit})` : code(commit.slice(0, 12));
 
@@ -30,26 +29,24 @@ const pendingWords = [
   ['todo', (n: number) => `${n} to do by a person`],
 ] as const;
 
-/** What is pending, counted. */
 export const pendingText = (counts: NonNullable<Row['pending']>['counts']): string =>
   pendingWords.flatMap(([kind, words]) => (counts[kind] ? [words(counts[kind])] : [])).join(', ') || 'something that was not counted';
 
-/** What drifted, counted. */
 export const driftText = ({ changed = 0, gone = 0, replaced = 0 }: NonNullable<Row['drift']>['counts']): string =>
   [changed > 0 && `${changed} edited outside`, gone > 0 && `${gone} gone`, replaced > 0 && `${replaced} made again outside`]
     .filter((text) => text !== false)
     .join(', ');
 
-/** What drifted beside what is pending: of the changes themselves, and of the rest, which has a box of its own. */
+/** Summarizes the drift of a row that also has pending changes. */
 export function alsoText({ pending, drift }: Pick<Row, 'pending' | 'drift'>): string {
   const both = (pending?.changes ?? []).filter(({ drifted }) => drifted !== undefined).length;
   return `${both === 0 ? '' : `, ${both} of it drifted as well`}${drift ? `, and drifted: ${driftText(drift.counts)}` : ''}`;
 }
 
-/** The flag that has a command speak of the stack, as whoever reads the page is in no folder of its. */
+/** The `--stack` flag for a suggested command, if there is an installation. */
 export const inStack = ({ stack }: TypedAt): string => (stack === undefined ? '' : ` --stack ${typedWord(stack)}`);
 
-/** What a row says under its name whatever its state: a last run that ended badly, a check that fails. */
+/** Notes shown under a row's name, such as a failed run or orphans. */
 export function notesOf(row: Row, at: TypedAt): string[] {
   const { environment, lastFailed, check, drift, pending, orphans, repaired, applied } = row;
   const state = stateOf(row);
@@ -77,5 +74,4 @@ export function notesOf(row: Row, at: TypedAt): string[] {
   return notes;
 }
 
-/** Who did something, where somebody is known. */
 export const byText = (by: string | undefined): string => (by === undefined ? '' : ` by ${code(by)}`);

@@ -1,12 +1,12 @@
 import { type Row, type RowState, stateOf } from '../../dashboard/row.ts';
 
-/** How many rows are in each state, and what else the head of the page tells. */
+/** Row counts for the dashboard header. */
 export interface Tally {
   readonly rows: number;
   readonly states: Readonly<Record<RowState, number>>;
-  /** Rows with something pending that deletes or replaces. */
+  /** Rows with pending deletions or replacements. */
   readonly destructive: number;
-  /** Rows whose last run ended badly. */
+  /** Rows whose last run failed. */
   readonly failed: number;
 }
 
@@ -17,10 +17,9 @@ export function tally(rows: readonly Row[]): Tally {
   return { rows: rows.length, states, destructive: rows.filter(takesAway).length, failed };
 }
 
-/** Whether what is pending deletes a resource or makes one anew. */
 export const takesAway = ({ pending }: Pick<Row, 'pending'>): boolean => (pending?.counts.delete ?? 0) + (pending?.counts.replace ?? 0) > 0;
 
-/** What the picture shows: the first that holds. */
+/** The status banner's states, in order of precedence. */
 export type HeaderState = 'first-run' | 'failing' | 'deploying' | 'pending' | 'drift' | 'in-sync';
 
 export function headerStateOf({ rows, states, failed }: Tally): HeaderState {

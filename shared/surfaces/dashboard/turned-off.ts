@@ -2,11 +2,7 @@ import { rootMarker } from '../../dashboard/marker.ts';
 import { code } from '../escape.ts';
 import { utc } from '../words.ts';
 
-/**
- * The last body of a dashboard that policy has turned off: what stood there before would grow old in silence, and its boxes would do nothing.
- *
- * @param at ISO 8601: when that was seen.
- */
+/** Replaces a disabled dashboard's body, so that no stale data or dead checkboxes remain. @param at when the change was detected, ISO 8601. */
 export const renderTurnedOff = ({ at, branch }: { readonly at: string; readonly branch: string }): string =>
   [
     rootMarker,

@@ -1,6 +1,6 @@
 import type { ChatBlock } from '../../ports/chat.ts';
 
-/** The few kinds of blocks that our messages are made of. Limits: docs.slack.dev/reference/block-kit. */
+/** Slack's size limits. See docs.slack.dev/reference/block-kit. */
 export const limits = { sectionText: 3000, blocks: 50, confirmText: 300, fallback: 4000 } as const;
 
 const text = (mrkdwn: string) => ({ type: 'mrkdwn', text: mrkdwn, verbatim: true });
@@ -8,7 +8,7 @@ const plainText = (words: string) => ({ type: 'plain_text', text: words, emoji: 
 
 export const section = (mrkdwn: string, id?: string): ChatBlock => ({ type: 'section', ...(id === undefined ? {} : { block_id: id }), text: text(mrkdwn) });
 
-/** Small print: each part on its own. */
+/** A block of small print, with one element per part. */
 export const context = (...parts: string[]): ChatBlock => ({ type: 'context', elements: parts.map(text) });
 
 export const actions = (id: string, ...elements: object[]): ChatBlock => ({ type: 'actions', block_id: id, elements });
@@ -18,7 +18,7 @@ export interface Button {
   readonly words: string;
   readonly value: string;
   readonly style: 'primary' | 'danger';
-  /** Asked before the click counts. */
+  /** A confirmation dialog shown before the click is sent. */
   readonly confirm?: { readonly title: string; readonly text: string; readonly yes: string; readonly no: string };
 }
 
@@ -33,7 +33,7 @@ export function button({ id, words, value, style, confirm }: Button): object {
   return { type: 'button', action_id: id, text: plainText(words), value, style, ...(dialog ? { confirm: dialog } : {}) };
 }
 
-/** So many of the rows as fit into `room` characters as they are sent, from the first on. */
+/** The leading rows that fit in `room` characters, up to `most` rows. */
 export function fitting(rows: readonly string[], most: number, room: number): readonly string[] {
   let left = room;
   const over = rows.findIndex((row, at) => {
@@ -43,7 +43,7 @@ export function fitting(rows: readonly string[], most: number, room: number): re
   return over < 0 ? rows : rows.slice(0, over);
 }
 
-/** Rows joined into as few sections as hold them, each row whole. */
+/** Packs rows into as few sections as possible without splitting a row. */
 export function sections(rows: readonly string[]): ChatBlock[] {
   const texts: string[] = [];
   for (const row of rows) {

@@ -14,7 +14,7 @@ import { code, group, link, message, moment, mrkdwn } from './mrkdwn.ts';
 import { countsOf, mostRows, rowsOf } from './rows.ts';
 import { movedText } from './sentences.ts';
 
-/** What a button says was answered to: one question, and the plan that was seen with it. */
+/** Binds a button to one approval request and plan digest. */
 export interface AskedOf {
   readonly repository: string;
   readonly run: string;
@@ -22,31 +22,26 @@ export interface AskedOf {
   readonly digest: string;
 }
 
-/** What a card shows beside the report. */
+/** Card data that is not in the report. */
 export interface CardFacts {
-  /** Found again by it. */
+  /** The block id used to find the message again. */
   readonly id: string;
-  /** GitHub login of whoever started the run. */
+  /** GitHub login of the user who started the run. */
   readonly asker?: string;
-  /** Where its check run is read. */
   readonly checkUrl?: string;
-  /** Where its repository is read: what it releases is found from there. */
+  /** Base URL for commit and pull request links. */
   readonly repositoryUrl?: string;
 }
 
-/** An open question on its card. */
 export interface OpenCard extends CardFacts {
   readonly asked: AskedOf;
-  /** Slack id of a group, or of a person, who is told. */
+  /** Slack id of the group or user to notify. */
   readonly mention?: string;
 }
 
 export const buttonIds = { approve: 'lockkeeper-approve', reject: 'lockkeeper-reject' } as const;
 
-/**
- * The card of an open question: what it would do, the most dangerous first, until when it is open, what happens without an answer, and
- * two buttons that hold exactly what was seen. The same report and facts give the same bytes.
- */
+/** Renders an open approval request: the changes, expiry, approvers and buttons. Deterministic. */
 export function openCard(report: ShownReport, card: OpenCard): ChatMessage {
   const planned = plannedDeeds(report);
   const shown = rowsOf(planned).slice(0, mostRows);
@@ -76,10 +71,9 @@ export function openCard(report: ShownReport, card: OpenCard): ChatMessage {
   };
 }
 
-/** As many values as are told apart; the check run tells all of them. */
 const mostTold = 5;
 
-/** Values in clear that are others than when the question before was asked: both of each. */
+/** Shows the visible values that changed since the previous approval request. */
 function otherwise({ question }: RunReport): ChatBlock[] {
   const moved = question ? earlierTexts(question) : [];
   const told = moved.slice(0, mostTold).map((text) => `Otherwise than before: ${mrkdwn(text, 400)}`);
@@ -87,7 +81,7 @@ function otherwise({ question }: RunReport): ChatBlock[] {
   return told.length === 0 ? [] : [context(...told, ...more)];
 }
 
-/** `*1 of 2*, kim; may decide: …; open until …, then nothing is applied`. */
+/** The approval count, expiry and approvers. */
 function standing(report: RunReport): string {
   const { question } = report;
   if (!question) return 'Its question is gone: look at the check run.';
@@ -109,7 +103,7 @@ function buttons(planned: readonly PlannedDeed[], { asked }: OpenCard): ChatBloc
   );
 }
 
-/** What is wanted, and of which kind: whoever reads nothing else reads this. `environment` as it may stand there. */
+/** The caller must escape `environment`. */
 function wanted(report: RunReport, environment: string): string {
   const removal = removalOf(report);
   if (keptBy(report)) return `${removal ?? 'Release'} approved, and frozen: ${environment}`;
@@ -117,11 +111,11 @@ function wanted(report: RunReport, environment: string): string {
   return removal === undefined ? `Approval wanted in ${environment}` : `Approval wanted to ${removal.toLowerCase()} in ${environment}`;
 }
 
-/** What became of the plan that was approved before: in a sentence where this question is what came of that. */
+/** Explains why the previously approved plan stopped. */
 const stopped = (stop: PlanStale, report: RunReport): string =>
   stop.replanned === report.question?.digest ? `${movedText(stop, report)}. This asks again.` : message(stopText(stop, report.round, knownOf(report)), 600);
 
-/** What no line wants any more stays where it is: nobody may take it for gone. */
+/** Names the orphans, so that approvers do not assume the apply deletes them. */
 function leaving(report: RunReport): ChatBlock[] {
   const names = leavingOf(report);
   const more = names.length > mostTold ? ` and ${names.length - mostTold} more` : '';

@@ -1,4 +1,4 @@
-/** The card of a question that has been answered, or is over: what was approved still stands on it, and no button. */
+/** Slack cards for closed approval requests. They keep the list of changes but have no buttons. */
 
 import { codes } from '../../errors/codes.ts';
 import type { Problem } from '../../errors/error.ts';
@@ -17,11 +17,11 @@ import { fallback, footer, nameOf, whose } from './frame.ts';
 import { code, link, message, mrkdwn } from './mrkdwn.ts';
 import { mostRows, rowsOf } from './rows.ts';
 
-/** What a closed card shows of each, and how much room it has as it is sent: Slack takes some 13,000 characters of a message in all. */
+/** Per-section limits. Slack accepts about 13,000 characters per message. */
 const most = { decisions: 5, problems: 3 } as const;
 const room = { decisions: 1500, problems: 4500, rows: 3500 } as const;
 
-/** The card of a question that was honoured: what was approved is being carried out. */
+/** The card shown while an approved plan is applied. */
 export function approvedCard(report: ShownReport, card: CardFacts & { readonly approvedBy: readonly string[] }): ChatMessage {
   const by = plain(card.approvedBy.join(', '), 200);
   const removal = removalOf(report);
@@ -29,7 +29,7 @@ export function approvedCard(report: ShownReport, card: CardFacts & { readonly a
   return closed(report, card, { glyph: '✅', title: what }, rowsOf(plannedDeeds(report)));
 }
 
-/** The card of a run that is over, or stands at a stop: how it ended and why, what to do next, and what became of each resource. */
+/** The card for a finished or stopped run, with its errors and each resource's result. */
 export function endedCard(report: ShownReport, card: CardFacts): ChatMessage {
   return closed(
     report,
@@ -39,7 +39,7 @@ export function endedCard(report: ShownReport, card: CardFacts): ChatMessage {
   );
 }
 
-/** A card that its run knows nothing of, because its post got lost on the way back. */
+/** Replaces a duplicate card that was posted when Slack's response was lost. */
 export const strayCard = (id: string): ChatMessage => ({
   text: 'This card is not kept up to date.',
   blocks: [section('This card is not kept up to date: the run has another one, in this channel, and its check run.', id)],
@@ -67,7 +67,7 @@ function closed(
   };
 }
 
-/** What came of one line, resource by resource: a word of what was done to it before what was wanted. */
+/** One row per resource: the result, then the planned change. */
 function becameOf(line: LineReport, report: ShownReport): string[] {
   const { glyph, word } = wordsOf(line, report);
   const said = word.replace(/ \(.*/, '');
@@ -77,7 +77,7 @@ function becameOf(line: LineReport, report: ShownReport): string[] {
   return [...earlier, ...rowsOf(planned, `${glyph} ${said}:`)];
 }
 
-/** Why it ended so, and what to do next. */
+/** The errors of the run and its lines, with hints. */
 function problems(report: ShownReport): ChatBlock[] {
   const bad = badLines(report);
   const own = report.problem ? everyProblem(report.problem).filter((problem) => !bad.some((line) => isProblemOf(line, problem))) : [];

@@ -3,10 +3,9 @@ import { plain } from '../escape.ts';
 import { count } from '../words.ts';
 import { type Button, limits } from './block-kit.ts';
 
-/** A name in a dialog; those that are longer are cut, and say so. */
 const longestName = 120;
 
-/** What is asked again before an approval that deletes something: whole names, as many as fit, and how many there are beside them. */
+/** The dialog shown before approving destructive changes. Lists as many resources as fit. */
 export function confirmOf(planned: readonly PlannedDeed[]): Button['confirm'] {
   const lost = planned.filter(({ deed }) => isDestructive(deed));
   if (lost.length === 0) return undefined;

@@ -1,4 +1,4 @@
-/** What every card of a run has at its head and its foot. */
+/** The header and footer shared by all Slack cards. */
 import type { RunReport } from '../../run/report.ts';
 import { shortDigest } from '../approval.ts';
 import type { CardFacts } from './card.ts';
@@ -6,7 +6,7 @@ import { code, link, mrkdwn } from './mrkdwn.ts';
 
 export const nameOf = ({ repository, plan }: RunReport): string => `${repository.owner}/${repository.name}${plan.name === 'main' ? '' : `, plan ${plan.name}`}`;
 
-/** What is released, and for whom: pull request and commit are read where they are linked to. */
+/** The repository, pull request, commit and requester, with links. */
 export function whose(report: RunReport, { asker, repositoryUrl }: CardFacts): string {
   const { pullRequest, commit } = report;
   const at = (path: string, words: string) => (repositoryUrl === undefined ? words : link(`${repositoryUrl}/${path}`, words));
@@ -15,11 +15,11 @@ export function whose(report: RunReport, { asker, repositoryUrl }: CardFacts): s
   return `${mrkdwn(nameOf(report), 200)}${pull}, commit ${of}${asker === undefined ? '' : `, asked for by ${mrkdwn(asker, 60)}`}`;
 }
 
-/** What is typed to find it: twelve digits of the run and of its plan are enough everywhere. */
+/** Shows the short digest and run id, which all commands accept. */
 export function footer(report: RunReport, { checkUrl }: CardFacts): string {
   const plan = report.question ? `Plan ${code(shortDigest(report.question.digest))} · ` : '';
   return `${plan}run ${code(report.run.slice(0, 12))}${checkUrl === undefined ? '' : ` · ${link(checkUrl, 'check run')}`}`;
 }
 
-/** What a notification shows; Slack reads mrkdwn there, too. */
+/** The notification text. Slack parses mrkdwn there too, so it is escaped. */
 export const fallback = (words: string): string => mrkdwn(words, 600);

@@ -29,24 +29,18 @@ const words: Readonly<Record<Deed, string>> = {
   todo: 'by hand',
 };
 
-/** `*delete 1*, *delete and create 2*, update 3`: whatever cannot be taken back stands out. */
+/** Counts changes by type, with destructive ones in bold. */
 export function countsOf(planned: readonly PlannedDeed[]): string {
   const parts = deedCounts(planned).map(([deed, n]) => (isDestructive(deed) ? `*${words[deed]} ${n}*` : `${words[deed]} ${n}`));
   return parts.join(', ') || 'nothing';
 }
 
-/** Rows that a card shows; the check run shows every one. */
 export const mostRows = 10;
 
-/** So long may a row become with its values, as it is sent; what does not fit is counted. */
+/** Attributes beyond this length are only counted. */
 const longestRow = 700;
 
-/**
- * One row each: what is done to which resource, with old and new values where they may be seen. Its line is named where the name alone could
- * be that of another one, or says little.
- *
- * @param start of every row, in the place of a glyph for what is done.
- */
+/** One row per change, with its visible values. Adds the line id where the label is ambiguous. @param start a prefix that replaces the change's emoji. */
 export function rowsOf(planned: readonly PlannedDeed[], start?: string): string[] {
   const times = new Map<string, number>();
   for (const { label } of planned) times.set(label, (times.get(label) ?? 0) + 1);
@@ -68,7 +62,7 @@ function row(planned: PlannedDeed, start: string, withLine: boolean): string {
   return shown === fields.length ? text : `${text}\n      and ${fields.length - shown} more`;
 }
 
-/** A literal as code; a mark in italics, so that a literal spelled like one is not taken for it. */
+/** Literals are code and placeholders are italic, so a value cannot imitate a placeholder. */
 function side(one: Side, other: Side): string {
   return sideMarkup(one, other, { code, mark: (text) => `_${mrkdwn(text, 60)}_`, longest: 50 });
 }

@@ -4,17 +4,15 @@ import { knownOf, movedNames, shortDigest } from '../approval.ts';
 import { section } from './block-kit.ts';
 import { code, group, message, moment, person } from './mrkdwn.ts';
 
-/** What is said below a card, found again by its id. */
+/** A reply in a card's thread. `id` is used to find it again. */
 const below = (id: string, text: string): ChatMessage => ({ text, blocks: [section(text, id)] });
 
-/** As many names as are said below a card: the card itself shows the plan. */
 const mostNamed = 3;
 
 /**
- * Tells those who decided before, in one sentence, what moved, what of theirs was done, and that they are asked again.
- *
- * @param report of the question that asks again.
- * @param people Slack ids where policy knows them, GitHub logins otherwise.
+ * Tells earlier approvers what changed and asks them to review the new plan.
+ * @param report the new approval request's report.
+ * @param people Slack ids, or GitHub logins for unmapped users.
  */
 export function movedReply(id: string, stop: PlanStale, report: Pick<RunReport, 'lines' | 'done' | 'drift'>, people: readonly string[]): ChatMessage {
   const to = people.length === 0 ? '' : `${people.map(person).join(' ')} `;
@@ -22,7 +20,7 @@ export function movedReply(id: string, stop: PlanStale, report: Pick<RunReport, 
   return below(id, `${to}${movedText(stop, report)}, so please decide again on the card above${again}.`);
 }
 
-/** `Of plan 3f2a9c81e4d0, which was approved, nothing is done: HOST has changed since`. With its markup. */
+/** Explains in mrkdwn why an approved plan stopped and how much of it was applied. */
 export function movedText(stop: PlanStale, report: Pick<RunReport, 'lines' | 'done' | 'drift'>): string {
   if (stop.waited) return `The dependencies of line ${code(stop.step)} are applied and the next plan is ready`;
   const { done = [] } = report;
@@ -41,14 +39,13 @@ function listOf(names: readonly string[]): string {
     .join(', ')}${more}`;
 }
 
-/** Reminds people of a question that is still open. @param expiresAt epoch ms. */
+/** A reminder about an open approval request. @param expiresAt epoch ms. */
 export function reminder(id: string, expiresAt: number, mention: string | undefined): ChatMessage {
   return below(id, `${mention === undefined ? '' : `${group(mention)} `}Still waiting for an answer: the question above is open until ${moment(expiresAt)}.`);
 }
 
-/** Why a click came to nothing, for the one who clicked. */
+/** Tells the user why their click was refused. */
 export const refusalText = (why: string): string => `⛔ ${message(why, 1000)}`;
 
-/** What a click came to, for the one who clicked. */
 export const takenText = (verdict: 'approve' | 'reject', digest: string): string =>
   `${verdict === 'approve' ? '✅ Your approval' : '⛔ Your rejection'} of plan ${code(shortDigest(digest))} is recorded.`;
