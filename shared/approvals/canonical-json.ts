@@ -8,18 +8,18 @@ export function canonicalJson(value: unknown): string {
   if (typeof value === 'number') return canonicalNumber(value);
   if (typeof value === 'string') return canonicalString(value);
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`;
-  if (typeof value !== 'object') throw new RangeError(`canonical JSON has no ${typeof value}`);
+  if (typeof value !== 'object') throw new RangeError(`canonical JSON cannot represent type ${typeof value}`);
   const members = Object.entries(value).filter(([, member]) => member !== undefined);
   members.sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
   return `{${members.map(([key, member]) => `${canonicalString(key)}:${canonicalJson(member)}`).join(',')}}`;
 }
 
 function canonicalNumber(value: number): string {
-  if (!Number.isFinite(value)) throw new RangeError('canonical JSON has finite numbers only');
+  if (!Number.isFinite(value)) throw new RangeError('canonical JSON requires finite numbers');
   return JSON.stringify(value);
 }
 
 function canonicalString(value: string): string {
-  if (!value.isWellFormed()) throw new RangeError('canonical JSON has well-formed text only');
+  if (!value.isWellFormed()) throw new RangeError('canonical JSON requires well-formed Unicode');
   return JSON.stringify(value);
 }

@@ -59,7 +59,7 @@ export function standingOf(person: Person, verdict: Decision['verdict'], elector
   if (person.through === 'machine') {
     // mutation-point: approvers.local-only
     if (electorate.stack === 'embedded') return { allowed: true };
-    return notAPerson('It was made at a machine where nobody verified who sat there.');
+    return notAPerson('The decision came from an unverified local user.');
   }
   const unknown = strangerTo(person, electorate);
   if (unknown) return unknown;
@@ -78,19 +78,19 @@ export function standingOf(person: Person, verdict: Decision['verdict'], elector
 function strangerTo({ name, through, principal }: Person, { approvers, people, permissions, personBehind, personInSlack }: Electorate): Standing | undefined {
   if (through !== 'github' && through !== 'tick') {
     const known = principal === undefined ? undefined : (through === 'slack' ? personInSlack : personBehind)(principal);
-    if (known === undefined) return notAPerson(`Policy maps ${principal ?? 'no principal'} to nobody.`);
+    if (known === undefined) return notAPerson(`lockkeeper.yaml does not map ${principal ?? 'the caller'} to a GitHub user.`);
     // mutation-point: approvers.principal-mapping
     if (known.toLowerCase() !== name.toLowerCase()) return notAPerson(`Policy maps ${principal} to ${known}, not to ${name}.`);
     // AWS has authenticated the caller. Other channels also need the GitHub account checks below.
     if (through === 'aws') return undefined;
   }
-  if (!people.has(name.toLowerCase())) return notAPerson(`${name} is no person’s account on GitHub.`);
+  if (!people.has(name.toLowerCase())) return notAPerson(`${name} is not a personal GitHub account.`);
   return noAccess.has(permissions.get(name.toLowerCase())) ? notAllowed(`${name} has no access to the repository. ${whoMay(approvers)}`) : undefined;
 }
 
 function whoMay(approvers: Electorate['approvers']): string {
-  const named = approvers.flatMap((listed) => (listed ? namesOf(listed) : ['whoever may maintain the repository']));
-  return named.length === 0 ? 'Nobody may decide.' : `Who may decide: ${[...new Set(named)].join(', ')}.`;
+  const named = approvers.flatMap((listed) => (listed ? namesOf(listed) : ['repository maintainers']));
+  return named.length === 0 ? 'No approvers are configured.' : `Approvers: ${[...new Set(named)].join(', ')}.`;
 }
 
 const namesOf = ({ logins, teams = [] }: Listed): string[] => [...logins, ...teams.map((team) => `team ${team.name}`)];
@@ -100,14 +100,14 @@ export function mayDecideIn(listed: Listed | undefined, name: string, { permissi
   if (listed === undefined) {
     // mutation-point: approvers.role
     if (maintains.has(permissions.get(name.toLowerCase()))) return { allowed: true };
-    return notAllowed(`${name} may not maintain the repository; it takes maintain or admin.`);
+    return notAllowed(`${name} needs the maintain or admin role on the repository.`);
   }
   const { logins, teams = [] } = listed;
   if (among(logins, name) || teams.some(({ members }) => members?.has(name.toLowerCase()))) return { allowed: true };
   const hidden = teams.filter(({ members }) => members === undefined).map((team) => team.name);
   const unseen = hidden.length === 0 ? '' : ` GitHub does not show who is in ${hidden.join(', ')}: the App needs the organization permission Members (read).`;
   const named = namesOf(listed);
-  return notAllowed(`${name} is none of the approvers: ${named.length === 0 ? 'nobody is' : named.join(', ')}.${unseen}`);
+  return notAllowed(`${name} is not an approver. Approvers: ${named.length === 0 ? 'none' : named.join(', ')}.${unseen}`);
 }
 
 export interface Judged {

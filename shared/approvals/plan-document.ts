@@ -118,14 +118,14 @@ export async function findPlanDocument(objects: Objects, digest: string, planHas
   const stored = await objects.get(planKey(digest));
   if (stored === undefined) return corrupt(`The plan ${named} is not in the bucket.`);
   // mutation-point: plan.verify-digest
-  if (sha256(stored.body) !== digest) return corrupt(`The plan stored as ${named} has other content.`);
+  if (sha256(stored.body) !== digest) return corrupt(`The stored plan ${named} does not match its digest.`);
   const document = JSON.parse(stored.body) as PlanDocument;
   if (document.format !== 1 && document.format !== planFormat)
     throw new LockkeeperError({
       code: 'RECEIPT_VERSION',
       message: `The plan ${named} has format ${String(document.format)}; this version reads formats up to ${planFormat}.`,
     });
-  if (planHash !== undefined && document.plan.hash !== planHash) return corrupt('The plan file is not the one that was planned.');
+  if (planHash !== undefined && document.plan.hash !== planHash) return corrupt('The plan file differs from the one used for planning.');
   return { document };
 }
 

@@ -35,7 +35,7 @@ export async function showDashboard(world: ControlWorld, repositoryId: string): 
   if (item?.dirty === undefined) return;
   const now = world.clock.now();
   const due = Math.max(mayWriteAt(item, now), item.writing === undefined ? 0 : item.writing + 2 * world.timing.skew);
-  if (due > now) throw new Again('the dashboard is being written, or was a moment ago', (due - now) / 1000, 'claimed');
+  if (due > now) throw new Again('a dashboard update is in progress or has just finished', (due - now) / 1000, 'claimed');
   const claimed = await claim(world, item, now);
   try {
     const shown = await show(world, claimed);
@@ -48,7 +48,7 @@ export async function showDashboard(world: ControlWorld, repositoryId: string): 
 
 /** Stops a stalled writer from overwriting a newer body. @throws RetryLater if the claim could expire during the write. */
 function refuseLate({ clock, timing }: ControlWorld, { writing = 0 }: IssueItem): void {
-  if (clock.now() + timing.httpTimeout > writing) throw new Again('a writer of the dashboard is late', 0);
+  if (clock.now() + timing.httpTimeout > writing) throw new Again('the claim on the dashboard update is about to expire', 0);
 }
 
 /** Delay before checking an unattributed or unfinished request again. */
@@ -65,7 +65,7 @@ async function claim(world: ControlWorld, item: IssueItem, now: number): Promise
   const unmoved = item.version === undefined ? present : equal('version', item.version);
   // mutation-point: dashboard.claim
   const result = await write(world, issueKey(item.repository.id), (version) => ({ set: { writing, version } }), all(has('dirty'), unmoved));
-  if (!result.won) throw new Again('another writer of the dashboard came first', 1, 'claimed');
+  if (!result.won) throw new Again('another worker claimed the dashboard update', 1, 'claimed');
   return { ...item, writing, version: result.writeId };
 }
 
@@ -83,7 +83,7 @@ async function show(world: ControlWorld, item: IssueItem): Promise<Shown> {
     const off = new Date(world.clock.now()).toISOString();
     if (!isOn && !issue) return { off };
     if (issue && (await isNewer(issues, repository, issue))) {
-      world.log.warn('a newer version of Lockkeeper writes the dashboard, which is left alone', { repository: repository.id, issue: issue.number });
+      world.log.warn('skipping the dashboard update: a newer Lockkeeper version wrote the issue', { repository: repository.id, issue: issue.number });
       return { number: issue.number };
     }
     const { ticks, looked } =
@@ -120,7 +120,7 @@ async function policyOrNone(world: ControlWorld, repository: Repository): Promis
   } catch (error) {
     const { code } = problemOf(error);
     if (code !== 'POLICY_INVALID') throw error;
-    world.log.warn('the dashboard stays as it is: there is a mistake in the policy', { repository: repository.id, code });
+    world.log.warn('skipping the dashboard update: lockkeeper.yaml is invalid', { repository: repository.id, code });
   }
   return undefined;
 }
@@ -140,14 +140,14 @@ async function rewrite(issues: HostIssues, repository: Repository, issue: Issue,
   const change = { ...(issue.body === wanted.body ? {} : { body: wanted.body }), ...(issue.title === wanted.title ? {} : { title: wanted.title }) };
   if (Object.keys(change).length === 0) return false;
   if (await issues.write(repository, issue.number, change)) return true;
-  throw new Again(`issue #${issue.number} is gone`, gatherSeconds);
+  throw new Again(`issue #${issue.number} no longer exists`, gatherSeconds);
 }
 
 /** Records ISSUES_OFF instead of failing. The next change tries again. */
 function cannotBeShown(world: ControlWorld, item: IssueItem, error: unknown): Shown {
   const { code, message } = problemOf(error);
   if (!(error instanceof LockkeeperError) || code !== 'ISSUES_OFF') throw error;
-  world.log.warn('the dashboard cannot be shown', { repository: item.repository.id, code, why: world.redactor.mask(message) });
+  world.log.warn('cannot write the dashboard issue', { repository: item.repository.id, code, why: world.redactor.mask(message) });
   return { problem: { code, since: item.problem?.since ?? new Date(world.clock.now()).toISOString() } };
 }
 

@@ -33,6 +33,6 @@ const commentOf = ({ by, at }: Tick): string =>
 function linesOf(ticks: readonly Tick[]): string {
   const oldest = ticks.toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at) || a.no - b.no);
   const [first, ...others] = oldest.slice(-mostTold);
-  const left = ticks.length > mostTold ? [`and ${ticks.length - mostTold} before`] : [];
+  const left = ticks.length > mostTold ? [`and ${ticks.length - mostTold} earlier`] : [];
   return [`@${first?.by?.login}: ${first?.say}`, ...others.map(({ say }) => `${say}`), ...left].map((line) => `- ${line}`).join('\n');
 }

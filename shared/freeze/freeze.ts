@@ -61,7 +61,7 @@ export interface Word {
  */
 export async function freeze(writer: Writer, repository: string, environment: string, { by, start, at }: Word, until: string, reason: string): Promise<Freeze> {
   const why = reason.trim();
-  if (why === '') throw new LockkeeperError({ code: 'USAGE', message: `It is not said why ${environment} is frozen.`, hint: 'Give a reason with --reason.' });
+  if (why === '') throw new LockkeeperError({ code: 'USAGE', message: `A reason is required to freeze ${environment}.`, hint: 'Give a reason with --reason.' });
   const end = untilOf(until, Date.parse(at), longestFreezeDays);
   await say(writer, repository, environment, { by, start, at }, () => ({ reason: why, until: end }));
   return { environment, reason: why, until: end, by: by.name };
@@ -112,7 +112,7 @@ export async function readFreeze({ table, clock }: FreezeWorld, repository: stri
   if (Number(item['format']) > format) return unreadable(environment, `it has format ${Number(item['format'])}, and this version reads ${format}`);
   if (item['lifted'] === true) return undefined;
   const found = stored.safeParse(item).data;
-  if (!found) return unreadable(environment, 'it is damaged');
+  if (!found) return unreadable(environment, 'it is corrupt');
   if (clock.now() >= Date.parse(found.until)) return undefined;
   return { environment: found.environment, reason: found.reason, until: found.until, by: found.by.name };
 }

@@ -22,12 +22,12 @@ export async function frozen(world: FreezeWorld, { repository, environment, prot
 /** For example `production is frozen until 2026-01-05 10:00 UTC by ada: year end.` Contains user input, so escape it for display. */
 export const freezeText = ({ environment, until, by, reason, unreadable }: Freeze): string =>
   unreadable
-    ? `${environment} is frozen, and what was said of it cannot be read (${reason}): until somebody freezes it again, or unfreezes it.`
+    ? `${environment} is frozen because its freeze record cannot be read (${reason}). Freeze or unfreeze it to replace the record.`
     : `${environment} is frozen until ${utc(until)} by ${by}: ${reason.replace(/\.+$/, '')}.`;
 
 /** Builds the FROZEN error. @param run pass this if the freeze ended the run, to add a retry hint. */
 export function frozenProblem(freeze: Freeze, run?: { readonly id: string }): Problem {
-  const thaw = `Wait until then, or type \`lockkeeper unfreeze ${freeze.environment}\``;
-  const hint = run ? `${thaw}; then run again with \`lockkeeper retry ${run.id.slice(0, 12)}\`.` : `${thaw}.`;
+  const thaw = `Wait for the freeze to end or run \`lockkeeper unfreeze ${freeze.environment}\``;
+  const hint = run ? `${thaw}; then run \`lockkeeper retry ${run.id.slice(0, 12)}\`.` : `${thaw}.`;
   return { code: 'FROZEN', message: freezeText(freeze), hint, details: { ...freeze } };
 }

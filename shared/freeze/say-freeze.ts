@@ -36,6 +36,6 @@ export async function sayFreeze(
 function judgeEnvironment(policy: Policy, environment: string): void {
   const known = environmentsIn(policy);
   if (known.includes(environment)) return;
-  const message = `There is no environment ${quoted(environment)}${didYouMean(environment, known)}: there are ${listed(known)}.`;
-  throw new LockkeeperError({ code: 'ENV_UNKNOWN', message, hint: 'Use one of those, or give it a block under `environments` in lockkeeper.yaml.' });
+  const message = `Unknown environment ${quoted(environment)}${didYouMean(environment, known)}. Known environments: ${listed(known)}.`;
+  throw new LockkeeperError({ code: 'ENV_UNKNOWN', message, hint: 'Use a known environment, or add this one under `environments` in lockkeeper.yaml.' });
 }

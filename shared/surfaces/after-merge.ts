@@ -5,8 +5,8 @@ import type { ShownReport } from './shown-report.ts';
 import { count } from './words.ts';
 
 const said = [
-  'This is what merging this commit would ask about, or do. It was planned with credentials that can only read: nothing was written, no secret was opened,',
-  'and nobody is asked by it. The policy is that of the default branch. Lines that wait for the merge are planned then; why, stands beside them.',
+  'This is a preview of the changes after the merge. It was planned with read-only credentials and the default branch’s policy.',
+  'Nothing was changed, no secrets were read and no approval was requested. Lines that can only be planned after the merge are listed with the reason.',
 ].join(' ');
 
 /** Renders the after-merge preview. It is informational and has no buttons. */
@@ -29,7 +29,7 @@ export function renderPlannedLater(plan: string, environment: string, commit: st
   const refused = lines.filter((line) => line.refused).length;
   const rows = lines.map((line) => `- ${code(line.id)}: ${line.refused ? 'refused by policy' : 'planned after merge'} (${prose(line.why)})`);
   const rest = shorten([{ head: '\n', items: rows, tail: '', left: (n) => count(n, 'line'), rank: 0 }], LONGEST_TEXT);
-  const left = rest.left.length === 0 ? '' : `\nLeft out for length: ${rest.left.join(', ')}.\n`;
+  const left = rest.left.length === 0 ? '' : `\nOmitted for length: ${rest.left.join(', ')}.\n`;
   const status = {
     format: 1,
     status: 'planned-after-merge',
@@ -44,7 +44,7 @@ export function renderPlannedLater(plan: string, environment: string, commit: st
   return {
     name: afterMergeName(plan, environment),
     title,
-    summary: `Merging this commit would work on ${count(lines.length, 'line')} in ${code(environment, 100)}. Policy names nothing there that may be looked at before: no secret was opened, and no provider was asked. To have lines planned here, name credentials that can only read under ${code('read_credentials')} in the policy of the default branch.`,
+    summary: `Merging this commit runs ${count(lines.length, 'line')} in ${code(environment, 100)}. Policy allows no planning before the merge, so no secrets were read and no provider was contacted. To see a plan here, add read-only credentials under ${code('read_credentials')} in lockkeeper.yaml on the default branch.`,
     text: `${rest.text}${left}\n${jsonBlock(asciiJson(status))}\n`,
     conclusion: 'neutral',
     actions: [],

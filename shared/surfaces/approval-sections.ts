@@ -24,25 +24,23 @@ export function question(report: ShownReport, on: AskedOn): Block {
         ...doneAlready(report),
         ...leaving(report),
         ...(approved === undefined ? [] : [`- Approved so far: ${prose(approved)}`]),
-        ...earlierTexts(asked).map((text) => `- Otherwise than in plan ${code(shortDigest(asked.earlier?.digest ?? ''))}: ${prose(text)}`),
+        ...earlierTexts(asked).map((text) => `- Changed since plan ${code(shortDigest(asked.earlier?.digest ?? ''))}: ${prose(text)}`),
         `- ${asked.channels ? howToAnswerThrough(asked.channels, shortDigest(asked.digest), report.stack) : howToAnswer(shortDigest(asked.digest), on, report.stack)}`,
-        `- Open until ${utc(asked.expiresAt)}; without an answer the run then ends, and nothing more is ${removalOf(report) ? 'deleted' : 'applied'}`,
-        `- May decide: ${prose(whoMayDecide(asked))}`,
-        `- Plan ${code(shortDigest(asked.digest))}, in full ${code(asked.digest)}`,
+        `- Expires ${utc(asked.expiresAt)}. Without approval, the run ends and nothing more is ${removalOf(report) ? 'deleted' : 'applied'}`,
+        `- Approvers: ${prose(whoMayDecide(asked))}`,
+        `- Plan ${code(shortDigest(asked.digest))}, full digest ${code(asked.digest)}`,
       ]
     : [];
-  const head = `\n${askedText(report)} If what it would do here has changed by then, the run stops and asks again. What the plan does not name is not looked at.\n\n`;
-  return { head, items, tail: '', left: (n) => count(n, 'line of the question', 'lines of the question'), rank: 0 };
+  const head = `\n${askedText(report)} If the plan becomes out of date, the run stops and requests a new approval. Resources outside the plan are not checked.\n\n`;
+  return { head, items, tail: '', left: (n) => count(n, 'line of the approval request', 'lines of the approval request'), rank: 0 };
 }
 
 function askedText(report: RunReport): string {
-  if (keptBy(report)) return '**Approved, and kept by a freeze** from being done.';
+  if (keptBy(report)) return '**Approved, but blocked by a freeze.**';
   const removal = removalOf(report);
   if (report.undoes !== undefined)
-    return `**Asks for an approval to undo** what run ${code(report.undoes.slice(0, 12))} created${report.restores ? ' and updated' : ''}, exactly as it stands here.`;
-  return removal === undefined
-    ? '**Asks for an approval** of exactly what stands below.'
-    : `**Asks for an approval to ${removal.toLowerCase()}** exactly what stands here.`;
+    return `**Approval required to undo** what run ${code(report.undoes.slice(0, 12))} created${report.restores ? ' and updated' : ''}, as listed below.`;
+  return removal === undefined ? '**Approval required** for the changes below.' : `**Approval required to ${removal.toLowerCase()}** the resources below.`;
 }
 
 const mostNamed = 5;
@@ -51,14 +49,14 @@ const mostDeleted = 25;
 /** Lists deletions and replacements, which are shown first because they cannot be undone. */
 function deletedFirst(report: RunReport): string[] {
   const planned = plannedDeeds(report);
-  const of = (deed: PlannedDeed['deed']) => planned.filter((one) => one.deed === deed).map(({ label }) => label);
-  return [...namesBelow('🗑️ **Deletes', of('delete')), ...namesBelow('♻️ **Deletes, and makes anew,', of('replace'))];
+  const of = (type: PlannedDeed['type']) => planned.filter((one) => one.type === type).map(({ label }) => label);
+  return [...namesBelow('🗑️ **Deletes', of('delete')), ...namesBelow('♻️ **Replaces', of('replace'))];
 }
 
 function namesBelow(title: string, labels: readonly string[]): string[] {
   if (labels.length === 0) return [];
   const shown = labels.slice(0, mostDeleted).map((label) => `\n  - ${code(label)}`);
-  const more = labels.length > mostDeleted ? `\n  - and ${labels.length - mostDeleted} more: the table below` : '';
+  const more = labels.length > mostDeleted ? `\n  - and ${labels.length - mostDeleted} more in the table below` : '';
   return [`- ${title} ${count(labels.length, 'resource')}:**${shown.join('')}${more}`];
 }
 
@@ -67,7 +65,7 @@ function leaving(report: RunReport): string[] {
   const labels = leavingOf(report);
   const more = labels.length > mostNamed ? ` and ${labels.length - mostNamed} more` : '';
   const said = labels.slice(0, mostNamed).map((label) => code(label));
-  return labels.length === 0 ? [] : [`- No line wants any more, and left where it is until a prune: ${said.join(', ')}${more}`];
+  return labels.length === 0 ? [] : [`- No longer in the plan, kept until pruned: ${said.join(', ')}${more}`];
 }
 
 /** Changes made under an earlier approval remain even if this request is rejected. */
@@ -75,17 +73,17 @@ function doneAlready({ done = [] }: RunReport): string[] {
   if (done.length === 0) return [];
   const more = done.length > mostNamed ? ` and ${done.length - mostNamed} more` : '';
   return [
-    `- Done already, as approved before: ${done
+    `- Already applied under an earlier approval: ${done
       .slice(0, mostNamed)
       .map((label) => code(label))
-      .join(', ')}${more}. This asks for the rest`,
+      .join(', ')}${more}. This request covers the remaining changes`,
   ];
 }
 
 function howToAnswer(digest: string, on: AskedOn, stack = '<stack>'): string {
-  const typed = `type ${code(`lockkeeper approve ${digest} --stack ${stack}`)} or ${code(`lockkeeper reject ${digest} --stack ${stack}`)}`;
+  const typed = `run ${code(`lockkeeper approve ${digest} --stack ${stack}`)} or ${code(`lockkeeper reject ${digest} --stack ${stack}`)}`;
   if (on === 'check') return `Press **Approve** or **Reject** above, or ${typed}`;
-  return `Comment ${code(`/lockkeeper approve ${digest}`)} or ${code(`/lockkeeper reject ${digest}`)} here, press a button of the check, or ${typed}`;
+  return `Comment ${code(`/lockkeeper approve ${digest}`)} or ${code(`/lockkeeper reject ${digest}`)} here, use the buttons on the check, or ${typed}`;
 }
 
 function howToAnswerThrough(channels: readonly ApprovalChannel[], digest: string, stack = '<stack>'): string {
@@ -94,7 +92,7 @@ function howToAnswerThrough(channels: readonly ApprovalChannel[], digest: string
     aws: `run ${code(`lockkeeper approve ${digest} --stack ${stack}`)} or ${code(`lockkeeper reject ${digest} --stack ${stack}`)}`,
     check: 'press **Approve** or **Reject** on the check',
     comment: `comment ${code(`/lockkeeper approve ${digest}`)} or ${code(`/lockkeeper reject ${digest}`)} on the pull request`,
-    dashboard: 'tick the box in the dashboard issue',
+    dashboard: 'select the checkbox in the dashboard issue',
     slack: 'use the buttons in Slack',
   };
   return `To decide, ${channels.map((channel) => ways[channel]).join('; or ')}`;
@@ -103,11 +101,11 @@ function howToAnswerThrough(channels: readonly ApprovalChannel[], digest: string
 /** Lists each time the run stopped to plan again. */
 export const stops = (report: RunReport): Block => {
   const items = (report.stops ?? []).map((stop) => `- ${prose(stopText(stop, report.round, knownOf(report)))}`);
-  const head = report.stops?.every(({ waited }) => waited) ? '**Planned in stages**' : '**Stopped** instead of applying what nobody has seen';
+  const head = report.stops?.every(({ waited }) => waited) ? '**Planned in stages**' : '**Stopped** because the approved plan was out of date';
   return { head: `\n${head}:\n\n`, items, tail: '', left: (n) => count(n, 'stop'), rank: 1 };
 };
 
 export const decisions = (report: RunReport): Block => {
   const items = decidedTexts(report).map((text) => `- ${prose(text)}`);
-  return { head: '\n**Decided**\n\n', items, tail: '', left: (n) => count(n, 'decision'), rank: 1 };
+  return { head: '\n**Decisions**\n\n', items, tail: '', left: (n) => count(n, 'decision'), rank: 1 };
 };

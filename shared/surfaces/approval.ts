@@ -9,9 +9,9 @@ import { utc } from './words.ts';
 export const shortDigest = (digest: string): string => digest.slice(0, 12);
 
 export function whoMayDecide({ approvers, allowSelf, channels }: ReportedQuestion): string {
-  if (approvers?.length === 0) return 'nobody: policy names no approver';
-  const people = approvers ? approvers.join(', ') : 'whoever has maintain or admin on the repository';
-  const who = allowSelf ? people : `${people}; not the author of the commit, nor whoever started the run`;
+  if (approvers?.length === 0) return 'none configured in lockkeeper.yaml';
+  const people = approvers ? approvers.join(', ') : 'repository maintainers and admins';
+  const who = allowSelf ? people : `${people}, except the commit author and the user who started the run`;
   return channels ? `${who}; allowed channels: ${channels.join(', ') || 'none'}` : who;
 }
 
@@ -36,15 +36,15 @@ export const isOutlasted = ({ frozen, question }: Pick<RunReport, 'frozen' | 'qu
 
 /** Explains how a freeze affects the approval request. Follows {@link freezeText}. */
 export function frozenThen(report: Pick<RunReport, 'frozen' | 'question' | 'run' | 'ticked'>): string {
-  if (!isOutlasted(report)) return 'What is approved waits until then.';
+  if (!isOutlasted(report)) return 'Approved changes wait until the freeze ends.';
   const { question, frozen } = report;
-  const ends = `The question runs out before that, at ${utc(question?.expiresAt ?? '')}`;
-  return `${ends}: \`lockkeeper unfreeze ${frozen?.environment}\` ends the freeze before; ${askedAgain(report)}`;
+  const ends = `The approval request expires first, at ${utc(question?.expiresAt ?? '')}`;
+  return `${ends}. To end the freeze early, run \`lockkeeper unfreeze ${frozen?.environment}\`. Otherwise, ${askedAgain(report)}`;
 }
 
 /** How to request approval again after a freeze. Continues a sentence. */
 export const askedAgain = ({ run, ticked }: Pick<RunReport, 'run' | 'ticked'>): string =>
-  ticked ? 'a tick of its box asks again afterwards.' : `\`lockkeeper retry ${run.slice(0, 12)}\` asks again afterwards.`;
+  ticked ? 'select the dashboard checkbox again after the freeze.' : `run \`lockkeeper retry ${run.slice(0, 12)}\` after the freeze.`;
 
 /** Lists visible values that changed since the previous approval request, such as `db, Neon branch live, parent: "main", now "base"`. */
 export const earlierTexts = ({ earlier }: ReportedQuestion): string[] =>
@@ -87,14 +87,14 @@ export function decidedTexts({ decisions = [], question, ticked }: Pick<RunRepor
   const all = decisions.map((decision) => decisionText(decision, question));
   if (!ticked) return all;
   const box = ticked.box === 'repair' ? 'Repair' : 'Apply';
-  return [`${ticked.by} ticked ${box} (${shortDigest(ticked.digest)}) on the dashboard at ${utc(ticked.at)}`, ...all];
+  return [`${ticked.by} requested ${box} (${shortDigest(ticked.digest)}) on the dashboard at ${utc(ticked.at)}`, ...all];
 }
 
 const differenceWords: Readonly<Record<PlanDifference['what'], string>> = {
   new: 'is new',
   // The change may have been applied, or may no longer be wanted.
-  gone: 'has nothing left to be done',
-  changed: 'is to be done otherwise',
+  gone: 'no longer needs a change',
+  changed: 'needs a different action',
 };
 
 const mostSaid = 5;
@@ -103,7 +103,7 @@ const mostSaid = 5;
 function differencesText(different: readonly PlanDifference[] = [], { label, done }: Known): string {
   const said = different.slice(0, mostSaid).map(({ line, resource, what }) => {
     const name = label(resource);
-    return `${line}, ${name} ${what === 'gone' && done.includes(name) ? 'has been done' : differenceWords[what]}`;
+    return `${line}, ${name} ${what === 'gone' && done.includes(name) ? 'was applied' : differenceWords[what]}`;
   });
   return said.length === 0 ? '' : `: ${[...said, ...(different.length > mostSaid ? ['…'] : [])].join('; ')}`;
 }
@@ -121,9 +121,8 @@ function movedText(moved: readonly MovedValues[], { label }: Known): string {
 /** Describes how the new plan differs from the approved one. */
 export function replannedText({ differs, different, moved = [] }: PlanStale, known: Known = knownOf()): string {
   const values = moved.length === 0 ? '' : movedText(moved, known);
-  if (differs)
-    return `what it would do is different${differencesText(different, known)}${values === '' ? '' : `. Of the rest other values are seen${values}`}.`;
-  return values === '' ? 'the same changes, over what has moved.' : `the same changes, where other values are seen${values}.`;
+  if (differs) return `the actions differ${differencesText(different, known)}${values === '' ? '' : `. Other values also changed${values}`}.`;
+  return values === '' ? 'the same changes, based on the new state.' : `the same actions, with different values${values}.`;
 }
 
 /** Explains why a run stopped and what happened next. @param round the run's latest round. A stop in an earlier round was followed by replanning. */
@@ -133,13 +132,13 @@ export function stopText(stop: PlanStale, round: number, known: Known = knownOf(
     const planned = replanned === null ? 'No further plan was completed.' : `It was then planned as ${shortDigest(replanned)}.`;
     return `Line ${step} waited for its dependencies in plan ${shortDigest(approved)}. ${planned}`;
   }
-  const line = step === 'guard' ? 'The world' : `What line ${step} would change`;
-  const moved = cause === 'state' ? 'The state that is managed' : line;
+  const line = step === 'guard' ? 'The live state' : `The resources of line ${step}`;
+  const moved = cause === 'state' ? 'The ledger' : line;
   const next =
     replanned === null
       ? round > stopped
-        ? 'It was planned again, and that plan cannot be applied.'
-        : 'It was not planned again.'
+        ? 'The new plan cannot be applied.'
+        : 'No new plan was created.'
       : `Planned again as ${shortDigest(replanned)}: ${replannedText(stop, known)}`;
-  return `${moved} moved after plan ${shortDigest(approved)} was approved. ${next}`;
+  return `${moved} changed after plan ${shortDigest(approved)} was approved. ${next}`;
 }

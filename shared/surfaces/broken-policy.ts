@@ -14,12 +14,12 @@ const name = 'lockkeeper / policy';
 export function renderBrokenPolicy(broken: Problem): Check {
   const all = everyProblem(broken);
   const rows = all.map((problem) => `- ${problemText(problem)}`);
-  const { text, left } = shorten([{ head: '\n', items: rows, tail: '', left: (n) => count(n, 'mistake'), rank: 0 }], LONGEST_SUMMARY);
-  const cut = left.length === 0 ? '' : `\nLeft out for length: ${left.join(', ')}.\n`;
+  const { text, left } = shorten([{ head: '\n', items: rows, tail: '', left: (n) => count(n, 'error'), rank: 0 }], LONGEST_SUMMARY);
+  const cut = left.length === 0 ? '' : `\nOmitted for length: ${left.join(', ')}.\n`;
   return {
     name,
-    title: `${count(all.length, 'mistake')} in ${policyPath}`,
-    summary: `${code(policyPath)} on the default branch cannot be read, so nothing was started: no default stands in for it. Mend it there, then re-run this check.\n${text}${cut}`,
+    title: `${count(all.length, 'error')} in ${policyPath}`,
+    summary: `${code(policyPath)} on the default branch is invalid, so no runs were started. Fix it on that branch, then re-run this check.\n${text}${cut}`,
     text: '',
     conclusion: 'failure',
   };
@@ -28,8 +28,8 @@ export function renderBrokenPolicy(broken: Problem): Check {
 /** Replaces the failed check when it is re-run after the policy was fixed. */
 export const renderMendedPolicy = (): Check => ({
   name,
-  title: `${policyPath} can be read`,
-  summary: `${code(policyPath)} on the default branch can be read now; what this commit starts has been started.`,
+  title: `${policyPath} is valid`,
+  summary: `${code(policyPath)} on the default branch is now valid. The runs for this commit have started.`,
   text: '',
   conclusion: 'success',
 });

@@ -13,12 +13,12 @@ export function checkActions(report: RunReport): readonly CheckAction[] {
     if (!offersChannel(report, 'check')) return [];
     const names = { digest: shortDigest(report.question.digest), question: questionTag({ run: report.run, q: report.question.q ?? 1 }) };
     return [
-      { label: 'Approve', description: 'Do exactly what the plan below says', identifier: identifierOf({ verb: 'approve', ...names }) },
+      { label: 'Approve', description: 'Approve the changes in this plan', identifier: identifierOf({ verb: 'approve', ...names }) },
       { label: 'Reject', description: 'End the run; nothing more is applied', identifier: identifierOf({ verb: 'reject', ...names }) },
     ];
   }
   if (editedLines(report).length === 0) return [];
-  return [{ label: 'Reconcile', description: 'Put back what was edited outside', identifier: identifierOf({ verb: 'reconcile' }) }];
+  return [{ label: 'Reconcile', description: 'Revert changes made outside Lockkeeper', identifier: identifierOf({ verb: 'reconcile' }) }];
 }
 
 export const editedLines = ({ kind, lines }: RunReport): string[] =>

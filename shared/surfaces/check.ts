@@ -64,7 +64,7 @@ export function renderInProgress(run: {
   readonly run: string;
   readonly commit: string;
 }): OpenCheck {
-  const doing = { plan: 'Planning', apply: 'Applying', destroy: 'Removing', prune: 'Pruning', recover: 'Recovering', drift: 'Reading' }[run.kind];
+  const doing = { plan: 'Planning', apply: 'Applying', destroy: 'Removing', prune: 'Pruning', recover: 'Recovering', drift: 'Scanning' }[run.kind];
   return { name: checkName(run.plan, run.environment), title: `${doing}…`, summary: `${doing} ${code(run.commit.slice(0, 7))}; run ${code(run.run, 40)}.` };
 }
 
@@ -92,7 +92,7 @@ export function renderStillManaged({ plan, environment, scope, commit, ofPullReq
     commit,
     managed: resources,
   };
-  const left = rest.left.length === 0 ? '' : `\nLeft out for length: ${rest.left.join(', ')}. Read all of it with \`lockkeeper show\`.\n`;
+  const left = rest.left.length === 0 ? '' : `\nOmitted for length: ${rest.left.join(', ')}. Run \`lockkeeper show\` for the full list.\n`;
   return {
     name: checkName(plan.name, environment),
     title: resources === 0 ? 'No plan file' : `No plan file; ${count(resources, 'resource')} still managed`,
@@ -104,8 +104,8 @@ export function renderStillManaged({ plan, environment, scope, commit, ofPullReq
 
 function whatStays(resources: number, scope: string, ofPullRequest: boolean): string {
   if (resources === 0) return `Nothing is managed in ${code(scope, 100)}.`;
-  const stays = `${count(resources, 'resource')} of ${code(scope, 100)} ${resources === 1 ? 'stays' : 'stay'} managed`;
-  return `${stays}: bring the file back${ofPullRequest ? ', or close the pull request to remove what Lockkeeper made' : ''}.`;
+  const stays = `${count(resources, 'resource')} in ${code(scope, 100)} ${resources === 1 ? 'is' : 'are'} still managed`;
+  return `${stays}. Restore the file${ofPullRequest ? ', or close the pull request to remove the resources that Lockkeeper created' : ''}.`;
 }
 
 /** One check per plan and environment. The default plan name, `main`, is omitted. */

@@ -55,7 +55,7 @@ function pair(plan: string, environment: string): string {
 export function leftOut(left: readonly string[], { run, stack }: Pick<ShownReport, 'run' | 'stack'>): string {
   if (left.length === 0) return '';
   const ways = spoken(`\`lockkeeper receipt ${run.slice(0, 12)}\` and \`lockkeeper log ${run.slice(0, 12)}\``, false, stack);
-  return `\nLeft out for length: ${left.join(', ')}. Read all of it with ${message(ways)}.\n`;
+  return `\nOmitted for length: ${left.join(', ')}. For the full output, run ${message(ways)}.\n`;
 }
 
 function headline(report: RunReport): string {

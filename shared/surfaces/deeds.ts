@@ -7,7 +7,7 @@ export const deeds = ['delete', 'replace', 'forget', 'adopt', 'import', 'update'
 export type Deed = (typeof deeds)[number];
 
 export interface PlannedDeed {
-  readonly deed: Deed;
+  readonly type: Deed;
   readonly line: string;
   readonly label: string;
   readonly fields: ShownChange['fields'];
@@ -16,23 +16,23 @@ export interface PlannedDeed {
 
 /** All changes in a report, most destructive first. */
 export function plannedDeeds({ lines }: Pick<RunReport, 'lines'>): PlannedDeed[] {
-  return lines.flatMap((line) => deedsOf(line)).toSorted((one, other) => deeds.indexOf(one.deed) - deeds.indexOf(other.deed));
+  return lines.flatMap((line) => deedsOf(line)).toSorted((one, other) => deeds.indexOf(one.type) - deeds.indexOf(other.type));
 }
 
 /** Omits types with a count of zero. */
 export function deedCounts(planned: readonly PlannedDeed[]): [Deed, number][] {
-  return deeds.map((deed): [Deed, number] => [deed, planned.filter((one) => one.deed === deed).length]).filter(([, n]) => n > 0);
+  return deeds.map((type): [Deed, number] => [type, planned.filter((one) => one.type === type).length]).filter(([, n]) => n > 0);
 }
 
-export const isDestructive = (deed: Deed): boolean => deed === 'delete' || deed === 'replace';
+export const isDestructive = (type: Deed): boolean => type === 'delete' || type === 'replace';
 
 export function deedsOf(line: LineReport): PlannedDeed[] {
   if (line.status === 'todo' || line.status === 'run')
-    return [{ deed: line.status, line: line.id, label: line.manual?.title ?? `${line.adapter}.${line.op}`, fields: [] }];
+    return [{ type: line.status, line: line.id, label: line.manual?.title ?? `${line.adapter}.${line.op}`, fields: [] }];
   return line.changes
     .filter(({ kind }) => kind !== 'unchanged')
     .map((change) => ({
-      deed: deedOf(change),
+      type: deedOf(change),
       line: line.id,
       label: change.label,
       fields: change.fields,

@@ -43,16 +43,16 @@ const listed = (news: readonly Named[], as: Code): string[] => [
 /** Also counts earlier drift, so that readers do not assume it was resolved. */
 function headline({ plan, environment, lines }: Findings, news: readonly Named[], as: Code): string {
   const known = lines.flatMap(({ resources }) => resources).filter(({ drifted }) => drifted !== undefined).length - news.length;
-  const beside = known <= 0 ? '' : `, beside ${known} that ${known === 1 ? 'was' : 'were'} told of before`;
+  const beside = known <= 0 ? '' : `, plus ${known} reported earlier`;
   return `New drift in ${as(environment)}${plan === 'main' ? '' : ` (plan ${as(plan)})`}: ${count(news.length, 'resource')}${beside}`;
 }
 
 /** Suggests repair, absorb or accept. A stack's drift has to be absorbed in its own source files. */
 function waysText({ environment, repository }: Findings, news: readonly LineFinding[], stack: string | undefined, as: Code): string {
-  if (news.every((line) => line.stack)) return 'Put it back: tick **Repair** on the dashboard. Or write what is live into the stack’s own files.';
+  if (news.every((line) => line.stack)) return 'To revert the drift, select **Repair** on the dashboard. To keep it, update the stack’s source files.';
   const where = `--env ${typedWord(environment)} --branch ${typedWord(repository.defaultBranch)}${inStack({ branch: repository.defaultBranch, ...(stack === undefined ? {} : { stack }) })}`;
   const typed = (words: string) => as(`lockkeeper ${words} ${where}`, 300);
-  return `Put it back: tick **Repair** on the dashboard. Make it the plan: ${typed('absorb <line>')}. Leave it for now: ${typed('accept <line> --until 7d --reason "why"')}.`;
+  return `To revert the drift, select **Repair** on the dashboard. To copy it into the plan file, run ${typed('absorb <line>')}. To allow it temporarily, run ${typed('accept <line> --until 7d --reason "why"')}.`;
 }
 
 /** Lets a retried step find its comment instead of posting a duplicate. */

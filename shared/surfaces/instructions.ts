@@ -28,14 +28,13 @@ export function todos(report: ShownReport): Block {
 }
 
 function todoText(line: string, manual: ManualTodo, report: ShownReport): string {
-  const what = manual.action === 'undo' ? 'Undo' : 'To do';
-  const head = `\n✋ **${what}** by a person, for line ${code(line)}: ${prose(manual.title)}\n`;
+  const what = manual.action === 'undo' ? 'Manual undo' : 'Manual step';
+  const head = `\n✋ **${what}** for line ${code(line)}: ${prose(manual.title)}\n`;
   const body = `\n${preformatted(instructionLines(manual))}\n`;
   if (report.kind === 'plan') return head + body;
-  if (!asksForWord(report))
-    return `${head}${body}\nNobody confirms it now, since this run has ended: the next run shows the step again, and takes the word for it.`;
+  if (!asksForWord(report)) return `${head}${body}\nThis run has ended. Confirm the step in the next run.`;
   const comment = report.pullRequest === undefined ? '' : `, or comment ${code(`/lockkeeper confirm ${line}`)}`;
-  const seen = manual.observable ? ' Lockkeeper also looks by itself whether it is done, whenever it runs.' : '';
+  const seen = manual.observable ? ' Each run also checks automatically whether the step is done.' : '';
   const typed = `${manual.confirm ?? `lockkeeper confirm ${line}`} --stack ${report.stack ?? '<stack>'}`;
-  return `${head}${body}\nWhen it is done, type ${code(typed)}${comment}.${seen}`;
+  return `${head}${body}\nWhen the step is done, run ${code(typed)}${comment}.${seen}`;
 }

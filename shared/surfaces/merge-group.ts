@@ -23,7 +23,7 @@ export const renderMissingInQueue = (path: string): QueueCheck => ({
 
 export function renderInvalidInQueue(path: string, problem: Problem): QueueCheck {
   const items = everyProblem(problem).map((each) => `- ${problemText(each)}`);
-  const { text, left } = shorten([{ head: '\n', items, tail: '', left: (n) => `\nLeft out for length: ${count(n, 'error')}.\n`, rank: 0 }], LONGEST_TEXT);
+  const { text, left } = shorten([{ head: '\n', items, tail: '', left: (n) => `\nOmitted for length: ${count(n, 'error')}.\n`, rank: 0 }], LONGEST_TEXT);
   return {
     title: 'The merged plan file is invalid',
     summary: `${code(path)} is invalid in this merge group. Update the branch, run \`lockkeeper validate\`, and queue the pull request again.\n${text}${left.join('')}`,

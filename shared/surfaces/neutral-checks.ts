@@ -4,7 +4,7 @@ import { type Check, checkName } from './check.ts';
 export const renderNothingToDo = (): Check => ({
   name: 'lockkeeper',
   title: 'Nothing to do',
-  summary: 'The policy on the default branch lets this event touch no environment.',
+  summary: 'lockkeeper.yaml on the default branch maps this event to no environment.',
   text: '',
   conclusion: 'neutral',
 });
@@ -13,7 +13,7 @@ export const renderNothingToDo = (): Check => ({
 export const renderFork = (plan: string, environment: string): Check => ({
   name: checkName(plan, environment),
   title: 'From a fork: nothing is planned or applied',
-  summary: 'Nothing of this commit was read, no secret was opened and nothing was written. Push the branch to the repository itself to have it released.',
+  summary: 'Lockkeeper does not read or run commits from forks. To deploy this commit, push the branch to this repository.',
   text: '',
   conclusion: 'neutral',
 });

@@ -15,13 +15,13 @@ export interface Outcome {
 export function outcomeOf(report: RunReport): Outcome {
   const { status, kind } = report;
   if (status === 'superseded') return { glyph: '⏭️', title: `${ofKind(report, 'Superseded')}, ${remains(report)}` };
-  if (status === 'stale') return { glyph: '⏭️', title: `Older than what is applied, ${remains(report)}` };
-  if (status === 'fenced-out') return { glyph: '❌', title: 'Lost the lease; the run that took it goes on' };
+  if (status === 'stale') return { glyph: '⏭️', title: `Newer commit already applied, ${remains(report)}` };
+  if (status === 'fenced-out') return { glyph: '❌', title: 'Lease lost, another run took over' };
   if (status === 'awaiting') return { glyph: '⏳', title: `${keptBy(report) ? 'Approved, but frozen' : asksFor(report)}: ${plannedText(report)}` };
   if (status === 'rejected') return { glyph: '⛔', title: `${ofKind(report, 'Rejected')}, ${remains(report)}` };
   if (status === 'cancelled') return { glyph: '⛔', title: `${ofKind(report, 'Cancelled')}, ${remains(report)}` };
   if (status === 'expired') return { glyph: '⏭️', title: `${ofKind(report, ranOut(report))}, ${remains(report)}` };
-  if (isUnapproved(report)) return { glyph: '⛔', title: `Refused where people approve first, ${remains(report)}` };
+  if (isUnapproved(report)) return { glyph: '⛔', title: `Refused without approval, ${remains(report)}` };
   if (kind === 'plan') return planOutcome(report);
   if (kind === 'drift') return scanOutcome(report);
   if (kind === 'destroy') return destroyOutcome(report);
@@ -30,9 +30,9 @@ export function outcomeOf(report: RunReport): Outcome {
 }
 
 function ranOut({ problem, decisions = [] }: RunReport): string {
-  if (problem?.code === 'FROZEN') return 'Approved, frozen until it ran out';
-  if (problem?.code === 'EXPIRED') return 'Approved, and ran out before its end';
-  return `${decisions.length > 0 ? 'Too few' : 'Nobody'} approved in time`;
+  if (problem?.code === 'FROZEN') return 'Expired during a freeze';
+  if (problem?.code === 'EXPIRED') return 'Expired before finishing';
+  return `Expired without ${decisions.length > 0 ? 'enough approvals' : 'approval'}`;
 }
 
 /** Whether the run failed because it lacked approval. */
@@ -57,33 +57,31 @@ export function removalOf({ kind, undoes }: Pick<RunReport, 'kind' | 'undoes'>):
   return kind === 'prune' ? 'Prune' : undefined;
 }
 
-const asksFor = (report: RunReport): string => ofKind(report, 'Waits for approval');
+const asksFor = (report: RunReport): string => ofKind(report, 'Waiting for approval');
 
 /** Prefixes a title with the kind of removal, as in `Destroy rejected`. */
 function ofKind(report: RunReport, words: string): string {
   const removal = removalOf(report);
-  return removal === undefined
-    ? words
-    : `${removal}${words.includes(',') || words.startsWith('Nobody') ? ':' : ''} ${words[0]?.toLowerCase()}${words.slice(1)}`;
+  return removal === undefined ? words : `${removal} ${words[0]?.toLowerCase()}${words.slice(1)}`;
 }
 
 const deedTitles: Readonly<Record<Deed, (n: number) => string>> = {
-  delete: (n) => `delete ${n}`,
-  replace: (n) => `replace ${n}`,
-  forget: (n) => `forget ${n}`,
-  adopt: (n) => `adopt ${n}`,
-  import: (n) => `import ${n}`,
-  update: (n) => `update ${n}`,
-  move: (n) => `move ${n}`,
-  create: (n) => `create ${n}`,
-  run: (n) => `run ${n}`,
-  todo: (n) => `${n} by hand`,
+  delete: (n) => `${n} to delete`,
+  replace: (n) => `${n} to replace`,
+  forget: (n) => `${n} to forget`,
+  adopt: (n) => `${n} to adopt`,
+  import: (n) => `${n} to import`,
+  update: (n) => `${n} to update`,
+  move: (n) => `${n} to move`,
+  create: (n) => `${n} to create`,
+  run: (n) => `${n} to run`,
+  todo: (n) => count(n, 'manual step'),
 };
 
 /** Counts the planned changes by resource, since one line can change several. */
 export function plannedText(report: RunReport): string {
-  const counts = deedCounts(plannedDeeds(report)).map(([deed, n]) => deedTitles[deed](n));
-  return [...counts, ...stillOpen(report)].join(', ') || 'nothing';
+  const counts = deedCounts(plannedDeeds(report)).map(([type, n]) => deedTitles[type](n));
+  return [...counts, ...stillOpen(report)].join(', ') || 'no changes';
 }
 
 /** Counts the lines whose changes are not known yet. */
@@ -97,12 +95,9 @@ function planOutcome(report: RunReport): Outcome {
   const moves = report.lines.some((line) => line.status !== 'unchanged');
   if (!moves) return { glyph: '🔎', title: `Nothing to change in ${count(report.lines.length, 'line')}` };
   const left = report.lines.flatMap(({ changes }) => changes).filter(({ kind }) => kind === 'unchanged').length;
-  const would = [
-    ...deedCounts(plannedDeeds(report)).map(([deed, n]) => (deed === 'todo' ? `leave ${n} to a person` : deedTitles[deed](n))),
-    ...(left > 0 ? [`leave ${left}`] : []),
-  ];
+  const would = [...deedCounts(plannedDeeds(report)).map(([type, n]) => deedTitles[type](n)), ...(left > 0 ? [`${left} unchanged`] : [])];
   const open = stillOpen(report);
-  return { glyph: '🔎', title: would.length === 0 ? open.join('') || 'Nothing to change' : [`Would ${would.join(', ')}`, ...open].join(', ') };
+  return { glyph: '🔎', title: would.length === 0 ? open.join('') || 'Nothing to change' : [`Plan: ${would.join(', ')}`, ...open].join(', ') };
 }
 
 /** An incomplete scan is reported as failed, regardless of what it found. */
@@ -133,13 +128,13 @@ function destroyOutcome(report: RunReport): Outcome {
   return { glyph: '🗑️', title: `${removed === 0 ? 'Nothing' : count(removed, 'line')} removed${alone}` };
 }
 
-const leftAlone = (report: RunReport): string => `${count(report.kept.length, 'resource')} left alone`;
+const leftAlone = (report: RunReport): string => `${count(report.kept.length, 'resource')} kept`;
 
 function undoOutcome(report: RunReport): Outcome {
-  if (report.status === 'failed') return { glyph: '❌', title: `Undoing a run failed${cause(report)}` };
+  if (report.status === 'failed') return { glyph: '❌', title: `Undo failed${cause(report)}` };
   if (report.restores) return restoreOutcome(report);
   const undone = report.lines.filter(isTaken).length;
-  return { glyph: '🗑️', title: undone === 0 ? 'Nothing left to undo of that run' : `Undone what a run created in ${count(undone, 'line')}` };
+  return { glyph: '🗑️', title: undone === 0 ? 'Nothing to undo' : `Undo removed resources in ${count(undone, 'line')}` };
 }
 
 function restoreOutcome({ lines, notUndone }: RunReport): Outcome {
@@ -162,7 +157,7 @@ function pruneOutcome(report: RunReport): Outcome {
 }
 
 function recoverOutcome(report: RunReport): Outcome {
-  if (report.status === 'failed' || !report.recovery) return { glyph: '❌', title: `Recovery failed${cause(report)}, nothing is called whole` };
+  if (report.status === 'failed' || !report.recovery) return { glyph: '❌', title: `Recovery failed${cause(report)}, ledger may be incomplete` };
   const { dry, lines } = report.recovery;
   const restored = lines.filter(({ does }) => does === 'restore').length;
   if (restored === 0 && report.recovery.head === 'keep') return { glyph: '✅', title: 'Nothing to recover' };
@@ -183,15 +178,15 @@ function cause(report: RunReport): string {
 
 /** What a failed apply left behind. */
 function afterwards(report: RunReport): string {
-  if (report.lines.some(isGone)) return 'deleted and not made anew';
+  if (report.lines.some(isGone)) return 'deleted but not recreated';
   if (tally(report, 'rollback_failed') > 0) return 'rollback incomplete';
   if (report.notUndone.length > 0) return `${count(report.notUndone.length, 'update')} not undone`;
   const applied = tally(report, 'applied');
-  if (applied > 0) return `${count(applied, 'line')} stay${applied === 1 ? 's' : ''} applied`;
+  if (applied > 0) return `${count(applied, 'line')} still applied`;
   if (report.kept.length > 0) return leftAlone(report);
   const undone = tally(report, 'rolled_back');
   if (undone > 0) return `${count(undone, 'line')} rolled back`;
-  return tally(report, 'failed') > 0 ? 'nothing else applied' : 'nothing written';
+  return tally(report, 'failed') > 0 ? 'nothing else applied' : 'no changes made';
 }
 
 /** Whether a replacement deleted the old resource but failed to create the new one. */
@@ -202,13 +197,13 @@ function remains(report: RunReport): string {
   const { stays = [] } = report;
   // An earlier round may have removed resources that this report does not list.
   if (isRemoval(report.kind) && report.stops !== undefined) return `${count(report.managed, 'resource')} still managed`;
-  if (stays.length > 0) return `${count(stays.length, 'resource')} applied before ${stays.length === 1 ? 'stays' : 'stay'}`;
+  if (stays.length > 0) return `${count(stays.length, 'resource')} already applied`;
   const written = report.lines.filter((line) =>
     ['applied', 'failed', 'rolled_back', 'rollback_failed', 'destroyed', 'destroy_failed', 'waiting'].includes(line.status),
   );
-  if (written.length === 0) return 'nothing written';
+  if (written.length === 0) return 'no changes made';
   const applied = tally(report, 'applied');
-  return applied > 0 ? `${count(applied, 'line')} applied before` : 'see the lines';
+  return applied > 0 ? `${count(applied, 'line')} already applied` : 'see line results';
 }
 
 /** Counts the waiting lines and names the event if they all wait for the same one. */
@@ -216,8 +211,8 @@ function awaited(report: RunReport): string {
   const waiting = report.lines.filter((line) => line.status === 'waiting');
   const events = new Set(waiting.map((line) => line.waitingFor));
   const [event] = events;
-  const open = `${waiting.length} ${waiting.length === 1 ? 'waits' : 'wait'}`;
-  if (waiting.length === 0) return 'more to come';
+  const open = `${waiting.length} waiting`;
+  if (waiting.length === 0) return 'not finished';
   return events.size === 1 && event !== undefined ? `${open} for ${plain(event, 40)}` : open;
 }
 

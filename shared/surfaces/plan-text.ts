@@ -14,17 +14,17 @@ import { isToolLine } from './values-hint.ts';
 import { count, driftWords, forcesText, type StatusWords, utc } from './words.ts';
 
 const actionWords: Readonly<Record<Action, Pick<StatusWords, 'tone' | 'word'> & { readonly symbol: string }>> = {
-  'no-op': { symbol: '=', tone: 'same', word: 'left as it is' },
-  read: { symbol: '=', tone: 'same', word: 'read, and not written' },
+  'no-op': { symbol: '=', tone: 'same', word: 'unchanged' },
+  read: { symbol: '=', tone: 'same', word: 'read only' },
   create: { symbol: '+', tone: 'done', word: 'create' },
   update: { symbol: '~', tone: 'done', word: 'update' },
   replace: { symbol: '-/+', tone: 'bad', word: 'delete, then create' },
   delete: { symbol: '-', tone: 'bad', word: 'delete' },
-  adopt: { symbol: '~', tone: 'done', word: 'adopt, and write over' },
-  todo: { symbol: '?', tone: 'open', word: 'to do by a person' },
+  adopt: { symbol: '~', tone: 'done', word: 'adopt and overwrite' },
+  todo: { symbol: '?', tone: 'open', word: 'manual step' },
   run: { symbol: '+', tone: 'done', word: 'run' },
   import: { symbol: '~', tone: 'done', word: 'import into the state' },
-  forget: { symbol: '-', tone: 'bad', word: 'take out of the state, and leave it where it is' },
+  forget: { symbol: '-', tone: 'bad', word: 'remove from the state without deleting' },
   move: { symbol: '~', tone: 'done', word: 'move in the state' },
 };
 
@@ -40,11 +40,11 @@ export function planText(plan: AskedPlan, paint: Painter, became?: (run: string,
   const rows = [
     `Plan ${shortDigest(digest)} of ${document.kind ? `a ${document.kind}` : plain(document.plan.path)} in ${plain(document.environment)}, scope ${plain(document.scope)}, commit ${plain(document.commit.slice(0, 7))}`,
     `  Digest   ${digest}`,
-    `  Effects  ${effectsDigest(document)}: what it would do, alone`,
-    `  Over     ${state.length === 0 ? 'nothing that is managed yet' : `what ${count(state.length, 'line')} managed then: ${state.map(({ line }) => plain(line)).join(', ')}`}`,
+    `  Effects  ${effectsDigest(document)} (digest of the changes only)`,
+    `  Ledger   ${state.length === 0 ? 'empty when planned' : `${count(state.length, 'line')} when planned: ${state.map(({ line }) => plain(line)).join(', ')}`}`,
     ...plan.questions.map(({ run, q, expiresAt, state: is }) => {
       const until = utc(new Date(expiresAt).toISOString());
-      return `  Asked    by run ${run.slice(0, 12)}, question ${q}: ${is === 'open' ? `open until ${until}` : (became?.(run, q) ?? 'closed')}`;
+      return `  Approval request ${q} of run ${run.slice(0, 12)}: ${is === 'open' ? `open until ${until}` : (became?.(run, q) ?? 'closed')}`;
     }),
     ...lines.flatMap((line) => ['', ...lineTexts(line, plan, paint, diffFollows)]),
     ...(warnings.length > 0 ? ['', `Warnings: ${warnings.join(', ')}`] : []),
@@ -78,16 +78,16 @@ function lineTexts(
   const label = labelIn(plan);
   const notes = plan.shown?.lines.find((line) => line.id === id)?.notes ?? {};
   return [
-    `${plain(id)}  ${plain(adapter)}.${plain(op)}${effects.length === 0 ? '  nothing' : ''}`,
+    `${plain(id)}  ${plain(adapter)}.${plain(op)}${effects.length === 0 ? '  no changes' : ''}`,
     ...effects.flatMap((effect) => effectTexts(effect, changes, paint, isToolLine({ adapter }))),
-    ...accepted.map((one) => `  = ${plain(label(resourceOf(one)))}: edited outside, and accepted until ${utc(one.until)}${listed(one.paths)}`),
+    ...accepted.map((one) => `  = ${plain(label(resourceOf(one)))}: drift accepted until ${utc(one.until)}${listed(one.paths)}`),
     ...drift.map(({ kind, resource, replaced }) => {
-      const what = `${driftWords[kind]}${replaced ? ', and made again' : ''}`;
-      return kind === 'unmanaged' ? `  = ${plain(label(resource))}: ${what}, left alone` : `  ! ${plain(label(resource))}: ${what}`;
+      const what = `${driftWords[kind]}${replaced ? ' (replaced)' : ''}`;
+      return kind === 'unmanaged' ? `  = ${plain(label(resource))}: ${what}, left unchanged` : `  ! ${plain(label(resource))}: ${what}`;
     }),
-    ...(ignored.length > 0 ? [`  Not looked at: ${ignored.map((path) => plain(path)).join(', ')}`] : []),
-    ...(redeploys === undefined ? [] : [`  Deployed anew once it is written: ${plain(redeploys)}`]),
-    ...warnings.map((name) => (notes[name] === undefined ? `  Noted: ${name}` : `  Noted, ${name}: ${plain(notes[name])}`)),
+    ...(ignored.length > 0 ? [`  Ignored: ${ignored.map((path) => plain(path)).join(', ')}`] : []),
+    ...(redeploys === undefined ? [] : [`  Redeploys after apply: ${plain(redeploys)}`]),
+    ...warnings.map((name) => (notes[name] === undefined ? `  Note: ${name}` : `  Note (${name}): ${plain(notes[name])}`)),
   ];
 }
 
@@ -95,7 +95,7 @@ function effectTexts(effect: Effect, changes: readonly ShownChange[], paint: Pai
   const { symbol, tone, word } =
     effect.order?.[0] === 'create' ? { ...actionWords.replace, symbol: '+/-', word: 'create, then delete' } : actionWords[effect.action];
   const change = changes.find(({ key }) => key === resourceOf(effect));
-  const waits = effect.waitsFor.length === 0 ? '' : `, waits for ${effect.waitsFor.map((reference) => plain(reference)).join(', ')}`;
+  const waits = effect.waitsFor.length === 0 ? '' : `, waiting for ${effect.waitsFor.map((reference) => plain(reference)).join(', ')}`;
   return [
     `  ${paint(tone, symbol)} ${plain(change?.label ?? resourceOf(effect))}: ${paint(tone, word)}${waits}`,
     // A stack's rows can be finer than the paths of its effect.
@@ -113,21 +113,21 @@ const fieldOf = (change: ShownChange | undefined, path: string): ShownField | un
 export function pathText({ waitsFor }: Pick<PathEffect, 'waitsFor'>, field: ShownField | undefined): string {
   const isShown = field?.before.state === 'literal' || field?.after.state === 'literal';
   if (field && (isShown || field.before.state === 'absent')) return `${sideText(field.before, field.after)} → ${sideText(field.after, field.before)}`;
-  return waitsFor === undefined ? 'changed' : `changed, to what ${plain(waitsFor)} gives`;
+  return waitsFor === undefined ? 'changed' : `changed to the value of ${plain(waitsFor)}`;
 }
 
 const listed = (paths: readonly string[]): string => (paths.length === 0 ? '' : ` (${paths.map((path) => plain(path)).join(', ')})`);
 
 const headWords: Readonly<Record<PlanComparison['head'][number], string>> = {
-  kind: 'One of them takes away, and the other does not, or not in the same way.',
-  repository: 'It is of another repository.',
-  environment: 'It is for another environment.',
-  scope: 'It is for another scope.',
-  commit: 'It is of another commit.',
-  plan: 'The plan file is another one.',
+  kind: 'The run kind (apply, destroy or prune) differs.',
+  repository: 'The repository differs.',
+  environment: 'The environment differs.',
+  scope: 'The scope differs.',
+  commit: 'The commit differs.',
+  plan: 'The plan file differs.',
 };
 
-const stateWords = { new: 'is managed by now', gone: 'is not managed any more', changed: 'has been written since' } as const;
+const stateWords = { new: 'was added', gone: 'was removed', changed: 'was updated' } as const;
 
 /** Renders the differences between two plans. */
 export function comparisonText(earlier: AskedPlan, later: AskedPlan, found: PlanComparison, paint: Painter): string {
@@ -135,10 +135,10 @@ export function comparisonText(earlier: AskedPlan, later: AskedPlan, found: Plan
     `From plan ${shortDigest(earlier.digest)} to plan ${shortDigest(later.digest)}`,
     ...verdictOf(found),
     ...found.head.map((name) => `- ${headWords[name]}`),
-    ...found.state.map(({ line, what }) => `- Line ${plain(line)} of the ledger ${stateWords[what]}.`),
+    ...found.state.map(({ line, what }) => `- Ledger line ${plain(line)} ${stateWords[what]}.`),
     ...found.told.map(({ line, what }) => {
       const [then, now] = [earlier, later].map((plan) => toldIn(plan, line, what)) as [string, string];
-      return `- ${line === undefined ? 'The plan' : `Line ${plain(line)}`} has other ${tellingWords[what]}: ${then}; now ${now}.`;
+      return `- ${line === undefined ? 'The plan' : `Line ${plain(line)}`} has different ${tellingWords[what]}: ${then}; now ${now}.`;
     }),
     ...(found.resources.length > 0 ? [''] : []),
     ...found.resources.flatMap((resource) => resourceTexts(resource, earlier, later, paint)),
@@ -162,16 +162,16 @@ function toldIn(plan: AskedPlan, line: string | undefined, what: keyof typeof te
 }
 
 const tellingWords = {
-  accepted: 'accepted edits',
+  accepted: 'accepted drift',
   drift: 'drift',
-  ignored: 'paths that are not looked at',
-  redeploys: 'deployments after it',
+  ignored: 'ignored paths',
+  redeploys: 'redeployments',
   warnings: 'warnings',
 } as const;
 
 function verdictOf({ same, sameEffects }: PlanComparison): string[] {
-  if (same) return ['They are the same plan.'];
-  return [sameEffects ? 'They would do the same: an approval of the one is still none of the other.' : 'They would not do the same.'];
+  if (same) return ['The plans are identical.'];
+  return [sameEffects ? 'The plans make the same changes, but each needs its own approval.' : 'The plans make different changes.'];
 }
 
 function resourceTexts({ line, resource, what, before, after, paths }: ResourceComparison, earlier: AskedPlan, later: AskedPlan, paint: Painter): string[] {
@@ -181,7 +181,7 @@ function resourceTexts({ line, resource, what, before, after, paths }: ResourceC
   ];
   const label = plain(now?.label ?? then?.label ?? resource);
   const [symbol, tone] = ({ new: ['+', 'done'], gone: ['-', 'open'], changed: ['~', 'open'], moved: ['~', 'same'] } as const)[what];
-  const actions = `${before.join(', then ') || 'nothing'} → ${after.join(', then ') || 'nothing left to do'}`;
+  const actions = `${before.join(', then ') || 'no change'} → ${after.join(', then ') || 'no change'}`;
   return [
     `${paint(tone, symbol)} ${plain(line)}  ${label}: ${before.join() === after.join() ? before.join(', then ') : actions}`,
     ...paths.map((path) => `      ${plain(path)}: ${bothTexts(fieldOf(then, path), fieldOf(now, path))}`),
@@ -192,7 +192,7 @@ function resourceTexts({ line, resource, what, before, after, paths }: ResourceC
 function bothTexts(then: ShownField | undefined, now: ShownField | undefined): string {
   if (!then && !now) return 'changed';
   const [earlier, later] = [then, now].map((field) => (field ? pathText(waitOf(field), field) : 'not in that plan')) as [string, string];
-  return earlier === later ? `${later}, with another value` : `${earlier}; now ${later}`;
+  return earlier === later ? `${later}, with a different value` : `${earlier}; now ${later}`;
 }
 
 const waitOf = ({ after }: ShownField): Pick<PathEffect, 'waitsFor'> => (after.state === 'pending' ? { waitsFor: after.ref } : {});

@@ -15,7 +15,7 @@ export interface RefusedAnswer {
 
 /** Explains the refusal, for display in a check or comment. */
 export function refusedAnswer({ author, asked, problem, stack }: RefusedAnswer, onPullRequest: boolean): string {
-  return `⛔ ${prose(author)}’s ${code(asked)} does not stand.\n\n- ${problemText(problem, onPullRequest, stack)}\n`;
+  return `⛔ ${prose(author)}’s ${code(asked)} was not accepted.\n\n- ${problemText(problem, onPullRequest, stack)}\n`;
 }
 
 /** Renders the reply comment. The marker allows one reply per inbound event. */

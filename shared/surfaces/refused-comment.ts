@@ -13,6 +13,6 @@ export function renderRefusedComment(intake: string, { verb, line }: Said, autho
   const where = place ? ` for the plan ${code(place.plan.path)} in ${code(place.environment)}` : '';
   return {
     marker,
-    body: `${marker}\n${prose(author)} asked for ${code(`${verb} ${line}`)}, and nothing was done${where}.\n\n- ${problemText(problem, true)}\n`,
+    body: `${marker}\n${prose(author)}’s ${code(`${verb} ${line}`)} was not accepted${where}.\n\n- ${problemText(problem, true)}\n`,
   };
 }

@@ -35,7 +35,7 @@ export function problems(report: ShownReport): Block {
     head: '\n',
     items: [...ofRun.map((problem) => `- ${told(problem)}`), ...ofLines],
     tail: '',
-    left: (n) => count(n, 'refusal or failure', 'refusals or failures'),
+    left: (n) => count(n, 'error', 'errors'),
     rank: 0,
     share: 2 / 3,
   };
@@ -43,20 +43,20 @@ export function problems(report: ShownReport): Block {
 
 /** Lists the updates that a failed run did not roll back. */
 export const notUndone = (report: RunReport): Block =>
-  list('**Not undone**, these updates stand:', report.notUndone, (n) => `${count(n, 'update')} not undone`, 1);
+  list('**Not undone.** These updates remain in effect:', report.notUndone, (n) => `${count(n, 'update')} not undone`, 1);
 
 /** Lists the changes that a run applied before it ended early. */
 export const stays = (report: ShownReport): Block =>
   list(
-    `**Applied before, and stays**; ${message(spoken(`\`${undoOf(report)}\``, report.pullRequest !== undefined, report.stack))} removes what this run created:`,
+    `**Already applied.** To remove the resources that this run created, run ${message(spoken(`\`${undoOf(report)}\``, report.pullRequest !== undefined, report.stack))}:`,
     report.stays ?? [],
-    (n) => `${count(n, 'resource')} that stays`,
+    (n) => count(n, 'applied resource'),
     1,
   );
 
 /** Lists the resources that a destroy or rollback did not delete, with the reasons. */
 export const kept = (report: RunReport): Block =>
-  list(isRemoval(report.kind) ? '**Left alone**, and not managed any more:' : '**Left alone**:', report.kept, (n) => `${count(n, 'resource')} left alone`, 3);
+  list(isRemoval(report.kind) ? '**Kept**, but no longer managed:' : '**Kept**:', report.kept, (n) => count(n, 'kept resource'), 3);
 
 export function lines(report: RunReport): Block {
   const row = (line: LineReport) => {
@@ -65,7 +65,7 @@ export function lines(report: RunReport): Block {
     return `| ${glyph} | ${code(line.id)} | ${code(`${line.adapter}.${line.op}`)} | ${word} | ${said} |`;
   };
   return {
-    head: '\n| | Line | Op | Status | What |\n|---|---|---|---|---|\n',
+    head: '\n| | Line | Op | Status | Details |\n|---|---|---|---|---|\n',
     // Unchanged lines go last.
     items: report.lines.toSorted((one, other) => Number(isIdle(one)) - Number(isIdle(other))).map(row),
     tail: '',
@@ -80,7 +80,7 @@ function plannedWords(line: LineReport, report: RunReport): Pick<StatusWords, 'g
   if (words !== statusWords[line.status] || !planned.has(line.status)) return words;
   const counts = deedCounts(deedsOf(line));
   const { glyph } = isReplaced(line) ? { glyph: '♻️' } : words;
-  if (counts.length > 1) return { glyph, word: counts.map(([deed, n]) => `${deed} ${n}`).join(', ') };
+  if (counts.length > 1) return { glyph, word: counts.map(([type, n]) => `${type} ${n}`).join(', ') };
   return { glyph, word: isReplaced(line) ? 'replace' : words.word };
 }
 
@@ -129,7 +129,7 @@ const isNamedAbove = (line: LineReport, { status, question }: RunReport): boolea
 
 const isBareDeletion = ({ kind, fields }: LineReport['changes'][number]): boolean => kind === 'delete' && fields.length === 0;
 
-const named = ({ changes }: LineReport): string => `${count(changes.length, 'resource')}, named above`;
+const named = ({ changes }: LineReport): string => `${count(changes.length, 'resource')}, listed above`;
 
 export function problemText(problem: Problem, onPullRequest = false, stack?: string): string {
   const { file, line, column } = problem.at ?? {};
@@ -148,8 +148,8 @@ function what(line: LineReport): string {
   const changes = changesOf(line);
   const adopted = changes.filter(({ adopts }) => adopts).map(({ label }) => code(label));
   const taken = adopted.length === 0 ? '' : `, adopt ${adopted.join(', ')}`;
-  if (line.waitingFor !== undefined) return `waits for ${prose(line.waitingFor)}${taken}`;
-  if (line.waitingOn !== undefined) return `waits for line ${code(line.waitingOn)}${taken}`;
+  if (line.waitingFor !== undefined) return `waiting for ${prose(line.waitingFor)}${taken}`;
+  if (line.waitingOn !== undefined) return `waiting for line ${code(line.waitingOn)}${taken}`;
   if (line.problem) return line.problem.code;
   if (line.notes?.['accepted'] !== undefined) return message(line.notes['accepted']);
   if (line.earlier && changes.length === 0) return line.earlier.map((label) => code(label)).join(', ');

@@ -17,7 +17,7 @@ function sideWords(side: Side): SideWords {
     case 'pending':
       return { mark: `(pending ← ${side.ref})` };
     case 'kept':
-      return { mark: '(kept as it is)' };
+      return { mark: '(unchanged)' };
     case 'absent':
       return { mark: '(none)' };
     case 'unshown':

@@ -22,12 +22,12 @@ type Row = readonly [name: string, text: string, command?: 'command'];
 export function questionTexts(report: RunReport, asking: Asking, width: number): string[] {
   const { question } = report;
   if (report.status !== 'awaiting' || !question) return [];
-  const earlier = question.earlier === undefined ? [] : ['', `Otherwise than in plan ${shortDigest(question.earlier.digest)}, which was asked about before:`];
+  const earlier = question.earlier === undefined ? [] : ['', `Changed since the previous plan, ${shortDigest(question.earlier.digest)}:`];
   return [
     ...earlier,
     ...earlierTexts(question).map((text) => `  ${plain(text)}`),
     '',
-    keptBy(report) ? 'The approval is recorded, and a freeze keeps it from being applied:' : 'Asks for an approval of exactly this:',
+    keptBy(report) ? 'Approved, but blocked by a freeze:' : 'This plan requires approval:',
     ...rowsOf(report, question, asking).flatMap(([name, text, kind]) => {
       const start = `  ${name.padEnd(8)} `;
       return kind === 'command' ? [start + plain(text)] : wrap(plain(text), ' '.repeat(start.length), width, start);
@@ -42,9 +42,9 @@ function rowsOf(report: RunReport, question: NonNullable<RunReport['question']>,
   const rows: (Row | undefined)[] = [
     ['Plan', shortDigest(question.digest)],
     ['Digest', question.digest],
-    ['Until', utc(question.expiresAt)],
-    done.length > 0 ? ['Done', done.join(', ')] : undefined,
-    decides !== undefined && !kept ? ['Decides', decides] : undefined,
+    ['Expires', utc(question.expiresAt)],
+    done.length > 0 ? ['Applied', done.join(', ')] : undefined,
+    decides !== undefined && !kept ? ['Approver', decides] : undefined,
     approved !== undefined ? ['Approved', approved] : undefined,
     ...(frozen ? frozenRows(report, frozen, kept ? goesOn : undefined, (command) => asTyped(`\`${command}\``).slice(1, -1)) : []),
     commands && !kept ? ['Approve', commands.approve, 'command'] : undefined,
@@ -58,10 +58,10 @@ function frozenRows(report: RunReport, frozen: NonNullable<RunReport['frozen']>,
   const { question, run } = report;
   const then: Row[] = isOutlasted(report)
     ? [
-        ['Then', `The question runs out before that, at ${utc(question?.expiresAt ?? '')}, and nothing of it is applied. Afterwards it is asked again by`],
+        ['Next', `The approval request expires first, at ${utc(question?.expiresAt ?? '')}, so the plan will not be applied. After the freeze, run:`],
         ['', typed(`lockkeeper retry ${run.slice(0, 12)}`), 'command'],
       ]
-    : [['Then', goesOn ?? 'What is approved waits until then.']];
+    : [['Next', goesOn ?? 'Approved changes wait until the freeze ends.']];
   const ways: Row[] = keptBy(report)
     ? [
         ['Unfreeze', typed(`lockkeeper unfreeze ${frozen.environment}`), 'command'],

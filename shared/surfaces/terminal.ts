@@ -45,11 +45,11 @@ export function renderTerminal(
     ...todoTexts(report),
     ...section('Recovery', recoveryTexts(report).map(asTyped), width),
     ...section('Drift', driftTexts(report), width),
-    ...section('Not undone, these updates stand', report.notUndone, width),
-    ...section(asTyped(`Applied before, and stays; \`${undoOf(report)}\` removes what this run created`), report.stays ?? [], width),
-    ...section(isRemoval(report.kind) ? 'Left alone, and not managed any more' : 'Left alone', report.kept, width),
+    ...section('Not undone (these updates remain in effect)', report.notUndone, width),
+    ...section(asTyped(`Already applied (run \`${undoOf(report)}\` to remove the resources that this run created)`), report.stays ?? [], width),
+    ...section(isRemoval(report.kind) ? 'Kept, but no longer managed' : 'Kept', report.kept, width),
     ...section('Warnings', report.warnings.map(problemText), width),
-    ...section('Decided', decidedTexts(report), width),
+    ...section('Decisions', decidedTexts(report), width),
     ...ownProblems(report).flatMap((problem, at) => [...(at === 0 ? [''] : []), ...problemRows(problem, '  ', width, `${paint('bad', '!')} `)]),
     ...questionTexts(report, { ...asking, asTyped }, width),
     '',
@@ -66,7 +66,7 @@ function hintRows(report: RunReport, asTyped: Asking['asTyped'], width: number):
 
 function stopsHeading(report: RunReport): string {
   if (report.stops?.every(({ waited }) => waited)) return 'Planned in stages';
-  return isAskedAnew(report) ? 'Stopped instead of applying what nobody has seen' : 'Earlier in this run, stopped instead of applying what nobody had seen';
+  return isAskedAnew(report) ? 'Stopped because the approved plan was out of date' : 'Stopped earlier in this run because the approved plan was out of date';
 }
 
 /** Whether the open approval request resulted from the latest stop. */
@@ -80,9 +80,8 @@ function verdictTexts(report: RunReport, paint: Painter, columns: number): strin
     const [before, now] = [shortDigest(stops?.at(-1)?.approved ?? ''), shortDigest(question?.digest ?? '')];
     const stop = stops?.at(-1);
     if (stop?.waited) return wrap(`The dependencies of line ${plain(stop.step)} are applied. Review and approve the next plan, ${now}.`, '', columns);
-    const what =
-      done.length > 0 ? `Of plan ${before}, which was approved, only a part was applied` : `Nothing of plan ${before}, which was approved, was applied`;
-    return wrap(paint('bad', `${what}: what it would write has moved. Look, and answer plan ${now}.`), '', columns);
+    const what = done.length > 0 ? `Approved plan ${before} was only partly applied` : `Approved plan ${before} was not applied`;
+    return wrap(paint('bad', `${what} because it is out of date. Review the new plan, ${now}.`), '', columns);
   }
   if (lines.length === 0 || status === 'complete' || status === 'partial' || status === 'awaiting') return [];
   return wrap(paint('bad', `${outcomeOf(report).title}.`), '', columns);
@@ -93,9 +92,9 @@ function todoTexts(report: RunReport): string[] {
   return report.lines.flatMap(({ id, manual }) => {
     if (!manual) return [];
     const undoing = manual.action === 'undo' ? 'Undo: ' : '';
-    const seen = manual.observable ? ', unless it is seen to be done before' : '';
-    const then = asksForWord(report) ? [`  Then${seen}: ${plain(manual.confirm ?? `lockkeeper confirm ${id}`)}`] : [];
-    return ['', `By hand, for line ${plain(id)}: ${undoing}${plain(manual.title)}`, ...instructionLines(manual).map((row) => `  │ ${row}`), ...then];
+    const seen = manual.observable ? ' (unless detected automatically)' : '';
+    const then = asksForWord(report) ? [`  When done${seen}, run: ${plain(manual.confirm ?? `lockkeeper confirm ${id}`)}`] : [];
+    return ['', `Manual step for line ${plain(id)}: ${undoing}${plain(manual.title)}`, ...instructionLines(manual).map((row) => `  │ ${row}`), ...then];
   });
 }
 
@@ -113,8 +112,8 @@ function lineText(line: LineReport, report: RunReport, widest: number, paint: Pa
     waits === undefined
       ? paint(tone, word)
       : line.status === 'waiting'
-        ? paint(tone, `waits for ${plain(waits)}`)
-        : `${paint(tone, word)}, waits for ${plain(waits)}`;
+        ? paint(tone, `waiting for ${plain(waits)}`)
+        : `${paint(tone, word)}, waiting for ${plain(waits)}`;
   const first = `${paint(tone, symbol)} ${plain(line.id).padEnd(widest)}  ${plain(line.adapter)}.${plain(line.op)}  ${state}`;
   return [
     first,
@@ -133,7 +132,7 @@ const noteTexts = ({ notes }: LineReport, width: number): string[] =>
 
 function replacedText({ replaces, createsFirst }: LineReport['changes'][number]): string {
   if (!replaces) return '';
-  return createsFirst ? ': made anew, and what is there is deleted then' : ': what is there is deleted first';
+  return createsFirst ? ': create replacement, then delete' : ': delete, then create replacement';
 }
 
 function changeTexts(line: LineReport): string[] {
@@ -151,14 +150,14 @@ function changeTexts(line: LineReport): string[] {
 function recoveryTexts({ recovery }: RunReport): string[] {
   if (!recovery) return [];
   const { from, skipped, lines, head, dry } = recovery;
-  const verbs = { restore: dry ? 'would be restored' : 'restored', keep: 'kept as it is', lost: 'damaged, and in no receipt: left' } as const;
+  const verbs = { restore: dry ? 'would be restored' : 'restored', keep: 'unchanged', lost: 'not restored (corrupt, and not in any receipt)' } as const;
   return [
-    `from the receipt of run ${from.run}, of ${utc(from.at)}; later runs write under a fence above ${from.fence}`,
-    ...skipped.map(({ version, at, why }) => `skipped the version ${version} of ${utc(at)}: ${why}`),
-    ...(head === 'restore' ? [`the head is ${verbs.restore}`] : []),
+    `from the receipt of run ${from.run} (${utc(from.at)}); later runs use a fence above ${from.fence}`,
+    ...skipped.map(({ version, at, why }) => `skipped receipt version ${version} (${utc(at)}): ${why}`),
+    ...(head === 'restore' ? [`scope head ${verbs.restore}`] : []),
     ...lines.map(({ line, does, resources }) => `line ${line} ${verbs[does]}${resources.length > 0 ? `: ${resources.join(', ')}` : ''}`),
-    ...lines.flatMap(({ foreign }) => foreign.map(({ label, owner }) => `${label} is not taken: it belongs to ${owner}`)),
-    ...(dry && (head === 'restore' || lines.some(({ does }) => does === 'restore')) ? ['nothing was written; `lockkeeper recover --yes` does it'] : []),
+    ...lines.flatMap(({ foreign }) => foreign.map(({ label, owner }) => `${label} skipped: it belongs to ${owner}`)),
+    ...(dry && (head === 'restore' || lines.some(({ does }) => does === 'restore')) ? ['no changes made; run `lockkeeper recover --yes` to restore'] : []),
   ];
 }
 

@@ -145,5 +145,5 @@ export function wholeReport<R extends RunReport>(stored: R, what: string): R {
   const read = report.safeParse(stored);
   if (read.success) return stored;
   const at = read.error.issues[0]?.path.join('.') ?? '';
-  throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: `${what} is damaged${at === '' ? '' : ` at ${at}`}: it cannot be shown.` });
+  throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: `${what} is corrupt${at === '' ? '' : ` at ${at}`} and cannot be shown.` });
 }

@@ -19,7 +19,7 @@ export const statusWords: Readonly<Record<LineStatus, StatusWords>> = {
   adopt: { glyph: '🫱', symbol: '~', word: 'adopt', tone: 'done' },
   unchanged: { glyph: '▫️', symbol: '=', word: 'unchanged', tone: 'same' },
   pending: { glyph: '⏳', symbol: '?', word: 'pending', tone: 'open' },
-  todo: { glyph: '✋', symbol: '?', word: 'to do by a person', tone: 'open' },
+  todo: { glyph: '✋', symbol: '?', word: 'manual step', tone: 'open' },
   run: { glyph: '▶️', symbol: '+', word: 'run', tone: 'done' },
   blocked: { glyph: '⛔', symbol: '!', word: 'blocked', tone: 'bad' },
   error: { glyph: '❌', symbol: '!', word: 'error', tone: 'bad' },
@@ -46,9 +46,9 @@ export function wordsOf(line: LineReport, run?: Pick<RunReport, 'kind' | 'status
   if (line.status === 'destroyed' && line.notes?.['restored'] !== undefined) return { ...statusWords.rolled_back, symbol: '~', word: 'restored' };
   if (line.status === 'destroyed' && !isTaken(line) && run?.restores) return statusWords.unchanged;
   if (line.status === 'destroyed' && !isTaken(line)) return { ...words, glyph: '▫️', word: 'forgotten' };
-  if (line.status === 'unchanged' && line.earlier) return { ...statusWords.applied, word: 'applied before' };
+  if (line.status === 'unchanged' && line.earlier) return { ...statusWords.applied, word: 'already applied' };
   if (run && run.kind !== 'plan' && cameToNothing.has(run.status) && would.has(line.status))
-    return { glyph: '▫️', symbol: '=', word: `not done (${words.word})`, tone: 'same' };
+    return { glyph: '▫️', symbol: '=', word: `not applied (${words.word})`, tone: 'same' };
   return words;
 }
 
@@ -71,15 +71,15 @@ export const changeWord = ({ kind, adopts, as }: Pick<ShownChange, 'kind' | 'ado
 /** Operations that change only a tool's state, not the resource. */
 export const stateWords: Readonly<Record<NonNullable<ShownChange['as']>, string>> = {
   import: 'import',
-  forget: 'forget, and leave in place,',
+  forget: 'forget (not delete)',
   move: 'move',
 };
 
 export const driftWords: Readonly<Record<DriftKind, string>> = {
-  unmanaged: 'not managed here',
-  changed: 'edited outside',
-  missing: 'gone',
-  orphan: 'no line wants it any more',
+  unmanaged: 'unmanaged',
+  changed: 'changed outside Lockkeeper',
+  missing: 'missing',
+  orphan: 'no longer in the plan',
 };
 
 /** Returns the message without its final period if it already names the resource. Otherwise returns undefined. */

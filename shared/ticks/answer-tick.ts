@@ -28,11 +28,12 @@ async function judgeAndStart(world: ControlWorld, tick: Tick, sk: string): Promi
   const by = whoTicked(tick);
   if ('code' in by) return by;
   // mutation-point: dashboard.late-request
-  if (tick.late) return { code: 'TICK_STALE', message: 'The box had been answered by then: the page was an older one.' };
+  if (tick.late) return { code: 'TICK_STALE', message: 'The checkbox was selected on an outdated page, after an earlier request had finished.' };
   const expiresAt = Date.parse(tick.at) + tickLasts;
-  if (expiresAt <= world.clock.now()) return { code: 'EXPIRED', message: 'It was ticked more than an hour before anybody saw to it.', hint: 'Tick it again.' };
+  if (expiresAt <= world.clock.now())
+    return { code: 'EXPIRED', message: 'The request expired because it was not processed within an hour.', hint: 'Select the checkbox again.' };
   const repository = await repositoryOf(world, tick.repository);
-  if (!repository) return { code: 'NOT_FOUND', message: 'GitHub knows this repository no more.' };
+  if (!repository) return { code: 'NOT_FOUND', message: 'The repository was not found on GitHub.' };
   const { box } = tick;
   if (box === 'rescan') return rescanTick(world, tick, sk, repository, by.login);
   const judged = await judgeTick(world, { ...tick, box }, repository, by.login);
@@ -49,7 +50,7 @@ async function orUnanswered(world: ControlWorld, tick: Tick, judge: () => Promis
     const problem = problemOf(error);
     if (!passes(problem)) return problem;
     if (isOurs(problem) || world.clock.now() < Date.parse(tick.at) + unansweredFor) throw error;
-    return { code: 'TICK_UNVERIFIED', message: 'GitHub did not say who may do this.' };
+    return { code: 'TICK_UNVERIFIED', message: 'GitHub was unavailable, so your permissions could not be verified.' };
   }
 }
 

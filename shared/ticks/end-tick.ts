@@ -8,11 +8,11 @@ import { problemText } from '../surfaces/sections.ts';
 
 /** Ends a request as refused or expired, and stores the message for the requester. */
 export async function refuseTick(world: ControlWorld, tick: Tick, problem: Problem): Promise<void> {
-  world.log.info('a tick came to nothing', { repository: tick.repository, box: tick.box, code: problem.code });
+  world.log.info('dashboard request refused', { repository: tick.repository, box: tick.box, code: problem.code });
   await moveTick(world, tick, { state: problem.code === 'EXPIRED' ? 'expired' : 'refused', say: sayOf(world, tick, problem) });
 }
 
-const asked: Readonly<Record<Tick['box'], string>> = { apply: 'Apply', repair: 'Repair', rescan: 'Look at everything again' };
+const asked: Readonly<Record<Tick['box'], string>> = { apply: 'Apply', repair: 'Repair', rescan: 'Rescan all' };
 
 /** Formats a problem for the requester as masked Markdown. */
 export function sayOf(world: Pick<ControlWorld, 'redactor'>, { box, plan, environment, line }: Tick, problem: Problem): string {

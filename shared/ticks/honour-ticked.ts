@@ -21,12 +21,12 @@ export async function honourTicked(world: ControlWorld, run: Run, policy: Policy
 async function refusal(world: ControlWorld, run: Run, policy: Policy): Promise<Problem | undefined> {
   const { ticked } = run.options;
   if (ticked && ticked.expiresAt <= world.clock.now())
-    return { code: 'EXPIRED', message: 'What was ticked waited too long: nothing of it was done.', hint: 'Tick the box again.' };
+    return { code: 'EXPIRED', message: 'The dashboard request expired. Nothing was applied.', hint: 'Select the checkbox again.' };
   const freeze = await frozen(world, run);
   if (freeze) return frozenProblem(freeze);
-  if (world.codeHost.unverified) return { code: 'TICK_UNVERIFIED', message: 'GitHub does not answer: nobody could see whether whoever ticked still may.' };
+  if (world.codeHost.unverified) return { code: 'TICK_UNVERIFIED', message: 'GitHub is unavailable, so the requester’s permissions could not be verified.' };
   const place = { repository: run.repository, environment: run.environment, commit: run.commit, protects: [] };
-  let why: Problem = { code: 'TICK_UNVERIFIED', message: 'Nobody is known to have ticked it.' };
+  let why: Problem = { code: 'TICK_UNVERIFIED', message: 'No requester is recorded for this run.' };
   for (const { login } of await readTickers(world.table, run)) {
     const refused = await whyNotTick(world, policy, place, login);
     // mutation-point: dashboard.reauthorize

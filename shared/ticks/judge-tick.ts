@@ -56,14 +56,14 @@ export async function judgeTick(world: ControlWorld, tick: RowTick, repository: 
 function whyOld({ box, digest, run }: RowTick, row: Row | undefined): Problem | undefined {
   const now = box === 'apply' ? row?.pending : row?.drift;
   if (now?.digest === digest && now.run === run) return undefined;
-  const message = now === undefined ? 'There is nothing of that in the row any more.' : 'The row shows something else by now.';
+  const message = now === undefined ? 'The row no longer has these changes.' : 'The row has changed since the checkbox was shown.';
   return { code: 'TICK_STALE', message };
 }
 
 const atWork = ({ id, phase }: Run): Problem => ({
   code: 'RUN_NOT_OVER',
-  message: `Run ${id.slice(0, 12)} is at work on it: it is ${phase}.`,
-  hint: 'Look at the row when it has ended, and tick its box then.',
+  message: `Run ${id.slice(0, 12)} is still in progress (${phase}).`,
+  hint: 'When the run finishes, review the row and select its checkbox again.',
 });
 
 /** Targets the current tip of the default branch. The row may be from an older commit, so the new plan is later compared with it. */
@@ -71,7 +71,7 @@ async function runOf(world: ControlWorld, { plan, environment }: RowTick, reposi
   const branch = repository.defaultBranch;
   const commit = await world.codeHost.branchTip(repository, branch);
   const path = (await loadPolicy(world, repository)).plans.find(({ name }) => name === plan)?.path;
-  if (commit === undefined || path === undefined) return { code: 'PLAN_MISSING', message: `Policy names no plan ${plan} on ${branch} any more.` };
+  if (commit === undefined || path === undefined) return { code: 'PLAN_MISSING', message: `Plan ${plan} is no longer in lockkeeper.yaml on ${branch}.` };
   return { intent: 'follow', repository, plan: { name: plan, path }, environment, scope: mainScope, commit, branch };
 }
 

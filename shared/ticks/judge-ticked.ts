@@ -25,7 +25,7 @@ export async function judgeTicked(world: Pick<ControlWorld, 'objects'>, ticked: 
   return left.length === 0 ? {} : { left: leftOut(left, [...approved.values()].flat().length) };
 }
 
-const goneText = 'What was ticked had gone away before anything was written: there was nothing to do.';
+const goneText = 'The requested changes are no longer needed. Nothing was applied.';
 
 /** Names a line's requested resources that the fresh plan does not change. */
 function leftOf(id: string, approved: readonly Effect[], fresh: LineEffects[number]['effects']): string[] {
@@ -38,7 +38,7 @@ function leftOf(id: string, approved: readonly Effect[], fresh: LineEffects[numb
 const keyOf = (address: string): string => String((JSON.parse(address) as readonly unknown[])[2]);
 
 function leftOut(left: readonly string[], all: number): Problem {
-  const message = `Of the ${all} resources that were ticked ${left.length} ${left.length === 1 ? 'was' : 'were'} left as ${left.length === 1 ? 'it is' : 'they are'}: ${listed(left, 'and', 10)}. What is left went away by itself, or somebody has accepted it, or policy ignores it by now.`;
+  const message = `Skipped ${left.length} of ${all} requested resources: ${listed(left, 'and', 10)}. The drift is already resolved, accepted or ignored by policy.`;
   return { code: 'DRIFT_GONE', message };
 }
 
@@ -52,8 +52,8 @@ export function refusedSince({ options: { ticked } }: Pick<Run, 'options'>, line
 }
 
 function stale({ digest, box }: Ticked, lines: readonly { readonly id: string }[]): Problem {
-  const what = box === 'repair' ? 'What was edited outside' : 'What is pending';
-  const message = `${what} is not what was ticked (${digest.slice(0, 12)}) any more: line${lines.length === 1 ? '' : 's'} ${listed(lines.map(({ id }) => id))}.`;
+  const what = box === 'repair' ? 'The drift has' : 'The planned changes have';
+  const message = `${what} changed since the dashboard request (${digest.slice(0, 12)}): line${lines.length === 1 ? '' : 's'} ${listed(lines.map(({ id }) => id))}.`;
   return { code: 'TICK_STALE', message };
 }
 

@@ -31,10 +31,10 @@ async function problemOfRun({ table }: Pick<ControlWorld, 'table'>, run: Run): P
   if (outcome === 'complete') return warnings.find(({ code }) => code === 'DRIFT_GONE');
   if (outcome === 'partial') return undefined;
   if (problem) return problem;
-  const more = `\`lockkeeper show ${id.slice(0, 12)}\` tells more.`;
+  const more = `Run \`lockkeeper show ${id.slice(0, 12)}\` for details.`;
   const failed = outcome === 'failed' ? firstFailure(await readLinesOfRound(table, run)) : undefined;
   if (failed) return { ...failed.problem, message: `Line ${failed.line}: ${failed.problem.message}` };
-  return { code: 'INTERNAL', message: `Run ${id.slice(0, 12)} ended ${outcome ?? 'nowhere'}.`, hint: more };
+  return { code: 'INTERNAL', message: `Run ${id.slice(0, 12)} ended with status ${outcome ?? 'unknown'}.`, hint: more };
 }
 
 /** Queues every dashboard request that started or approved the run. Idempotent. */

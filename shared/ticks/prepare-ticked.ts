@@ -16,7 +16,7 @@ export async function prepareTicked(world: ControlWorld, run: Run): Promise<void
   const { loaded, effects } = ticked;
   const protects = [...new Set([...(run.protects ?? []), ...protectedBy(world, run, loaded)])].sort();
   const freeze = run.round === 1 ? await frozen(world, { ...run, protects }) : undefined;
-  if (freeze) return closeEarly(world, run, 'failed', 'It is frozen.', frozenProblem(freeze));
+  if (freeze) return closeEarly(world, run, 'failed', 'The environment is frozen.', frozenProblem(freeze));
   const past = await judgeHead(world, run, await readHead(world.table, runScope(run)));
   if (past) return closeEarly(world, run, past.is, past.why);
   await prepareGated(world, run, loaded, protects, tickedByLine(effects));

@@ -13,7 +13,7 @@ export async function rescanTick(world: ControlWorld, tick: Tick, sk: string, re
   const refused = await whyNotPush(world, repository, login);
   if (refused) return refused;
   const commit = await world.codeHost.defaultTip(repository);
-  if (commit === undefined) return { code: 'NOT_FOUND', message: `${repository.defaultBranch} is gone.` };
+  if (commit === undefined) return { code: 'NOT_FOUND', message: `Branch ${repository.defaultBranch} no longer exists.` };
   const scan = { by: 'person', slot: sk, person: login } as const;
   for (const place of await placesOf(world, repository)) await startScan(world, { repository, ...place, commit, scan });
   await moveTick(world, tick, { state: 'done' });

@@ -39,5 +39,5 @@ export async function runOfBox(world: Pick<JobWorld, 'table'>, tick: Tick, sk: s
     // mutation-point: dashboard.reuse-run
     if (run.phase !== 'done' || isMine) return { start, id, ...(run.phase === 'done' ? {} : { open: run }), ...(isMine ? { mine: id } : {}) };
   }
-  throw new Error(`a box of ${tick.plan} in ${tick.environment} was ticked ${mostAttempts} times for the same`);
+  throw new Error(`a checkbox for ${tick.plan} in ${tick.environment} has already started ${mostAttempts} runs for the same changes`);
 }

@@ -32,16 +32,20 @@ export async function whyNotTick(world: PeopleWorld, policy: Policy, place: Tick
 export async function whyNotPush({ codeHost }: Pick<PeopleWorld, 'codeHost'>, repository: Repository, login: string): Promise<Problem | undefined> {
   if (!(await codeHost.isPerson(repository, login))) return notAPerson(login);
   if (mayPush.has(await codeHost.permission(repository, login))) return undefined;
-  return { code: 'NOT_AN_APPROVER', message: `${login} may not push to the repository.`, hint: 'Ask somebody who may.' };
+  return {
+    code: 'NOT_AN_APPROVER',
+    message: `${login} does not have write access to the repository.`,
+    hint: 'Ask a user with write access to select the checkbox.',
+  };
 }
 
 export const notAPerson = (login: string): Problem => ({
   code: 'APPROVER_NOT_A_PERSON',
-  message: `${login} is no person’s account on GitHub.`,
-  hint: 'A person has to tick it: an app’s tick starts nothing.',
+  message: `${login} is not a personal GitHub account.`,
+  hint: 'Apps cannot use dashboard checkboxes. Use a personal GitHub account.',
 });
 
 export function whoTicked({ by }: Pick<Tick, 'by'>): { readonly login: string } | Problem {
-  if (!by) return { code: 'TICK_UNVERIFIED', message: 'GitHub does not say whose tick it is.' };
+  if (!by) return { code: 'TICK_UNVERIFIED', message: 'The issue’s edit history does not show who selected the checkbox.' };
   return by.type === 'User' ? { login: by.login } : notAPerson(by.login);
 }

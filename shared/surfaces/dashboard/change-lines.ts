@@ -10,8 +10,8 @@ export const destructiveLine = (one: PendingChange): string =>
   `* ⚠️ **${one.change.replaces ? 'REPLACE' : 'DELETE'}** ${code(one.change.label)}, line ${code(one.line)}${one.change.replaces ? ` (${replaceSymbol(one.change)}): ${fields(one).join(', ')}` : ''}\n`;
 
 export const changeLine = (one: PendingChange): string => {
-  const since = one.firstSeen === undefined ? '' : ` (seen since ${utc(one.firstSeen)})`;
-  const also = one.drifted === undefined ? '' : `, ${driftedWords[one.drifted]} as well${since}`;
+  const since = one.firstSeen === undefined ? '' : ` (first detected ${utc(one.firstSeen)})`;
+  const also = one.drifted === undefined ? '' : `, also ${driftedWords[one.drifted]}${since}`;
   const listed = fields(one);
   return `- ${changeWord(one.change)} ${code(one.change.label)}, line ${code(one.line)}${also}${listed.length === 0 ? '' : `: ${listed.join(', ')}`}\n`;
 };
@@ -35,13 +35,13 @@ function side(one: Side, other: Side): string {
 export function driftLine({ line, label, kind, fields: paths, firstSeen, lastClean, lastRun }: DriftedResource): string {
   const listed = capped(
     paths.map(({ path, before, after }) =>
-      before === undefined && after === undefined ? code(path, 80) : `${code(path, 80)} ${value(before)} → ${kind === 'gone' ? '*nothing*' : value(after)}`,
+      before === undefined && after === undefined ? code(path, 80) : `${code(path, 80)} ${value(before)} → ${kind === 'gone' ? '*(none)*' : value(after)}`,
     ),
   );
   const told = [
-    firstSeen === undefined ? '' : `seen since ${utc(firstSeen)}`,
-    lastClean === undefined ? '' : `as it should be on ${utc(lastClean)}`,
-    lastRun === undefined ? '' : `last written by run ${runName(lastRun)}`,
+    firstSeen === undefined ? '' : `first detected ${utc(firstSeen)}`,
+    lastClean === undefined ? '' : `last in sync ${utc(lastClean)}`,
+    lastRun === undefined ? '' : `last applied by run ${runName(lastRun)}`,
   ].filter((text) => text !== '');
   return `- ${driftedWords[kind]}: ${code(label)}, line ${code(line)}${listed.length === 0 ? '' : `: ${listed.join(', ')}`}${told.length === 0 ? '' : ` (${told.join('; ')})`}\n`;
 }
@@ -59,4 +59,4 @@ export const pendingLines = ({ pending }: Row): { readonly destructive: string; 
   return { destructive: isCut ? unlisted : taken.map(destructiveLine).join(''), others: changes.filter((one) => !destroys(one)).map(changeLine) };
 };
 
-export const unlisted = '* ⚠️ What would be deleted or replaced found no room here.\n';
+export const unlisted = '* ⚠️ The deletions and replacements were omitted for length.\n';

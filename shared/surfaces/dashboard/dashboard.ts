@@ -33,15 +33,15 @@ const sections: readonly { readonly state: RowState; readonly title: string; rea
   {
     state: 'pending',
     title: 'Pending',
-    says: 'Tick a box to have exactly what it names applied. If anything of it has moved by then, nothing is written and the row shows what is new.',
+    says: 'Select a checkbox to apply the listed changes. If they are out of date, nothing is applied and the row is updated.',
   },
   {
     state: 'drift',
     title: 'Drifted',
-    says: 'These were changed outside. **Repair** puts back what was last released, and nothing else. What is gone is made anew, without what was in it.',
+    says: 'These resources were changed outside Lockkeeper. **Repair** restores only their last applied configuration. Deleted resources are recreated without their data.',
   },
-  { state: 'preview-failed', title: 'Preview failed' },
-  { state: 'unknown', title: 'Not looked at yet' },
+  { state: 'preview-failed', title: 'Plan failed' },
+  { state: 'unknown', title: 'Not scanned' },
   { state: 'in-sync', title: 'In sync' },
 ];
 
@@ -64,7 +64,7 @@ export function renderDashboard(facts: DashboardFacts, longest = longestBody): s
   const text = sections.reduce((body, { state, title }) => withEmpty(body, title, byState[state] ?? [], left), placed);
   const hidden = parts.filter((part) => left.includes(part)).reduce((all, { rows: of = [] }) => all + of.length, 0);
   if (hidden === 0) return text.trimEnd();
-  return `${text.trimEnd()}\n\n> [!NOTE]\n> ${count(hidden, 'row')} found no room here: fewer stand below a heading than it counts. ${code(`lockkeeper plan --env <environment>${inStack(facts.at)}`)} and ${code(`lockkeeper drift --env <environment>${inStack(facts.at)}`)} show what is pending and what drifted in one of them.`;
+  return `${text.trimEnd()}\n\n> [!NOTE]\n> ${count(hidden, 'row')} omitted for length, but included in the counts. Run ${code(`lockkeeper plan --env <environment>${inStack(facts.at)}`)} or ${code(`lockkeeper drift --env <environment>${inStack(facts.at)}`)} to see pending changes or drift.`;
 }
 
 /** Space reserved for the notes about omitted rows. */
@@ -75,7 +75,7 @@ function withEmpty(body: string, title: string, rows: readonly Row[], left: read
   const hidden = new Set(left.flatMap((part) => part.rows ?? []));
   if (rows.length === 0 || !rows.every((row) => hidden.has(row))) return body;
   const heading = `\n### ${title} (${rows.length})\n`;
-  return body.replace(heading, () => `${heading}\nNone of these found room here.\n`);
+  return body.replace(heading, () => `${heading}\nAll rows in this section were omitted for length.\n`);
 }
 
 /** `rows` are counted as omitted if the part does not fit. */
@@ -131,8 +131,8 @@ function rowParts(row: Row, facts: DashboardFacts, left: number): RowPart[] {
   const share = 1 / left;
   const what = [
     ...(destructive === '' ? [] : [{ ...whole(`\n${destructive}`, rank.destructive), instead: `\n${unlisted}` }]),
-    ...(others.length === 0 ? [] : [fold(`What would be written`, others, share, row.pending?.more)]),
-    ...(drifted.length === 0 ? [] : [fold('What drifted', drifted, share, row.drift?.more)]),
+    ...(others.length === 0 ? [] : [fold('Planned changes', others, share, row.pending?.more)]),
+    ...(drifted.length === 0 ? [] : [fold('Drift details', drifted, share, row.drift?.more)]),
   ];
   return [named, ...what.map((part) => ({ ...part, under: named }))];
 }
@@ -140,7 +140,7 @@ function rowParts(row: Row, facts: DashboardFacts, left: number): RowPart[] {
 /** A collapsible list with as many lines as fit and a count of the rest. */
 function fold(title: string, lines: readonly string[], share: number, more: true | undefined): Part {
   const [open, close] = [`\n<details><summary>${title}</summary>\n\n`, '\n</details>\n'];
-  const said = (n: number) => (n === 0 && !more ? '' : `- … and ${n === 0 ? 'more' : `${n} more`} that found no room here\n`);
+  const said = (n: number) => (n === 0 && !more ? '' : `- … and ${n === 0 ? 'more' : `${n} more`}, omitted for length\n`);
   const render = (room: number): string | undefined => {
     let left = room - open.length - close.length - said(lines.length).length;
     const kept: string[] = [];
@@ -151,7 +151,7 @@ function fold(title: string, lines: readonly string[], share: number, more: true
     }
     return kept.length === 0 ? undefined : `${open}${kept.join('')}${said(lines.length - kept.length)}${close}`;
   };
-  const instead = `\n${title}: ${count(lines.length, 'resource')}${more ? ' and more' : ''}, for which there is no room here.\n`;
+  const instead = `\n${title}: ${count(lines.length, 'resource')}${more ? ' and more' : ''}, omitted for length.\n`;
   return { rank: rank.changes, share, render, instead };
 }
 
@@ -171,7 +171,7 @@ function headOf(row: Row, at: TypedAt): string {
     case 'in-sync':
       return `${name}${asOf(seen?.commit)}`;
     case 'unknown':
-      return row.unsure ? `${name} · nobody has looked at all of it since its last run` : name;
+      return row.unsure ? `${name} · not fully scanned since the last run` : name;
   }
 }
 
@@ -181,21 +181,21 @@ const nextOf = (failed: Row['failed'], { stack }: TypedAt): string =>
 
 /** Describes a run in progress. Plan runs and scans never appear in a row. */
 const openWords: Readonly<Record<RunKind, (commit: string) => string>> = {
-  plan: (commit) => `plans commit ${commit}`,
-  apply: (commit) => `applies commit ${commit}`,
-  destroy: () => 'is taking down what was released',
-  prune: () => 'is taking resources down',
-  recover: () => 'recovers its ledger',
-  drift: () => 'looks',
+  plan: (commit) => `is planning commit ${commit}`,
+  apply: (commit) => `is applying commit ${commit}`,
+  destroy: () => 'is destroying resources',
+  prune: () => 'is removing resources',
+  recover: () => 'is recovering the ledger',
+  drift: () => 'is scanning',
 };
 
 const openText = ({ run, kind, commit, by, box, rests, startedAt }: NonNullable<Row['open']>): string => {
-  const doing = box === 'repair' ? 'repairs what drifted' : openWords[kind](commitLink(commit));
-  const waits = rests === 'waiting' ? ', and waits for an event' : '';
+  const doing = box === 'repair' ? 'is repairing drift' : openWords[kind](commitLink(commit));
+  const waits = rests === 'waiting' ? ' and waiting for an event' : '';
   return `run ${runName(run)} ${doing}${waits} · since ${utc(startedAt)}${byText(by)}`;
 };
 
-const asking = (open: Row['open']): string => (open?.rests === 'asking' ? ` · run ${runName(open.run)} asks for a decision` : '');
+const asking = (open: Row['open']): string => (open?.rests === 'asking' ? ` · run ${runName(open.run)} is waiting for approval` : '');
 
 const freezeLine = ({ environment, until, by, reason }: DashboardFacts['freezes'][number]): Part =>
   whole(`\n🧊 ${code(environment)} is frozen until ${utc(until)} by ${code(by)}: ${prose(sentence(reason), 300)}\n`, rank.freeze);
@@ -203,9 +203,9 @@ const freezeLine = ({ environment, until, by, reason }: DashboardFacts['freezes'
 function rescanLine(facts: DashboardFacts): string {
   const { lookedFor, looking, rescan } = facts;
   const names = [...new Set(looking.toSorted(byName).map(rowName))];
-  const now = names.length === 0 ? '' : ` · looking at ${named(names)} now`;
-  const last = lookedFor ? ` · last asked for on ${utc(lookedFor.at)}${byText(lookedFor.by)}` : '';
-  return boxLine({ box: 'rescan', plan: '', environment: '', ...rescan }, `Look at everything again: nothing is written${last}${now}`, facts);
+  const now = names.length === 0 ? '' : ` · scanning ${named(names)}`;
+  const last = lookedFor ? ` · last requested ${utc(lookedFor.at)}${byText(lookedFor.by)}` : '';
+  return boxLine({ box: 'rescan', plan: '', environment: '', ...rescan }, `Rescan all (read-only)${last}${now}`, facts);
 }
 
 /** A warning at the top about destructive changes and missing resources. Never omitted. */
@@ -213,8 +213,8 @@ function caution(rows: Partial<Record<RowState, readonly Row[]>>): Part[] {
   const destructive = (rows.pending ?? []).filter(takesAway).map(rowName);
   const gone = (rows.drift ?? []).filter(({ drift }) => (drift?.counts.gone ?? 0) > 0).map(rowName);
   const said = [
-    ...(destructive.length === 0 ? [] : [`> What is pending would delete or replace resources: ${named(destructive)}.`]),
-    ...(gone.length === 0 ? [] : [`> Resources are gone that were released: ${named(gone)}.`]),
+    ...(destructive.length === 0 ? [] : [`> Pending changes will delete or replace resources: ${named(destructive)}.`]),
+    ...(gone.length === 0 ? [] : [`> Managed resources are missing: ${named(gone)}.`]),
   ];
   return said.length === 0 ? [] : [whole(`\n> [!CAUTION]\n${said.join('\n>\n')}\n`, rank.head)];
 }
@@ -245,4 +245,4 @@ function recent(rows: readonly Row[]): Part[] {
 }
 
 const footer = ({ previews }: DashboardFacts): string =>
-  `${previews === 0 ? 'No preview is open' : `${count(previews, 'preview')} of pull requests ${previews === 1 ? 'is' : 'are'} open`} · Lockkeeper writes this page anew whenever something changes; what else is typed here is lost.`;
+  `${previews === 0 ? 'No active pull request previews' : count(previews, 'active pull request preview')} · Lockkeeper updates this issue automatically and overwrites manual edits.`;

@@ -2,12 +2,12 @@ import { count } from '../words.ts';
 import { type HeaderState, headerStateOf, type Tally } from './tally.ts';
 
 const headerWords: Readonly<Record<HeaderState, string>> = {
-  'first-run': 'nothing has been looked at yet',
-  failing: 'something failed and needs somebody',
-  deploying: 'something is being released',
-  pending: 'something waits to be released',
-  drift: 'something was changed outside',
-  'in-sync': 'everything is as it was released',
+  'first-run': 'not scanned yet',
+  failing: 'a failure needs attention',
+  deploying: 'a deployment is in progress',
+  pending: 'changes are pending',
+  drift: 'drift detected',
+  'in-sync': 'everything is in sync',
 };
 
 /** The status image, if a base URL is configured. GitHub fetches the URL, so it contains no repository data. */
@@ -34,10 +34,10 @@ function countsOf({ states, destructive, failed }: Tally, strong: (text: string)
     strong(`${states.pending} pending`),
     ...some(states.drift, `${states.drift} drifted`),
     `${states.deploying} deploying`,
-    `${states['preview-failed']} with a failed preview`,
+    `${states['preview-failed']} failed to plan`,
     `${states['in-sync']} in sync`,
-    ...some(states.unknown, `${states.unknown} not looked at yet`),
+    ...some(states.unknown, `${states.unknown} not scanned`),
     ...some(failed, `${count(failed, 'failed run')}`),
-    ...some(destructive, `⚠️ ${strong(`${destructive} would delete or replace`)}`),
+    ...some(destructive, `⚠️ ${strong(`${destructive} with destructive changes`)}`),
   ];
 }

@@ -25,7 +25,7 @@ export function boxesOf(row: Row, facts: DashboardFacts): string[] {
 export function boxLine(box: Omit<BoxMarker, 'no'>, text: string, { answered, ticked }: Pick<DashboardFacts, 'answered' | 'ticked'>): string {
   const marker = boxMarker({ ...box, no: answered.get(answeredKey(box)) ?? 0 });
   const tick = ticked.get(marker);
-  const by = tick?.by === undefined ? '' : ` · ticked by ${code(tick.by)}`;
+  const by = tick?.by === undefined ? '' : ` · requested by ${code(tick.by)}`;
   return `- [${tick ? 'x' : ' '}] ${text}${by} ${marker}\n`;
 }
 
@@ -38,20 +38,16 @@ function applyText({ counts, changes }: NonNullable<Row['pending']>): string {
   const told = [
     ...(deleted === 0 ? [] : [`deletes ${deleted}`]),
     ...(replaced === 0 ? [] : [`replaces ${replaced}`]),
-    ...(over === 0 ? [] : [`writes over ${count(over, 'edit')}`]),
+    ...(over === 0 ? [] : [`overwrites ${count(over, 'outside change')}`]),
   ];
   return `**Apply** ${count(sum(counts), 'pending change')}${told.length === 0 ? '' : `: ${told.join(', ')}`}`;
 }
 
 /** Calls out missing resources, because they are recreated without their data. */
 function repairText(counts: NonNullable<Row['drift']>['counts'], isStack: boolean): string {
-  const anew =
-    counts.gone === undefined || counts.gone === 0
-      ? ''
-      : `: ${counts.gone} that ${counts.gone === 1 ? 'is' : 'are'} gone ${counts.gone === 1 ? 'is' : 'are'} made anew`;
-  return `**Repair** ${count(sum(counts), 'drifted resource')}${isStack ? ' of the stack' : ', and nothing else'}${anew}`;
+  const anew = counts.gone === undefined || counts.gone === 0 ? '' : `: recreates ${count(counts.gone, 'missing resource')}`;
+  return `**Repair** ${count(sum(counts), 'drifted resource')}${isStack ? ' in the stack' : ' only'}${anew}`;
 }
 
 /** A tool applies its whole plan, so applying a stack also repairs its drift. */
-const ofStack = (drift: Row['drift']): string =>
-  ` · all that its tool would do${drift ? `: ${count(sum(drift.counts), 'drifted resource')} put back as well` : ''}`;
+const ofStack = (drift: Row['drift']): string => ` · applies the whole stack${drift ? ` and repairs ${count(sum(drift.counts), 'drifted resource')}` : ''}`;

@@ -14,9 +14,9 @@ export const commitLink = (commit: string): string =>
 export const runName = (run: string): string => code(run.slice(0, 12));
 
 export const driftedWords: Readonly<Record<DriftedResource['kind'], string>> = {
-  changed: 'edited outside',
-  gone: 'gone',
-  replaced: 'made again outside',
+  changed: 'changed outside Lockkeeper',
+  gone: 'missing',
+  replaced: 'replaced outside Lockkeeper',
 };
 
 const pendingWords = [
@@ -26,21 +26,19 @@ const pendingWords = [
   ['replace', (n: number) => `**${n} to replace**`],
   ['delete', (n: number) => `**${n} to delete**`],
   ['run', (n: number) => `${count(n, 'request')} to send`],
-  ['todo', (n: number) => `${n} to do by a person`],
+  ['todo', (n: number) => count(n, 'manual step')],
 ] as const;
 
 export const pendingText = (counts: NonNullable<Row['pending']>['counts']): string =>
-  pendingWords.flatMap(([kind, words]) => (counts[kind] ? [words(counts[kind])] : [])).join(', ') || 'something that was not counted';
+  pendingWords.flatMap(([kind, words]) => (counts[kind] ? [words(counts[kind])] : [])).join(', ') || 'changes pending';
 
 export const driftText = ({ changed = 0, gone = 0, replaced = 0 }: NonNullable<Row['drift']>['counts']): string =>
-  [changed > 0 && `${changed} edited outside`, gone > 0 && `${gone} gone`, replaced > 0 && `${replaced} made again outside`]
-    .filter((text) => text !== false)
-    .join(', ');
+  [changed > 0 && `${changed} changed`, gone > 0 && `${gone} missing`, replaced > 0 && `${replaced} replaced`].filter((text) => text !== false).join(', ');
 
 /** Summarizes the drift of a row that also has pending changes. */
 export function alsoText({ pending, drift }: Pick<Row, 'pending' | 'drift'>): string {
   const both = (pending?.changes ?? []).filter(({ drifted }) => drifted !== undefined).length;
-  return `${both === 0 ? '' : `, ${both} of it drifted as well`}${drift ? `, and drifted: ${driftText(drift.counts)}` : ''}`;
+  return `${both === 0 ? '' : ` (${both} also drifted)`}${drift ? `; drift: ${driftText(drift.counts)}` : ''}`;
 }
 
 /** The `--stack` flag for a suggested command, if there is an installation. */
@@ -52,23 +50,23 @@ export function notesOf(row: Row, at: TypedAt): string[] {
   const state = stateOf(row);
   const notes: string[] = [];
   if (row.unsure && (state === 'pending' || state === 'drift'))
-    notes.push('❔ Nobody has looked at all of it since its last run: there may be more than stands here. The box at the top has everything looked at again.');
+    notes.push('❔ Not fully scanned since the last run, so this list may be incomplete. Select **Rescan all** to update it.');
   if (repaired && !(applied && applied.at > repaired.at))
-    notes.push(`🔧 Run ${runName(repaired.run)} repaired what was ticked on ${utc(repaired.at)}${byText(repaired.by)}.`);
+    notes.push(`🔧 Drift repaired${byText(repaired.by)} in run ${runName(repaired.run)} on ${utc(repaired.at)}.`);
   if (lastFailed) {
-    const why = lastFailed.code === undefined ? '' : ` with ${code(lastFailed.code)}`;
+    const why = lastFailed.code === undefined ? '' : ` (${code(lastFailed.code)})`;
     notes.push(
-      `❌ Its last run, ${runName(lastFailed.run)}, ended ${code(lastFailed.status)}${why} on ${utc(lastFailed.at)}: ${code(`lockkeeper receipt ${lastFailed.run.slice(0, 12)}${inStack(at)}`)}`,
+      `❌ The last run, ${runName(lastFailed.run)}, ended with status ${code(lastFailed.status)}${why} on ${utc(lastFailed.at)}. Details: ${code(`lockkeeper receipt ${lastFailed.run.slice(0, 12)}${inStack(at)}`)}`,
     );
   }
   if (check) {
-    const times = check.times === 1 ? 'The last check for drift failed' : `The last ${check.times} checks for drift failed, since ${utc(check.since)},`;
-    notes.push(`⚠️ ${times} with ${code(check.code)}${drift || pending ? ': what is shown is older' : ': nobody knows of any drift'}.`);
+    const times = check.times === 1 ? 'The last drift check failed' : `The last ${check.times} drift checks (since ${utc(check.since)}) failed`;
+    notes.push(`⚠️ ${times} with ${code(check.code)}. ${drift || pending ? 'This row may be out of date' : 'There may be undetected drift'}.`);
   }
   if (orphans !== undefined) {
     const are = orphans === 1 ? 'is' : 'are';
     notes.push(
-      `🧹 ${count(orphans, 'resource')} of lines that the plan does not have any more ${are} left: ${code(`lockkeeper prune --env ${typedWord(environment)} --branch ${typedWord(at.branch)}${inStack(at)}`)} shows ${orphans === 1 ? 'it' : 'them'}.`,
+      `🧹 ${count(orphans, 'resource')} ${are} no longer in the plan. Run ${code(`lockkeeper prune --env ${typedWord(environment)} --branch ${typedWord(at.branch)}${inStack(at)}`)} to list ${orphans === 1 ? 'it' : 'them'}.`,
     );
   }
   return notes;

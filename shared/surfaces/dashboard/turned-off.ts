@@ -6,7 +6,7 @@ import { utc } from '../words.ts';
 export const renderTurnedOff = ({ at, branch }: { readonly at: string; readonly branch: string }): string =>
   [
     rootMarker,
-    `**This dashboard is off**, since ${utc(at)}: ${code('lockkeeper.yaml')} of ${code(branch)} neither turns it on nor has any environment scanned. Nothing here is kept up to date, and there is nothing to tick.`,
+    `**This dashboard is disabled** as of ${utc(at)} and is no longer updated. It is not enabled by ${code('lockkeeper.yaml')} on ${code(branch)}.`,
     '',
-    `${code('dashboard: {enabled: true}')} turns it on again, in this issue. ${code('lockkeeper runs')} lists what is released meanwhile.`,
+    `Set ${code('dashboard: {enabled: true}')} to enable it again in this issue. Run ${code('lockkeeper runs')} to list recent runs.`,
   ].join('\n');

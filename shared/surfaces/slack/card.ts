@@ -46,11 +46,11 @@ export function openCard(report: ShownReport, card: OpenCard): ChatMessage {
   const planned = plannedDeeds(report);
   const shown = rowsOf(planned).slice(0, mostRows);
   const left = planned.length - shown.length;
-  const more = left > 0 ? [`…and ${left} more: read all of it in ${link(card.checkUrl ?? '', 'the check run')}.`] : [];
+  const more = left > 0 ? [`…and ${left} more. See ${link(card.checkUrl ?? '', 'the check run')}.`] : [];
   const counts = countsOf(planned);
   const stop = report.stops?.at(-1);
   return {
-    text: fallback(`${wanted(report, report.environment)}, of ${nameOf(report)}: ${counts.replaceAll('*', '')}.`),
+    text: fallback(`${wanted(report, report.environment)} (${nameOf(report)}): ${counts.replaceAll('*', '')}.`),
     blocks: [
       section(
         `${keptBy(report) ? '🧊' : removalOf(report) ? '🗑️' : '⏳'} *${wanted(report, mrkdwn(report.environment, 60))}*${card.mention === undefined ? '' : ` ${group(card.mention)}`}\n${whose(report, card)}\n${counts}`,
@@ -76,21 +76,21 @@ const mostTold = 5;
 /** Shows the visible values that changed since the previous approval request. */
 function otherwise({ question }: RunReport): ChatBlock[] {
   const moved = question ? earlierTexts(question) : [];
-  const told = moved.slice(0, mostTold).map((text) => `Otherwise than before: ${mrkdwn(text, 400)}`);
-  const more = moved.length > mostTold ? [`…and ${moved.length - mostTold} more values are others than before.`] : [];
+  const told = moved.slice(0, mostTold).map((text) => `Changed since the previous plan: ${mrkdwn(text, 400)}`);
+  const more = moved.length > mostTold ? [`…and ${moved.length - mostTold} more changed.`] : [];
   return told.length === 0 ? [] : [context(...told, ...more)];
 }
 
 /** The approval count, expiry and approvers. */
 function standing(report: RunReport): string {
   const { question } = report;
-  if (!question) return 'Its question is gone: look at the check run.';
+  if (!question) return 'The approval request is no longer available. See the check run.';
   const { required = 1, approvedBy = [], expiresAt } = question;
   const by = approvedBy.length === 0 ? '' : ` (${mrkdwn(approvedBy.join(', '), 200)})`;
   const done = removalOf(report) ? 'deleted' : 'applied';
-  const stays = (report.stops?.length ?? 0) === 0 ? `nothing is ${done}` : removalOf(report) ? 'nothing more is deleted' : 'what is applied stays';
-  const until = `Open until ${moment(Date.parse(expiresAt))}; without an answer the run ends then, and ${stays}.`;
-  return `*${approvedBy.length} of ${required}* approved${by}. ${until} May decide: ${mrkdwn(whoMayDecide(question), 300)}.`;
+  const stays = (report.stops?.length ?? 0) === 0 ? `nothing is ${done}` : removalOf(report) ? 'nothing more is deleted' : 'applied changes remain';
+  const until = `Expires ${moment(Date.parse(expiresAt))}. Without approval, the run ends and ${stays}.`;
+  return `*${approvedBy.length} of ${required}* approved${by}. ${until} Approvers: ${mrkdwn(whoMayDecide(question), 300)}.`;
 }
 
 function buttons(planned: readonly PlannedDeed[], { asked }: OpenCard): ChatBlock {
@@ -106,19 +106,21 @@ function buttons(planned: readonly PlannedDeed[], { asked }: OpenCard): ChatBloc
 /** The caller must escape `environment`. */
 function wanted(report: RunReport, environment: string): string {
   const removal = removalOf(report);
-  if (keptBy(report)) return `${removal ?? 'Release'} approved, and frozen: ${environment}`;
-  if (report.undoes !== undefined) return `Approval wanted to undo run ${mrkdwn(report.undoes.slice(0, 12))} in ${environment}`;
-  return removal === undefined ? `Approval wanted in ${environment}` : `Approval wanted to ${removal.toLowerCase()} in ${environment}`;
+  if (keptBy(report)) return `${removal ?? 'Release'} approved, but ${environment} is frozen`;
+  if (report.undoes !== undefined) return `Approval required to undo run ${mrkdwn(report.undoes.slice(0, 12))} in ${environment}`;
+  return removal === undefined ? `Approval required in ${environment}` : `Approval required to ${removal.toLowerCase()} in ${environment}`;
 }
 
 /** Explains why the previously approved plan stopped. */
 const stopped = (stop: PlanStale, report: RunReport): string =>
-  stop.replanned === report.question?.digest ? `${movedText(stop, report)}. This asks again.` : message(stopText(stop, report.round, knownOf(report)), 600);
+  stop.replanned === report.question?.digest
+    ? `${movedText(stop, report)}. A new approval is required.`
+    : message(stopText(stop, report.round, knownOf(report)), 600);
 
 /** Names the orphans, so that approvers do not assume the apply deletes them. */
 function leaving(report: RunReport): ChatBlock[] {
   const names = leavingOf(report);
   const more = names.length > mostTold ? ` and ${names.length - mostTold} more` : '';
   const told = names.slice(0, mostTold).map((label) => code(label));
-  return names.length === 0 ? [] : [context(`No line wants ${told.join(', ')}${more} any more: left where it is until a prune.`)];
+  return names.length === 0 ? [] : [context(`No longer in the plan, kept until pruned: ${told.join(', ')}${more}.`)];
 }

@@ -25,7 +25,7 @@ const room = { decisions: 1500, problems: 4500, rows: 3500 } as const;
 export function approvedCard(report: ShownReport, card: CardFacts & { readonly approvedBy: readonly string[] }): ChatMessage {
   const by = plain(card.approvedBy.join(', '), 200);
   const removal = removalOf(report);
-  const what = `${removal === undefined ? 'Approved' : `${removal} approved`}${by === '' ? '' : ` by ${by}`}, being ${removal === undefined ? 'applied' : 'carried out'}`;
+  const what = `${removal === undefined ? 'Approved' : `${removal} approved`}${by === '' ? '' : ` by ${by}`}, ${removal === undefined ? 'applying' : 'in progress'}`;
   return closed(report, card, { glyph: '✅', title: what }, rowsOf(plannedDeeds(report)));
 }
 
@@ -41,8 +41,8 @@ export function endedCard(report: ShownReport, card: CardFacts): ChatMessage {
 
 /** Replaces a duplicate card that was posted when Slack's response was lost. */
 export const strayCard = (id: string): ChatMessage => ({
-  text: 'This card is not kept up to date.',
-  blocks: [section('This card is not kept up to date: the run has another one, in this channel, and its check run.', id)],
+  text: 'This message is no longer updated.',
+  blocks: [section('This message is no longer updated. See the run’s other message in this channel, or its check run.', id)],
 });
 
 function closed(
@@ -53,7 +53,7 @@ function closed(
 ): ChatMessage {
   const shown = fitting(rows, mostRows, room.rows);
   const left = rows.length - shown.length;
-  const more = left > 0 ? [`…and ${left} more: read all of it in ${link(card.checkUrl ?? '', 'the check run')}.`] : [];
+  const more = left > 0 ? [`…and ${left} more. See ${link(card.checkUrl ?? '', 'the check run')}.`] : [];
   const decided = decidedTexts(report).map((text) => mrkdwn(text, 200));
   return {
     text: fallback(`${report.environment} of ${nameOf(report)}: ${title}.`),
@@ -72,7 +72,7 @@ function becameOf(line: LineReport, report: ShownReport): string[] {
   const { glyph, word } = wordsOf(line, report);
   const said = word.replace(/ \(.*/, '');
   if (isTaken(line) && deedsOf(line).length === 0) return [`${glyph} ${said}: ${code(line.notes?.['destroyed'] ?? '', 200)}`];
-  const earlier = (line.earlier ?? []).map((label) => `✅ applied before: ${code(label, 100)}`);
+  const earlier = (line.earlier ?? []).map((label) => `✅ already applied: ${code(label, 100)}`);
   const planned = line.status === 'unchanged' ? [] : deedsOf(line);
   return [...earlier, ...rowsOf(planned, `${glyph} ${said}:`)];
 }
@@ -84,7 +84,7 @@ function problems(report: ShownReport): ChatBlock[] {
   const ofLines = bad.flatMap(({ id, problem }) => (problem ? [`${code(id, 60)} ${problemText(problem, report)}`] : []));
   const all = [...own.map((problem) => problemText(problem, report)), ...ofLines];
   const shown = fitting(all, most.problems, room.problems);
-  const more = all.length > shown.length ? [`…and ${all.length - shown.length} more: the check run tells all of them.`] : [];
+  const more = all.length > shown.length ? [`…and ${all.length - shown.length} more. See the check run.`] : [];
   return sections([...shown, ...more]);
 }
 

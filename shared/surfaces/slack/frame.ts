@@ -12,7 +12,7 @@ export function whose(report: RunReport, { asker, repositoryUrl }: CardFacts): s
   const at = (path: string, words: string) => (repositoryUrl === undefined ? words : link(`${repositoryUrl}/${path}`, words));
   const pull = pullRequest === undefined ? '' : `, ${at(`pull/${pullRequest}`, `pull request #${pullRequest}`)}`;
   const of = repositoryUrl === undefined ? code(commit.slice(0, 7)) : at(`commit/${commit}`, commit.slice(0, 7));
-  return `${mrkdwn(nameOf(report), 200)}${pull}, commit ${of}${asker === undefined ? '' : `, asked for by ${mrkdwn(asker, 60)}`}`;
+  return `${mrkdwn(nameOf(report), 200)}${pull}, commit ${of}${asker === undefined ? '' : `, requested by ${mrkdwn(asker, 60)}`}`;
 }
 
 /** Shows the short digest and run id, which all commands accept. */

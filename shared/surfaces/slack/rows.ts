@@ -19,20 +19,20 @@ const glyphs: Readonly<Record<Deed, string>> = {
 const words: Readonly<Record<Deed, string>> = {
   delete: 'delete',
   replace: 'delete and create',
-  forget: 'forget, and leave in place,',
-  adopt: 'take over',
+  forget: 'forget (not delete)',
+  adopt: 'adopt',
   import: 'import',
   update: 'update',
   move: 'move',
   create: 'create',
   run: 'run',
-  todo: 'by hand',
+  todo: 'manual step',
 };
 
 /** Counts changes by type, with destructive ones in bold. */
 export function countsOf(planned: readonly PlannedDeed[]): string {
-  const parts = deedCounts(planned).map(([deed, n]) => (isDestructive(deed) ? `*${words[deed]} ${n}*` : `${words[deed]} ${n}`));
-  return parts.join(', ') || 'nothing';
+  const parts = deedCounts(planned).map(([type, n]) => (isDestructive(type) ? `*${words[type]} ${n}*` : `${words[type]} ${n}`));
+  return parts.join(', ') || 'no changes';
 }
 
 export const mostRows = 10;
@@ -44,14 +44,14 @@ const longestRow = 700;
 export function rowsOf(planned: readonly PlannedDeed[], start?: string): string[] {
   const times = new Map<string, number>();
   for (const { label } of planned) times.set(label, (times.get(label) ?? 0) + 1);
-  return planned.map((one) => row(one, start ?? glyphs[one.deed], one.deed === 'run' || (times.get(one.label) ?? 0) > 1));
+  return planned.map((one) => row(one, start ?? glyphs[one.type], one.type === 'run' || (times.get(one.label) ?? 0) > 1));
 }
 
 function row(planned: PlannedDeed, start: string, withLine: boolean): string {
-  const { deed, line, label, fields } = planned;
-  const verb = planned.createsFirst ? 'create and delete' : words[deed];
-  const symbol = deed === 'replace' ? ` (${replaceSymbol(planned)})` : '';
-  let text = `${start} ${isDestructive(deed) ? `*${verb}*` : verb} ${code(label, 100)}${symbol}${withLine ? ` (line ${code(line, 40)})` : ''}`;
+  const { type, line, label, fields } = planned;
+  const verb = planned.createsFirst ? 'create and delete' : words[type];
+  const symbol = type === 'replace' ? ` (${replaceSymbol(planned)})` : '';
+  let text = `${start} ${isDestructive(type) ? `*${verb}*` : verb} ${code(label, 100)}${symbol}${withLine ? ` (line ${code(line, 40)})` : ''}`;
   let shown = 0;
   for (const field of byRelevance(fields)) {
     const value = `\n      ${code(field.path, 50)}: ${side(field.before, field.after)} → ${side(field.after, field.before)}${forcesText(field)}`;

@@ -17,7 +17,7 @@ const mostNamed = 3;
 export function movedReply(id: string, stop: PlanStale, report: Pick<RunReport, 'lines' | 'done' | 'drift'>, people: readonly string[]): ChatMessage {
   const to = people.length === 0 ? '' : `${people.map(person).join(' ')} `;
   const again = stop.replanned === null ? '' : ` (plan ${code(shortDigest(stop.replanned))})`;
-  return below(id, `${to}${movedText(stop, report)}, so please decide again on the card above${again}.`);
+  return below(id, `${to}${movedText(stop, report)}. Please review the new plan above${again}.`);
 }
 
 /** Explains in mrkdwn why an approved plan stopped and how much of it was applied. */
@@ -25,10 +25,9 @@ export function movedText(stop: PlanStale, report: Pick<RunReport, 'lines' | 'do
   if (stop.waited) return `The dependencies of line ${code(stop.step)} are applied and the next plan is ready`;
   const { done = [] } = report;
   const names = movedNames(stop, knownOf(report));
-  const unnamed =
-    stop.cause === 'state' ? 'what is managed there' : stop.step === 'guard' ? 'what it was planned on' : `what line ${code(stop.step)} would change`;
+  const unnamed = stop.cause === 'state' ? 'the ledger' : stop.step === 'guard' ? 'the live state' : `the live state of line ${code(stop.step)}`;
   const moved = names.length > 0 ? `${listOf(names)} ${names.length === 1 ? 'has' : 'have'}` : `${unnamed} has`;
-  return `Of plan ${code(shortDigest(stop.approved))}, which was approved, ${done.length === 0 ? 'nothing' : `only ${listOf(done)}`} is done: ${moved} changed since`;
+  return `Approved plan ${code(shortDigest(stop.approved))} is out of date: ${moved} changed. ${done.length === 0 ? 'Nothing was applied' : `Already applied: ${listOf(done)}`}`;
 }
 
 function listOf(names: readonly string[]): string {
@@ -41,7 +40,7 @@ function listOf(names: readonly string[]): string {
 
 /** A reminder about an open approval request. @param expiresAt epoch ms. */
 export function reminder(id: string, expiresAt: number, mention: string | undefined): ChatMessage {
-  return below(id, `${mention === undefined ? '' : `${group(mention)} `}Still waiting for an answer: the question above is open until ${moment(expiresAt)}.`);
+  return below(id, `${mention === undefined ? '' : `${group(mention)} `}Still waiting for approval. The request expires ${moment(expiresAt)}.`);
 }
 
 /** Tells the user why their click was refused. */
