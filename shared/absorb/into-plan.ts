@@ -2,22 +2,21 @@ import { isAlias, isMap, isScalar, isSeq, type Node, parseDocument, type YAMLMap
 import type { Scalar } from '../plan/types.ts';
 import { type Absorbed, cannot } from './wanted.ts';
 
-/** One value of a line as it stands in the file. */
+/** A scalar value of a line in the plan file. */
 interface Leaf {
   readonly path: string;
   readonly node: YamlScalar;
-  /** It, or a map around it, has a name under which other places of the file use it. */
+  /** The value or an enclosing node has a YAML anchor, so other parts of the file may use it. */
   readonly shared: boolean;
 }
 
-/** Keys of a line that no op's attribute stands behind. */
+/** Line keys that are not op parameters. */
 const ofTheLine: ReadonlySet<string> = new Set(['id', 'adapter', 'op', 'environments', 'depends_on', 'provider']);
 
 /**
- * The plan file with what is live in the place of what it said, in that one line, each value where it stands: comments, order and all other bytes stay.
- * An attribute is found by its path among the line's values, else as the only value of the line that is what the plan wanted.
- *
- * @throws LockkeeperError CANNOT_ABSORB for a value that stands nowhere, twice, or where other lines have it from.
+ * Writes live values into one line of the plan file, preserving comments, order and all other bytes. Each attribute is located by its path or,
+ * failing that, as the only value in the line that equals the planned value.
+ * @throws LockkeeperError CANNOT_ABSORB if a value is missing, ambiguous or shared through an anchor.
  */
 export function intoPlan(bytes: Buffer, line: string, absorbed: readonly Absorbed[]): Buffer {
   const text = bytes.toString('utf8');
@@ -62,7 +61,7 @@ function leafOf(line: string, leaves: readonly Leaf[], { path, label, from, to }
   return found;
 }
 
-/** A value as it is to be read back, in the quotes that stood there where they can hold it. */
+/** Formats a value as YAML, keeping the existing quote style where possible. */
 function scalarText(value: Scalar, { type }: YamlScalar, line: string, { path, label }: Absorbed): string {
   if (typeof value !== 'string') return String(value);
   if (value.includes('${')) throw cannot(line, `what ${path} of ${label} holds now would be read as a placeholder`, 'Change the file by hand.');
@@ -71,5 +70,5 @@ function scalarText(value: Scalar, { type }: YamlScalar, line: string, { path, l
   return `${JSON.stringify(value)}${type === 'BLOCK_LITERAL' || type === 'BLOCK_FOLDED' ? '\n' : ''}`;
 }
 
-/** A text that YAML reads back as itself wherever it stands. */
+/** Whether YAML parses the unquoted text as the same string in any position. */
 const isPlain = (text: string): boolean => /^[A-Za-z_][\w./-]*$/.test(text) && parseDocument(text).toJS() === text && !/^(yes|no|on|off|y|n)$/i.test(text);

@@ -2,17 +2,17 @@ import { LockkeeperError } from '../errors/error.ts';
 import type { Scalar } from '../plan/types.ts';
 import type { DriftItem, LineReport } from '../run/report.ts';
 
-/** One attribute that somebody edited outside, and that is to be what the plan says from now on. */
+/** An attribute changed outside Lockkeeper whose live value will be copied into the plan file. */
 export interface Absorbed {
-  /** Of the resource. */
+  /** The resource's label. */
   readonly label: string;
   readonly path: string;
-  /** What the plan file says, and what is live. */
+  /** `from` is the value in the plan file; `to` is the live value. */
   readonly from: Scalar;
   readonly to: Scalar;
 }
 
-/** An edit that stays as it is, why, and what to do in its place. */
+/** An outside change that cannot be absorbed, with the reason and an alternative. */
 export interface NotAbsorbed {
   readonly label: string;
   readonly path?: string;
@@ -20,17 +20,15 @@ export interface NotAbsorbed {
   readonly hint: string;
 }
 
-/** What of a line's edits becomes the plan, and what does not. */
 export interface Absorbable {
   readonly absorbed: readonly Absorbed[];
   readonly left: readonly NotAbsorbed[];
 }
 
 /**
- * What of a line's edits can be made the plan: what a plan of it shows in clear on both sides, and what the plan has not changed meanwhile, since
- * that change would be given up.
- *
- * @throws LockkeeperError NOTHING_TO_ABSORB; CANNOT_ABSORB where nothing of it can.
+ * Selects the outside changes that can be copied into the plan file. Both values must be visible, and the plan must have no unapplied change
+ * to the resource, which absorbing would discard.
+ * @throws LockkeeperError NOTHING_TO_ABSORB if the line has no drift; CANNOT_ABSORB if no change qualifies.
  */
 export function absorbable(line: string, found: Pick<LineReport, 'adapter' | 'op' | 'changes' | 'problem'>, drift: readonly DriftItem[]): Absorbable {
   const drifted = drift.filter((item) => item.line === line && (item.kind === 'changed' || item.kind === 'missing'));
@@ -52,7 +50,7 @@ const goneLeft = (item: DriftItem): NotAbsorbed => ({
   hint: 'Take it out of the plan file, or put it back: `lockkeeper apply` makes it anew.',
 });
 
-/** Keys of the resources of which the plan wants something else than was written last. */
+/** Keys of the resources whose planned state differs from what was last applied. */
 function changedInPlan({ problem }: Pick<LineReport, 'problem'>): ReadonlySet<string> {
   const edits = [problem?.details, ...((problem?.details?.['edits'] as readonly Readonly<Record<string, unknown>>[] | undefined) ?? [])];
   return new Set(edits.flatMap((edit) => (edit?.['wantsOther'] === true ? [String(edit['key'])] : [])));
@@ -80,10 +78,9 @@ const giveUp = (where: string): string =>
   `Undo the change of ${where} in the plan file first, and absorb then; or apply it over the edit with \`lockkeeper reconcile <line>\`.`;
 const byHand = (where: string): string => `Write ${where} into the plan file by hand, or put the plan back with \`lockkeeper reconcile <line>\`.`;
 
-/** What has the name of a secret, or is known as one, is shown nowhere, listed or not. */
+/** Known secrets and attributes named like secrets stay hidden even when `drift.show` lists them. */
 const letItBeSeen = ({ adapter, op }: Pick<LineReport, 'adapter' | 'op'>, path: string): string =>
   `If people may see it, list \`${adapter}.${op}#${path}\` under \`drift.show\` of the environment in lockkeeper.yaml; or put the plan back with \`lockkeeper reconcile <line>\`.`;
 
-/** What is not done, and what to do in its place. */
 export const cannot = (line: string, why: string, hint: string): LockkeeperError =>
   new LockkeeperError({ code: 'CANNOT_ABSORB', message: `Line ${line} stays as it is: ${why}.`, hint: hint.replaceAll('<line>', line) });

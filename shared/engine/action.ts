@@ -14,21 +14,21 @@ import type { Inspecting } from './inspecting.ts';
 import type { ActionOp, ResourceChange, StoredRequest } from './op.ts';
 import { findDeed } from './step.ts';
 
-/** What is known of a one-off action now: from the ledger alone, the provider is not asked (R1.56). */
+/** The state of a one-time action, taken from the ledger without calling the provider. */
 export interface JudgedAction {
   readonly change: ResourceChange;
   readonly identity: Identity;
   readonly entry: Entry | undefined;
   readonly from?: LedgerLine;
-  /** Of the trigger as it is now. */
+  /** Fingerprint of the current trigger. */
   readonly trigger: Fingerprint;
   readonly undo: StoredRequest | undefined;
   readonly is: 'sent' | 'due';
 }
 
 /**
- * Whether the trigger as it is now has run in this scope. A fingerprint under another key is no change (design, "Values"): a rotated key
- * must not send everything once more.
+ * Checks whether the action has run in this scope with its current trigger. A fingerprint made with another key counts as unchanged, so that
+ * key rotation does not resend every action.
  */
 export async function judgeAction(job: Inspecting, action: ActionOp): Promise<JudgedAction> {
   const { world, op, call, params } = job;
@@ -42,10 +42,8 @@ export async function judgeAction(job: Inspecting, action: ActionOp): Promise<Ju
 }
 
 /**
- * One one-off action of an apply: sent, then recorded, never the other way round and without an intent. A death in between sends it once
- * more, under the same idempotency key (R1.56). It is never rolled back.
- *
- *     judge ─▶ send ─▶ record
+ * Sends a one-time action and then records it, with no intent beforehand. After a crash between the two steps, the action is resent with the
+ * same idempotency key. Actions are never rolled back.
  */
 export async function applyAction(job: Applying, action: ActionOp): Promise<LineResult | 'moved'> {
   const judged = await judgeAction(job, action);
@@ -65,27 +63,26 @@ export async function applyAction(job: Applying, action: ActionOp): Promise<Line
 }
 
 /**
- * The same for every attempt at one sending, and another for the next sending of a trigger that came back: what was sent before is in
- * it, and so is the life of the line, since what a destroy took back and forgot is to be done again, and not taken for a repetition. 40
- * hex digits, which every API takes that takes a key at all.
+ * The key is stable across retries. It includes the previous send time and the ledger line's creation id, so a trigger that returns to an old
+ * value, or an apply after a destroy, gets a new key. 40 hex digits fit the length limits of provider APIs.
  */
 function sendingKey({ scope, line, ledger }: Applying, { entry, identity, change }: JudgedAction): string {
   const parts = [scope, line.spec.id, identity.key, change.hash, entry?.action?.at ?? '', ledger.born ?? ''];
   return `lockkeeper-${sha256(JSON.stringify(parts)).slice(0, 40)}`;
 }
 
-/** The key under which a destroy sends what takes an action back: the same until it is forgotten. */
+/** Idempotency key for an action's undo request. Stable until the entry is removed. */
 export const undoKey = (scope: string, entry: Entry): string =>
   `lockkeeper-${sha256(JSON.stringify(['undo', scope, entry.key, entry.action?.at ?? ''])).slice(0, 40)}`;
 
 const sha256 = (text: string): string => createHash('sha256').update(text, 'utf8').digest('hex');
 
-/** It has been sent: it is recorded even when the job's time is nearly up, as everything is that a provider has answered. */
+/** Skips the deadline check: a request that the provider accepted must always be recorded. */
 async function record(job: Applying, judged: JudgedAction): Promise<void> {
   await save(job, judged, { at: new Date(job.world.clock.now()).toISOString(), run: job.run.id });
 }
 
-/** Sent before: nothing is written, unless what a destroy would send has changed, or whose entry it is, or the key of its fingerprint. */
+/** Rewrites the entry of an already sent action only if its undo request, owning line or fingerprint key changed. */
 async function renew(job: Applying, judged: JudgedAction): Promise<void> {
   const { entry, from, trigger, undo } = judged;
   const ran = entry?.action as NonNullable<Entry['action']>;
@@ -104,7 +101,7 @@ async function save(job: Applying, judged: JudgedAction, ran: Pick<NonNullable<E
   await recordDeed({ writer: world, scope, tenure, run: run.id }, job.ledger, deed, from);
 }
 
-/** What a destroy is to send is stored as it is: whatever the op lets through, no registered value is (I1). */
+/** The undo request is stored unencrypted, so it must not contain a known secret, even if the op allowed it. */
 function refuseSecretUndo({ world }: Applying, undo: StoredRequest | undefined): void {
   if (!undo || !world.redactor.contains(JSON.stringify(undo))) return;
   throw new LockkeeperError({

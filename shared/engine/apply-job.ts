@@ -38,7 +38,7 @@ import { pendingIn, type ResolvedParams } from './value.ts';
 
 const nothing = { changes: [], outputs: {} } as const;
 
-/** One line of an apply, from its claim to its result. */
+/** Applies one claimed line and returns the job's result. */
 export async function applyPhaseLine(world: World, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobAnswer> {
   // mutation-point: apply.stop-check
   if (run.stopping) return { result: { ...nothing, status: 'skipped' } };
@@ -77,21 +77,21 @@ export async function applyPhaseLine(world: World, run: Run, line: RunLine, secr
   return answerOf(job, secrets, await applyLine(job));
 }
 
-/** A deed has no outputs to wait for; what nobody has approved of it stops the round. */
+/** Result of a manual step or one-time action. Neither has outputs to wait for; an unapproved change ends the round. */
 async function deedAnswer(job: Applying, outcome: LineResult | 'moved'): Promise<JobAnswer> {
   if (outcome === 'moved') return moved(job);
   return { result: { ...outcome, ...(job.line.spec.account ? {} : { account: job.call.identity }) } };
 }
 
-/** The round is over for a line that has begun nothing. It says if it could not have gone on in any case: a failure wins over a moved line (P7). */
+/** Skips a line that has not started when the round ends. Reports any failed input, because a failure takes precedence over a stale plan (P7). */
 export async function roundOver(world: World, run: Run, line: RunLine): Promise<JobAnswer> {
   const problem = await failedEvent(world, run, line);
   return { result: { ...nothing, status: 'skipped', ...(problem ? { problem } : {}) } };
 }
 
 /**
- * Whether an earlier attempt of this run began a create, which the provider may be at work on. It was approved: it is finished and
- * recorded, or the next question would ask for what is being made already. A line that has begun nothing starts nothing (P7).
+ * Whether an earlier attempt in this run started a create. That create was approved and must finish even in a stale round; otherwise the next
+ * approval request would include a resource that is already being created (P7).
  */
 async function hasBegun(world: World, run: Run, line: RunLine): Promise<boolean> {
   if (line.attempt < 2) return false;
@@ -99,7 +99,7 @@ async function hasBegun(world: World, run: Run, line: RunLine): Promise<boolean>
   return ledger?.entries.some((entry) => isIntent(entry) && entry.run === run.id) === true;
 }
 
-/** The line's ledger item was made by prepare; a line that lost it gets it again, within the deadline. */
+/** Reads the ledger line created when the run was prepared, and recreates it if it is missing. */
 export async function ledgerLine(
   world: World,
   run: Run,
@@ -119,7 +119,7 @@ export async function ledgerLine(
   return (await readLedgerLine(world.table, scope, line.spec.id)) as Applying['ledger'];
 }
 
-/** A secret without a value refuses the line; an output that has not come yet lets it wait, or skips it when it never will. */
+/** An unresolved secret blocks the line. A pending output makes the line wait, or skips it if the output will never arrive. */
 export function unreadyInput(
   params: ResolvedParams,
   failures: Readonly<Record<string, string>>,
@@ -149,7 +149,7 @@ async function answerOf(job: Applying, secrets: RunSecrets, outcome: ApplyOutcom
   }
 
   const given = { ...keptOnce(job, secrets, outcome.resources), ...outcome.outputs };
-  // What a deployment gives comes after the redeploy of what the lines of the run write (P8).
+  // If the line has a redeploy, deployment outputs come from that redeploy instead (P8).
   const asks = line.spec.dependants.length > 0 && line.spec.redeployedBy === undefined;
   const awaited: Awaited = asks ? await awaitOutputs(job, given) : { outputs: given };
   const stored = storeOutputs(world, line.spec, op as Op, awaited.outputs as Outputs);
@@ -171,7 +171,7 @@ async function answerOf(job: Applying, secrets: RunSecrets, outcome: ApplyOutcom
   return { result, secret: stored.secret };
 }
 
-/** Outputs that an earlier round of this run was given once, for lines that waited for something else: while they are what was given last. */
+/** Recovers once-only outputs from an earlier round of this run for dependents that were waiting, if their fingerprints still match the ledger. */
 function keptOnce({ world, run, line, op }: Applying, secrets: RunSecrets, resources: readonly Judged[]): Outputs {
   const { sealed } = line as RunLine;
   const carried = Object.entries(onceCarried(resources));
@@ -182,14 +182,14 @@ function keptOnce({ world, run, line, op }: Applying, secrets: RunSecrets, resou
   return Object.fromEntries(carried.flatMap(([name, of]) => (now[name] && compare(now[name], of) === 'same' ? [[name, outputs[name] as Scalar]] : [])));
 }
 
-/** What the line would do now is not among what was approved for it: it writes nothing, and the run is planned again (P7). */
+/** Skips a line whose changes no longer match the approval, and marks the run for replanning (P7). */
 async function moved({ world, run, line }: Applying): Promise<JobAnswer> {
   await recordStale(world, run, line.spec.id, 'drift');
   const message = `What line ${line.spec.id} would do is not what was approved any more.`;
   return { result: { ...nothing, status: 'skipped', moved: true, problem: { code: 'PLAN_STALE', message } } };
 }
 
-/** A provisioning poll has an end; a provider's pause is noted where every job reads it after its claim. */
+/** Requeues the job. Polling has a time limit, and a provider's request to pause is stored so that other jobs respect it too. */
 async function putOff(job: Applying, outcome: Extract<ApplyOutcome, { outcome: 'later' }>): Promise<JobAnswer> {
   const { world, line } = job;
   if (outcome.cause === 'busy') return { later: outcome.seconds, busy: outcome.why, ...(outcome.notes ? { notes: outcome.notes } : {}) };
@@ -211,5 +211,5 @@ async function putOff(job: Applying, outcome: Extract<ApplyOutcome, { outcome: '
   return { later: outcome.seconds, pollingSince: since };
 }
 
-/** How long a line polls a provider that is at work, ms. */
+/** How long a line polls a provider that is still provisioning, in ms. */
 const defaultLongestPoll = 10 * 60_000;

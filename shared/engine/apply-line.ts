@@ -25,7 +25,7 @@ import { withheldIds } from './secret-in-identity.ts';
 import { keepEdited } from './to-accept.ts';
 import { keepShown } from './to-adopt.ts';
 
-/** What applying came to. `later`: the provider is still at it, or asked to come back. */
+/** `later`: the provider is still working or asked for a retry. `moved`: the changes no longer match the approval. */
 export type ApplyOutcome =
   | {
       readonly outcome: 'applied' | 'unchanged';
@@ -46,14 +46,10 @@ export type ApplyOutcome =
     };
 
 /**
- * Makes one line real (P4):
- *
- *     inspect ─▶ judge ─▶ claim each identity ─▶ intents into the ledger ─▶ provider ─▶ record
- *
- * A death between any two leaves what the next attempt needs: a claim without entry is taken again, an intent is looked
- * for at the provider, a record makes the line unchanged. What would write a part of another object does all of it once more under
- * that object's lock, which is taken after everything that is waited for (R1.54).
- *
+ * Applies one line (P4): inspect, claim each identity, record intents, call the provider, record the result.
+ * A crash between any two steps is recoverable: the next attempt retakes a claim that has no entry, looks up an intent at the provider, and
+ * treats a recorded resource as unchanged.
+ * A line that writes part of a shared parent object is inspected again under the parent's lock, which is taken after all other waits.
  * @throws ParentBusy
  */
 export async function applyLine(job: Applying): Promise<ApplyOutcome> {
@@ -77,7 +73,7 @@ async function applyInspected(job: Applying, inspection: Inspection): Promise<Ap
   return writeAndRecord(ready, inspection, writes, claimed.relied);
 }
 
-/** An acceptance is of what its run has found; one of a line that is put back ends before the line is written. */
+/** Records the drift that an acceptance covers or, when reconciling, ends the acceptance before the line is written. */
 async function keepWord(job: Applying, inspection: Inspection): Promise<void> {
   const { world, scope, run, line, guard } = job;
   const ends = reconciles(run, line.spec.id);
@@ -86,7 +82,7 @@ async function keepWord(job: Applying, inspection: Inspection): Promise<void> {
   await (ends ? endAcceptance(world, scope, run.id, line.spec.id) : keepEdited(job, inspection));
 }
 
-/** What is to be made anew goes first; then the line is looked at once more, and what is missing is made. */
+/** Deletes the resources to be replaced, inspects the line again, and creates what is missing. */
 async function applyAnew(job: Applying, inspection: Inspection, relied: ReadonlySet<string>): Promise<ApplyOutcome> {
   let removed: Applying;
   try {
@@ -111,7 +107,7 @@ const isWrite = (resource: Judged): boolean => resource.verdict.do === 'create' 
 const needsClaim = (resource: Judged): boolean =>
   isWrite(resource) || resource.verdict.do === 'adopt' || resource.verdict.do === 'own' || resource.verdict.do === 'refresh';
 
-/** What a line says that was left as it is because a person has accepted it. */
+/** Note for a line that was left unchanged because a user accepted its drift. */
 export function acceptedNote({ accepted, resources }: Inspection): Readonly<Record<string, string>> {
   if (!accepted) return {};
   const { until, by, reason } = accepted;
@@ -120,7 +116,6 @@ export function acceptedNote({ accepted, resources }: Inspection): Readonly<Reco
   return { accepted: `left as it is until ${utc(until ?? '')}, as ${by.name} accepted it: ${reason}${unwritten}` };
 }
 
-/** The drift a line met, apart from its changes. */
 export const driftOf = (resources: readonly Judged[]): DriftItem[] =>
   resources.flatMap(({ verdict }) => ('drift' in verdict && verdict.drift ? [verdict.drift] : []));
 
@@ -132,7 +127,7 @@ async function inheritRenamed(job: Applying, resources: readonly Judged[]): Prom
   return { ...job, ledger };
 }
 
-/** Claims every identity that is about to be written or recorded. What turns out to be somebody else's is relied on, or refused. */
+/** Claims each identity about to be written or recorded. A resource with another owner is refused if it needs a write, and otherwise returned in `relied`. */
 async function claimAll(job: Applying, resources: readonly Judged[]): Promise<{ relied: ReadonlySet<string>; problem?: Problem }> {
   const relied = new Set<string>();
   const isIdle = async (line: string) => (await readRunLine(job.world.table, job.run.id, line)) === undefined;
@@ -150,7 +145,7 @@ async function claimAll(job: Applying, resources: readonly Judged[]): Promise<{ 
   return { relied };
 }
 
-/** Nothing is to be written: records what was found as wanted and not yet known so. */
+/** Records resources that already match the plan but whose ledger entries are missing or outdated. */
 async function recordSeen(job: Applying, inspection: Inspection, relied: ReadonlySet<string>): Promise<ApplyOutcome> {
   const seen = inspection.resources.flatMap((resource) => seenEntry(job, resource, relied) ?? []);
   if (seen.length > 0) await saveEntries(job, seen);
@@ -165,7 +160,7 @@ async function recordSeen(job: Applying, inspection: Inspection, relied: Readonl
   };
 }
 
-/** The entry of a resource that is as wanted: found for the first time, ours from an interrupted create, or changed in what was recorded. */
+/** Builds the entry for a resource that matches the plan and is newly found, left by an interrupted create, or recorded differently. */
 function seenEntry(job: Applying, resource: Judged, relied: ReadonlySet<string>): Entry | undefined {
   const { verdict, live, standing, change } = resource;
   if (!live || relied.has(change.key)) return undefined;
@@ -179,7 +174,7 @@ function seenEntry(job: Applying, resource: Judged, relied: ReadonlySet<string>)
   return entryFor(job, resource, live, replaced ? 'adopted' : standing.entry.createdBy, job.tenure.fence);
 }
 
-/** An update that an earlier attempt of this run sent, and died before it recorded. */
+/** Whether an earlier attempt in this run sent the update and crashed before recording it. */
 const isSentUpdate = ({ run }: Applying, { verdict, standing: { entry } }: Judged): boolean =>
   verdict.do === 'refresh' && entry?.foretells !== undefined && entry.updatedBy === run.id;
 
@@ -208,7 +203,7 @@ async function writeAndRecord(job: Applying, inspection: Inspection, writes: rea
   };
 }
 
-/** What is to be made of what this run has deleted, by label. */
+/** Labels of the resources that this run deleted in order to recreate them. */
 const replacing = (job: Applying, writes: readonly Judged[]): string[] =>
   writes.filter(({ standing, verdict }) => verdict.do === 'create' && begunReplacement(job, standing.entry)).map(({ change }) => change.label);
 
@@ -217,7 +212,7 @@ function recordPart(job: Applying, inspection: Inspection, { written }: PartlyAp
   return record(job, { ...inspection, resources }, { done: true, resources: written, created: [], outputs: {} }, relied);
 }
 
-/** Of all that a failure can leave, what is gone is what a person must be told. */
+/** Warns the user that a failed replacement left resources deleted. */
 const deletedNote = (labels: readonly string[]): Record<string, string> => ({
   deleted: `${labels.join(', ')}, and not made anew; the next \`lockkeeper apply\` makes ${labels.length === 1 ? 'it' : 'them'}`,
 });
@@ -234,7 +229,7 @@ function notesOf(job: Applying, writes: readonly Judged[], applied: Extract<Appl
   };
 }
 
-/** Records what the provider answered. A job that gets so far records it even when its time is nearly up. */
+/** Records the provider's response, even when the job's deadline is near. */
 async function record(job: Applying, inspection: Inspection, applied: Extract<Applied, { done: true }>, relied: ReadonlySet<string>): Promise<void> {
   // mutation-point: apply.record-resources
   const made = inspection.resources.flatMap((resource) => {
@@ -249,7 +244,7 @@ async function record(job: Applying, inspection: Inspection, applied: Extract<Ap
   await saveEntries(job, made);
 }
 
-/** Who made a resource that was just written: a create is ours, an update leaves it whose it was, a reconciled replacement is adopted. */
+/** A created resource belongs to Lockkeeper, and an update keeps the recorded creator. A resource that was replaced outside Lockkeeper counts as adopted. */
 function makerOf({ verdict, standing }: Judged): Entry['createdBy'] {
   if (verdict.do === 'create') return 'lockkeeper';
   if (verdict.do === 'update' && (verdict.replaced || verdict.adopts || verdict.pointer)) return 'adopted';
@@ -257,8 +252,8 @@ function makerOf({ verdict, standing }: Judged): Entry['createdBy'] {
 }
 
 /**
- * A create that was plainly refused because the thing exists was not ours: its intent goes. Of several creates nobody knows
- * which one was refused: they are left for rollback to look at, like everything else.
+ * Maps a provider error to an outcome. If a single create failed because the resource exists, it is not ours and its intent is dropped. With
+ * several creates the failing one is unknown, so rollback resolves their intents.
  */
 async function failed(job: Applying, resources: readonly Judged[], problem: Problem): Promise<ApplyOutcome> {
   if (problem.code === 'PROVIDER_AGAIN') {

@@ -10,16 +10,13 @@ import { effectOf, givenOutputs } from './effects.ts';
 import type { ManualOp } from './op.ts';
 import { type JudgedStep, judgeStep, pendingStep, todoOf } from './step.ts';
 
-/** `moved`: nobody has approved what a person is to do now. */
+/** `moved`: the step's current instructions were not approved. */
 export type StepOutcome = LineResult | 'moved';
 
 /**
- * One manual step of an apply (R1.55): recorded when a person said that it is done or the provider shows it, else the line waits and
- * takes those that need it along. Nothing is ever sent.
- *
- *     judge ─▶ record ─▶ the person's word is used up: the entry holds it now
- *
- * A death before the last of the three leaves the word: the next attempt finds the step recorded and uses it up.
+ * Records a manual step once a user confirms it or the provider shows it as done. Until then the line and its dependents wait. Nothing is
+ * written to the provider.
+ * The confirmation is consumed after the entry is saved. After a crash in between, the next attempt consumes it.
  */
 export async function applyStep(job: Applying, manual: ManualOp): Promise<StepOutcome> {
   const judged = await judgeStep(job, manual);
@@ -34,7 +31,7 @@ export async function applyStep(job: Applying, manual: ManualOp): Promise<StepOu
   return { status: kind === 'create' ? 'applied' : 'unchanged', changes: [{ key, label, kind, fields: [] }], outputs: {}, notes };
 }
 
-/** Nothing waits in a function: the run ends its round, and the confirmation starts the next. */
+/** Does not block: the run ends its round, and the confirmation starts the next one. */
 function waitsForPerson(job: Applying, judged: JudgedStep): LineResult {
   const todo = todoOf(job, judged);
   return {
@@ -48,7 +45,7 @@ function waitsForPerson(job: Applying, judged: JudgedStep): LineResult {
   };
 }
 
-/** A word about other instructions counts for nothing, and whoever gave it is told so. */
+/** Explains that a confirmation of different instructions does not count. */
 function unused({ confirmation }: JudgedStep): Pick<LineResult, 'notes'> {
   if (!confirmation) return {};
   return { notes: { unused: `${confirmation.by.name} confirmed at ${confirmation.at}, but other instructions than these` } };
@@ -59,7 +56,7 @@ interface Kept {
   readonly notes: Readonly<Record<string, string>>;
 }
 
-/** First time: who said so, and when. */
+/** Records who completed the step, and when. */
 async function record(job: Applying, judged: JudgedStep, how: 'confirmed' | 'verified'): Promise<Kept> {
   const { world, scope, run } = job;
   const { confirmation } = judged;
@@ -70,7 +67,7 @@ async function record(job: Applying, judged: JudgedStep, how: 'confirmed' | 'ver
   return { kind: 'create', notes: { done: told ? `confirmed by ${told.by.name}` : 'seen to be done' } };
 }
 
-/** As recorded: nothing is written, unless what a destroy would ask for has changed, or who holds it. */
+/** Rewrites a completed step's entry only if its undo instructions, owning line or fingerprint key changed. */
 async function keep(job: Applying, judged: JudgedStep): Promise<Kept> {
   const { entry, from, step, shown } = judged;
   const manual = entry?.manual as NonNullable<Entry['manual']>;
@@ -80,7 +77,7 @@ async function keep(job: Applying, judged: JudgedStep): Promise<Kept> {
   return { kind: 'unchanged', notes: {} };
 }
 
-/** A word that the entry holds already: what a death left, or a second saying of the same. */
+/** Consumes a duplicate confirmation, or one left behind by a crash. */
 async function useUpLeftWord({ world, scope, run }: Applying, { confirmation }: JudgedStep): Promise<void> {
   if (confirmation) await useUp(world, scope, run.id, confirmation);
 }

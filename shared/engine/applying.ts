@@ -4,7 +4,7 @@ import type { Deadline } from '../run/deadline.ts';
 import type { Inspecting } from './inspecting.ts';
 import type { Attempt } from './parent.ts';
 
-/** A line under its run's lease. */
+/** Context for applying a line while its run holds the lease. */
 export interface Applying extends Inspecting {
   readonly tenure: Tenure;
   readonly guard: Deadline;

@@ -5,8 +5,8 @@ import type { Inspecting } from './inspecting.ts';
 import type { Outputs } from './op.ts';
 
 /**
- * Outputs with those of outside events that have happened; `failed` when one never will; `unasked` when the provider did not say, so
- * that somebody has to ask again: its event may have come and gone.
+ * Outputs including those from completed external events. `failed`: an event will never complete. `unasked`: the provider was unavailable and
+ * must be polled again, because its event may already have fired.
  */
 export interface Awaited {
   readonly outputs: Outputs;
@@ -14,10 +14,7 @@ export interface Awaited {
   readonly unasked?: true;
 }
 
-/**
- * Asks once for the outputs that an outside event gives. Not yet, or a provider that cannot be asked now: they stay
- * unknown, and the lines that need them wait for the event (R1.49).
- */
+/** Polls once for outputs that depend on an external event. If they are not available, dependent lines wait for the event. */
 export async function awaitOutputs(job: Inspecting, outputs: Outputs): Promise<Awaited> {
   const { op, params, call } = job;
   if (!op.awaitExternal) return { outputs };
@@ -27,7 +24,7 @@ export async function awaitOutputs(job: Inspecting, outputs: Outputs): Promise<A
   return job.run.phase === 'planning' && awaited.failed?.code === 'BUILD_SKIPPED' ? { outputs } : awaited;
 }
 
-/** Asks once for outputs, beside those there are. */
+/** Polls once and merges the result into `outputs`. */
 export async function askOutside(outputs: Outputs, ask: () => Promise<Outputs | undefined>): Promise<Awaited> {
   try {
     const external = await ask();
@@ -39,5 +36,4 @@ export async function askOutside(outputs: Outputs, ask: () => Promise<Outputs | 
   }
 }
 
-/** What may be otherwise the next time. */
 const passing: ReadonlySet<Code> = new Set(['PROVIDER_AGAIN', 'PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT']);

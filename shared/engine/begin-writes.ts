@@ -12,10 +12,10 @@ import type { LiveResource } from './op.ts';
 import { originalToKeep } from './original.ts';
 import { saveEntries } from './save-entries.ts';
 
-/** Writes what is about to be sent into the ledger: intents for creates, what an update will make of it for updates. */
+/** Records writes in the ledger before they are sent: an intent for each create, and the expected fingerprint for each update. */
 export async function beginWrites(job: Applying, inspection: Inspection, writes: readonly Judged[]): Promise<Applying> {
   const { world, tenure } = job;
-  // Before a create nothing was there to be seen: what a clock that is ahead would take for older is our own all the same.
+  // Backdate by the allowed clock skew so that our own create never looks older than its intent.
   const begunAt = world.clock.now() - world.timing.skew;
   const intents = writes.map((resource): Entry => {
     const foretells = resource.change.hash === undefined ? {} : { foretells: fingerprint(world.keys.fingerprint, resource.change.hash) };
@@ -32,8 +32,7 @@ export async function beginWrites(job: Applying, inspection: Inspection, writes:
     }
     const made = { key: resource.change.key, id: '', hash: '', label: resource.change.label };
     const { id: _id, fingerprint: _none, cleanAt: _never, ...entry } = entryFor(job, resource, made, 'intent', tenure.fence);
-    // What a provider is at work on may not show yet: when it does, it is older than this attempt, and as old as the first one, whose
-    // intent this one takes the place of.
+    // Keep the first attempt's start time. Its resource may appear only later, with a creation time earlier than this attempt.
     const since = known !== undefined && isIntent(known) ? known.begunAt : undefined;
     return { ...entry, ...foretells, begunAt: since ?? begunAt };
   });
@@ -43,8 +42,8 @@ export async function beginWrites(job: Applying, inspection: Inspection, writes:
 }
 
 /**
- * What an earlier attempt wrote, and nobody recorded, was ours by a mark that what is written next takes the place of: it is recorded as it
- * was found, or a death before the next write would leave a thing that nobody knows any more.
+ * Records the state left by an interrupted write. The next intent overwrites the marker that identifies this state as ours, so a second crash
+ * would otherwise leave the resource unrecognizable.
  */
 function ownHalfDone({ keys }: Applying['world'], known: Entry, live: LiveResource): Pick<Entry, 'fingerprint' | 'recall'> {
   const found = fingerprint(keys.fingerprint, live.hash);
@@ -52,16 +51,16 @@ function ownHalfDone({ keys }: Applying['world'], known: Entry, live: LiveResour
   return isOurs ? { fingerprint: found, ...(live.recall === undefined ? {} : { recall: live.recall }) } : {};
 }
 
-/** What a line takes over is in the ledger as it was found, before anything is sent: from then on it is the line's to finish. */
+/** Records an adopted resource as found before writing to it, so that a retry can finish the adoption. */
 function adoption(job: Applying, { lift }: Inspection, resource: Judged, live: LiveResource): Entry {
   const by = lift ? { lift: { by: lift.by.name, at: lift.at } } : {};
   return { ...entryFor(job, resource, live, 'adopted', job.tenure.fence), ...by };
 }
 
-/** What a record adds to an intent: id, fingerprint and time, in bytes. */
+/** Space that the id, fingerprint and timestamp add to an intent. */
 const recordRoom = 300;
 
-/** Before anything is sent: what comes back must have room in the line's item as well. */
+/** Checks before calling the provider that the results will fit in the ledger item. */
 function refuseTooLarge({ line, ledger }: Applying, intents: readonly Entry[]): void {
   const entries = [...ledger.entries, ...intents].map(withoutRestoreState);
   const size = Buffer.byteLength(JSON.stringify(entries)) + entries.length * recordRoom;

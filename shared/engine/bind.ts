@@ -1,14 +1,14 @@
 import type { ProviderBlock, ReleaseContext } from '../plan/types.ts';
 import type { Op, OpCall } from './op.ts';
 
-/** Asked right before every request that may write: throws when its time-out would not end before the job's deadline (P1.2). */
+/** Called before every request that may write. Throws if the request could outlast the job's deadline (P1.2). */
 export interface WriteGuard {
   beforeWrite(timeoutMs: number): void | Promise<void>;
 }
 
-/** What one job adds to an op so that it can be called. */
+/** The job-specific values needed to call an op. */
 export interface Binding {
-  /** The line that needs it, for messages. */
+  /** Line id, for error messages. */
   readonly line: string;
   /** Credential values by variable name. */
   readonly credentials: Readonly<Record<string, string>>;
@@ -17,5 +17,5 @@ export interface Binding {
   readonly guard: WriteGuard;
 }
 
-/** Gives an op its HTTP client. The composition root supplies it, so that the engine knows no adapter. */
+/** Creates an op's HTTP client. Supplied by the composition root so that the engine does not import adapters. */
 export type BindOp = (op: Op, binding: Binding) => Omit<OpCall, 'identity'>;

@@ -3,16 +3,15 @@ import type { Identity } from '../ledger/identity.ts';
 import type { Fingerprint } from '../secrets/fingerprint.ts';
 import type { Applying } from './applying.ts';
 
-/** What is recorded of a deed beside what kind it is. */
+/** A completed manual step or one-time action. */
 export interface Deed extends Pick<Entry, 'manual' | 'action'> {
   readonly identity: Identity;
   readonly label: string;
   readonly fingerprint: Fingerprint;
-  /** The entry whose place it takes: its place in the order of creation stays. */
+  /** The entry being replaced, whose position in creation order is kept. */
   readonly before: Entry | undefined;
 }
 
-/** A deed as the ledger remembers it. */
 export function deedEntry({ world, op, line, run, tenure }: Applying, { identity, label, fingerprint, before, ...kind }: Deed): Entry {
   return {
     adapter: op.adapter,

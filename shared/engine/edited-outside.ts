@@ -2,24 +2,24 @@ import type { Problem } from '../errors/error.ts';
 import { listed } from '../errors/quoted.ts';
 import { type WaysOn, waysFromDrift } from './ways-on.ts';
 
-/** What is known of one resource that was edited outside. */
+/** A resource that was changed outside Lockkeeper. */
 export interface Edit {
   readonly key: string;
-  /** Its label. */
+  /** The resource's label. */
   readonly resource: string;
   readonly paths: readonly string[];
-  /** When it was last known to be as it was recorded, ISO 8601. */
+  /** When the resource last matched the ledger, ISO 8601. */
   readonly cleanAt?: string;
-  /** The run that wrote it last. */
+  /** The run that last wrote the resource. */
   readonly run: string;
   readonly replaced?: boolean;
-  /** The plan wants something else of it than that run wrote: what differs is edit and change in one. */
+  /** The plan has also changed since that run, so the diff mixes drift with planned changes. */
   readonly wantsOther?: true;
-  /** What is live of it, or some of it, can be made the plan by a command. */
+  /** `lockkeeper absorb` can copy at least one live value into the plan file. */
   readonly absorbs: boolean;
 }
 
-/** A line of which one or several resources were edited outside: each is named, and so are the ways on. */
+/** Builds the DRIFT_CHANGED problem for a line, listing the changed resources and the commands that resolve it. */
 export function editedOutside(line: string, ways: WaysOn, edits: readonly Edit[]): Problem {
   const [first, ...others] = edits as [Edit, ...Edit[]];
   const message =
@@ -32,7 +32,6 @@ export function editedOutside(line: string, ways: WaysOn, edits: readonly Edit[]
   return { code: 'DRIFT_CHANGED', message, hint: waysFromDrift(ways, absorbs), details };
 }
 
-/** As one problem what is the matter with several resources of a line. */
 export function allEdited(line: string, ways: WaysOn, problems: readonly Problem[]): Problem {
   return editedOutside(
     line,
@@ -47,7 +46,6 @@ const editText = ({ resource, replaced, paths, run, cleanAt, wantsOther }: Edit,
   return `${resource}${what}${where} since run ${run} wrote it${when}${wantsOther ? ', and the plan has changed there, too' : ''}`;
 };
 
-/** More than a person reads in one sentence. */
 const mostNamed = 10;
 
 const severalText = (edits: readonly Edit[]): string => {

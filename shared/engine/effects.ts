@@ -7,10 +7,9 @@ import { begunReplacement } from './replace.ts';
 import { leaves } from './resolve.ts';
 import { hashOfValue, outputsOf } from './value.ts';
 
-/** What effects are worked out from, beside the changes. */
 export type Planning = Pick<Inspecting, 'world' | 'op' | 'call'>;
 
-/** What a line's inspection says it would write, as people approve it. */
+/** The writes that a line would make, in the form used for approval. */
 export function effectsOf(job: Planning & Pick<Inspecting, 'run'>, resources: readonly Judged[]): Effect[] {
   return inOrder(
     resources.flatMap(({ change, live, verdict, standing }) => {
@@ -23,7 +22,7 @@ export function effectsOf(job: Planning & Pick<Inspecting, 'run'>, resources: re
   );
 }
 
-/** What a line's inspection looked at and would not write, as it stands in a plan that people approve. A refused line has none. */
+/** Plan document entries for resources that the line reads but does not write. A refused line has none. */
 export function seenOf(job: Planning, resources: readonly Judged[]): Effect[] {
   const key = job.world.keys.fingerprint;
   return inOrder(
@@ -35,7 +34,7 @@ export function seenOf(job: Planning, resources: readonly Judged[]): Effect[] {
   );
 }
 
-/** What of a line a person has left as it was edited outside, as it stands in a plan that people approve. */
+/** Plan document entries for drift that a user has accepted. */
 export function acceptedOf({ op, call }: Planning, { accepted, resources }: Pick<Inspection, 'accepted' | 'resources'>): Accepted[] {
   const { until } = accepted ?? {};
   if (until === undefined) return [];
@@ -44,11 +43,11 @@ export function acceptedOf({ op, call }: Planning, { accepted, resources }: Pick
   return all.sort((a, b) => (a.address < b.address ? -1 : 1));
 }
 
-/** Of one resource: adapter, account and key as JSON. */
+/** A resource's address: adapter, account and key as JSON. */
 export const addressOf = (op: Inspecting['op'], call: Inspecting['call'], change: ResourceChange): string =>
   JSON.stringify([op.adapter, Object.entries(call.identity).sort(), change.key]);
 
-/** The outputs a line was given, and the texts they stand in, for the references that were approved in their place. */
+/** The resolved outputs and interpolated strings of a line, for matching against references that were pending at approval. */
 export function givenOutputs({ world, params }: Pick<Inspecting, 'world' | 'params'>): GivenOutputs {
   const given = leaves(params)
     .flatMap(({ value }) => [value, ...outputsOf(value)])
@@ -57,11 +56,7 @@ export function givenOutputs({ world, params }: Pick<Inspecting, 'world' | 'para
   return new Map(given.map(([ref, value]) => [ref, { text: String(value), fingerprint: fingerprint(key, hashOfValue(value)) }]));
 }
 
-/**
- * One change as an effect.
- *
- * @param inName the outputs whose marks stand in its key.
- */
+/** Converts a change to an effect. @param inName the pending outputs whose placeholders appear in the resource key. */
 export function effectOf(
   { world, op, call }: Planning,
   change: ResourceChange,
@@ -94,9 +89,8 @@ const mapValues = <V, W>(map: Readonly<Record<string, V>>, change: (value: V) =>
   Object.fromEntries(Object.entries(map).map(([name, value]) => [name, change(value)]));
 
 /**
- * Effects as they may be stored: without those of a resource whose name carries a registered value (I1). A line with one is refused
- * before; one that slips through is approved by nobody, so it is not written either. Names of adapters, accounts and attributes are
- * public, and stay when a secret happens to read like them.
+ * Drops effects whose resource key contains a secret, so the rest can be stored. Such lines are normally refused earlier; a dropped effect
+ * cannot be approved, so it is never applied. Adapter, account and attribute names are public and are not checked.
  */
 export const withoutSecretNames = ({ redactor }: Pick<Inspecting['world'], 'redactor'>, effects: readonly Effect[]): Effect[] =>
   effects.filter(({ address }) => !redactor.contains(String((JSON.parse(address) as readonly unknown[])[2])));

@@ -6,7 +6,7 @@ import type { WriteGuard } from './bind.ts';
 import type { Holding } from './intents.ts';
 import { contextOf, opOf } from './line-call.ts';
 
-/** Calls ops with the provider block and account that an entry recorded, so that the plan may be gone (R1.68). */
+/** Binds ops to the provider block and account recorded in a ledger entry, so no plan file is needed. */
 export function entryCalls(world: World, run: Run, line: string, secrets: SecretSet, guard: WriteGuard): Holding['callOf'] {
   return async (entry: Entry) => {
     const op = opOf(world, entry);

@@ -6,11 +6,11 @@ import { readRunLine } from '../run/run-store.ts';
 import type { World } from '../run/world.ts';
 import type { Ownership } from './judge.ts';
 
-/** What the ledger and the claims say about one identity. */
+/** The ledger entry and owner of one resource identity. */
 export interface Standing {
   readonly entry: Entry | undefined;
   readonly owner: Ownership;
-  /** The entry lies in a line that the plan no longer has: this line is its new name and takes it over. */
+  /** Set if the entry belongs to a line that is no longer in the plan. The current line counts as its new name and inherits the entry. */
   readonly inherited?: { readonly from: LedgerLine; readonly claim: Claim };
 }
 
@@ -18,13 +18,13 @@ interface Asking {
   readonly scope: string;
   readonly run: string;
   readonly line: string;
-  /** This line's own part of the ledger; undefined before the first apply. */
+  /** This line's ledger item; undefined before the first apply. */
   readonly ledger: LedgerLine | undefined;
-  /** The scope whose entries an apply would take over before anything else: what it owns counts as ours. */
+  /** The scope whose entries an apply would take over first. Its resources count as ours. */
   readonly predecessor?: string | undefined;
 }
 
-/** Reads what is known of an identity: the own entry first, else its claim and, where that is dead or renamed, its owner's ledger line. */
+/** Finds a resource's owner from this line's entry, or else from the claim. Reads the claimant's ledger line to detect abandoned claims and renames. */
 export async function standing(world: World, asking: Asking, identity: Identity): Promise<Standing> {
   const entry = entryOf(asking.ledger, identity);
   if (entry?.takenFrom !== undefined) return halfTaken(world, asking, identity, entry);
@@ -52,7 +52,7 @@ async function standingBefore(world: World, identity: Identity, claim: Claim): P
   return entry ? { entry, owner: { by: 'us' } } : { entry: undefined, owner: { by: 'nobody' } };
 }
 
-/** A death cut a hand-over off. While the old line still holds the entry, the rest of the hand-over is due. */
+/** Handles a transfer interrupted by a crash. The transfer is unfinished while the old line still has the entry. */
 async function halfTaken(world: World, asking: Asking, identity: Identity, entry: Entry): Promise<Standing> {
   const claim = await readClaim(world, identity);
   const from = await readLedgerLine(world.table, asking.scope, entry.takenFrom as string);

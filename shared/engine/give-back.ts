@@ -6,12 +6,11 @@ import { openOriginal } from './original.ts';
 import { givingBack } from './removal-effects.ts';
 
 /**
- * Gives an adopted resource the value it had before Lockkeeper wrote over it, and says in words what became of it. Only where what is
- * live is still what Lockkeeper wrote: anything else is somebody's, and stays (P4). Repeated after a death it finds the first value there.
- *
- * @param mayWrite whether that is among what people approved, where they were asked; `moved`: it is not, and nothing was written.
- * @returns what a person reads behind the resource's name; for one that was never written over, that it was there before.
- * @throws LockkeeperError when the provider cannot be asked, or SEAL_UNREADABLE: the entry stays, and so does the chance.
+ * Restores the value that an adopted resource had before Lockkeeper overwrote it, unless it has been changed outside Lockkeeper since (P4).
+ * Safe to repeat after a crash.
+ * @param mayWrite checks the write against the approval, if there is one.
+ * @returns a note to show after the resource's name, or `moved` if the write was not approved.
+ * @throws LockkeeperError if the provider is unavailable, or SEAL_UNREADABLE. The entry is kept for a retry.
  */
 export async function giveBack(holding: Holding, entry: Entry, mayWrite: (effect: Effect) => boolean = () => true): Promise<string | 'moved'> {
   const judged = await judgeGiveBack(holding, entry);
@@ -22,7 +21,7 @@ export async function giveBack(holding: Holding, entry: Entry, mayWrite: (effect
 
 const unread = 'its first value could not be read, so what was written stays';
 
-/** What giving back comes to by what is live now: nothing to write and why, or what its first value would be written over. */
+/** Reads live state and returns either the reason not to restore (`says`) or the data needed to restore. */
 export async function judgeGiveBack(
   { world, callOf }: Pick<Holding, 'world' | 'callOf'>,
   entry: Entry,
@@ -40,7 +39,7 @@ export async function judgeGiveBack(
   return original.sealed === undefined || !op.restore ? { says: unread } : { op, call, live, found, original };
 }
 
-/** What Lockkeeper wrote, or was about to. */
+/** Whether live state matches what Lockkeeper wrote or was about to write. */
 const isOurs = ({ fingerprint: recorded, foretells }: Entry, found: Fingerprint): boolean =>
   [recorded, foretells].some((ours) => ours !== undefined && compare(ours, found) === 'same');
 

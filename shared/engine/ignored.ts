@@ -8,10 +8,7 @@ import type { ResourceChange } from './op.ts';
 
 type Ruling = Pick<Inspecting, 'world' | 'line'>;
 
-/**
- * What policy lets differ is left as it is, by an apply as by a scan (R2.2): where all that differs from what was recorded is ignored, and the
- * plan wants what was recorded. What the plan wants otherwise is no edit alone, and is judged as ever.
- */
+/** Leaves a resource unchanged if policy ignores all of its drift and the plan still matches the ledger. Used by both applies and scans. */
 export function unlessIgnored(job: Ruling, { change, entry }: Pick<Evidence, 'change' | 'entry'>, verdict: Verdict): Verdict {
   const drifted = driftedAs(verdict);
   if (drifted === undefined) return verdict;
@@ -19,19 +16,19 @@ export function unlessIgnored(job: Ruling, { change, entry }: Pick<Evidence, 'ch
   return all && !wantsOther(job, change, entry) ? { do: 'leave', ignored: reasons } : verdict;
 }
 
-/** In which way a resource is not what was recorded. What a person has accepted is no drift. */
+/** Accepted drift does not count as drift. */
 export const driftedAs = (verdict: Verdict): ScannedResource['drifted'] => {
   const found = 'drift' in verdict && !verdict.drift?.accepted ? verdict.drift : undefined;
   return found && (found.kind === 'missing' ? 'missing' : found.replaced ? 'replaced' : 'changed');
 };
 
-/** What of a drifted resource policy lets differ. */
+/** The drifted paths of a resource that policy ignores. */
 export const ignoredOf = ({ line }: Pick<Inspecting, 'line'>, change: ResourceChange, drifted: NonNullable<ScannedResource['drifted']>) =>
   ignoredPaths(line.spec.ignores ?? [], change, drifted);
 
 /**
- * Whether the plan wants something else of a resource than what was recorded of it. Only fingerprints are recorded: where what is wanted is not
- * known yet, or was recorded by another key, nobody can tell, and then one write is taken to be both.
+ * Whether the planned state may differ from the recorded state. Also true if the fingerprints cannot be compared because a value is pending or
+ * the key was rotated.
  */
 export function wantsOther({ world: { keys } }: Pick<Inspecting, 'world'>, { hash }: ResourceChange, entry: Entry | undefined): boolean {
   const recorded = entry?.wrote ?? entry?.fingerprint;
@@ -39,13 +36,13 @@ export function wantsOther({ world: { keys } }: Pick<Inspecting, 'world'>, { has
   return compare(recorded, fingerprint(keys.fingerprint, hash)) !== 'same';
 }
 
-/** The same where it is known: both fingerprints are there, and of one key. */
+/** Like {@link planMayHaveChanged}, but false if the fingerprints cannot be compared. */
 export function wantsOtherForSure({ world: { keys } }: Pick<Inspecting, 'world'>, { hash }: ResourceChange, entry: Entry | undefined): boolean {
   const recorded = entry?.wrote ?? entry?.fingerprint;
   return hash !== undefined && recorded !== undefined && compare(recorded, fingerprint(keys.fingerprint, hash)) === 'different';
 }
 
-/** What a line says of which something is left because policy lets it differ. */
+/** Note listing the resources whose drift policy ignores, with the reasons. */
 export function ignoredNote(resources: readonly Judged[]): Readonly<Record<string, string>> {
   const said = resources.flatMap(({ change: { label }, verdict }) => {
     const reasons = verdict.do === 'leave' ? (verdict.ignored ?? []) : [];
@@ -54,7 +51,7 @@ export function ignoredNote(resources: readonly Judged[]): Readonly<Record<strin
   return said.length === 0 ? {} : { ignored: said.join('; ') };
 }
 
-/** What of a line's resources is not looked at, as it stands in a plan that people approve: the key of one, or `key#path`. Sorted. */
+/** Ignored resources (`key`) and attributes (`key#path`) for the plan document, sorted. */
 export function notLookedAt({ line }: Pick<Inspecting, 'line'>, resources: readonly Judged[]): string[] {
   const all = resources.flatMap(({ change }) =>
     rulesOf(line.spec.ignores ?? [], change).map(({ path }) => (path === undefined ? change.key : `${change.key}#${path}`)),

@@ -7,19 +7,18 @@ import type { Standing } from './evidence.ts';
 import type { Judged } from './inspecting.ts';
 
 /**
- * A renamed line takes the entry of the line that vanished: copy, then the claim, then the old entry goes (P4). A copy
- * without its claim is neither written nor destroyed, so a crash between any two leaves one owner. The copy says whom it is
- * from, until it is recorded anew: an attempt that finds it so does what is left of the three. Where the old line wrote comes with it (I7).
- * Returns this line's part of the ledger with the entry in it.
+ * Moves an entry to a renamed line: copy the entry, move the claim, delete the old entry (P4). A copy without the claim is never written or
+ * destroyed, so a crash at any point leaves one owner, and `takenFrom` lets a retry finish. The old line's written environments carry over.
+ * Returns the updated ledger line.
  */
 export const inheritEntry = (job: Applying, resource: Judged, inherited: NonNullable<Standing['inherited']>): Promise<LedgerLine> =>
   inheritIdentity(job, resource.identity, inherited);
 
-/** The same of whatever has an identity. */
+/** Like {@link inheritEntry}, for any identity. */
 export async function inheritIdentity(job: Applying, identity: Identity, inherited: NonNullable<Standing['inherited']>): Promise<LedgerLine> {
   const { world, scope, tenure, run, line, guard } = job;
   const { claim } = inherited;
-  const from = await readLedgerLine(world.table, scope, inherited.from.line); // another resource of the line may just have left it
+  const from = await readLedgerLine(world.table, scope, inherited.from.line); // Reread: another entry may just have moved.
   if (!from) return job.ledger;
   const wanted = identityHash(identity);
   const entry = from.entries.find((one) => identityHash(one) === wanted);
@@ -37,7 +36,7 @@ export async function inheritIdentity(job: Applying, identity: Identity, inherit
   return copied;
 }
 
-/** What the taking line must say from now on of the environments it holds something of. */
+/** Carries the old line's written environments and protected flag over to the inheriting line. */
 export function whereWritten(to: Pick<LedgerLine, 'writes' | 'wrote'>, from: LedgerLine): Pick<LedgerLine, 'wrote' | 'protected'> {
   const wrote = everWritten(from, { wrote: to.wrote ?? [] }).filter((environment) => environment !== to.writes);
   return { ...(wrote.length > 0 ? { wrote } : {}), ...(from.protected ? { protected: true } : {}) };

@@ -12,25 +12,24 @@ import type { RunSecrets } from './run-secrets.ts';
 import { openSealed } from './sealed-outputs.ts';
 import { pendingIn, type ResolvedParams } from './value.ts';
 
-/** A line that another one needs, with the redeploy that gives its external outputs, where the other one waits for that. */
+/** A line that another line depends on, plus the redeploy that provides its external outputs if the dependent waits for those. */
 export type Needed = RunLine & { readonly redeploy?: RunLine };
 
-/** Why what the outside event gives will never come. */
+/** The failure of the external event that would have provided the line's outputs. */
 export const eventFailureOf = ({ result, redeploy }: Needed): Problem | undefined => result?.externalFailed ?? redeploy?.result?.externalFailed;
 
-/** What the lines a line needs have come to. `dead`: one of them will not be done in this round. */
+/** `dead`: a dependency will not succeed in this round. */
 export type Needs =
   | { readonly state: 'ready'; readonly lines: readonly Needed[] }
   | { readonly state: 'dead'; readonly problem: Problem }
   | { readonly state: 'waiting'; readonly on: string; readonly event: string };
 
-/** Statuses after which a line that needs this one goes on. */
+/** Statuses that allow dependent lines to proceed. */
 const done: ReadonlySet<string> = new Set(['applied', 'unchanged', 'create', 'update', 'adopt', 'pending', 'todo', 'run']);
 
 /**
- * Reads the lines this one needs in this phase, strongly, and says whether it may go on (R1.48).
- *
- * @throws Again for a message that came before its line was ready.
+ * Reads a line's dependencies in this phase with strong consistency and decides whether it can proceed.
+ * @throws RetryLater if a dependency has not finished yet.
  */
 export async function readNeeds(world: World, run: Run, line: RunLine, good = done): Promise<Needs> {
   const lines = await Promise.all([...line.spec.needs, ...(line.spec.awaits ?? [])].map((id) => readRunLine(world.table, run.id, id)));
@@ -61,7 +60,7 @@ export async function readNeeds(world: World, run: Run, line: RunLine, good = do
   return { state: 'ready', lines: found.filter((one) => one.spec.redeploy === undefined).map(withRedeploy) };
 }
 
-/** Why an output that the line needs will never come: the outside event that gives it has failed. */
+/** Finds a failed external event that would have provided one of the line's inputs. */
 export async function failedEvent(world: World, run: Run, { spec }: RunLine): Promise<Problem | undefined> {
   for (const { line, output } of outputsIn(spec.params)) {
     const producer = await readRunLine(world.table, run.id, line);
@@ -74,13 +73,13 @@ export async function failedEvent(world: World, run: Run, { spec }: RunLine): Pr
   return undefined;
 }
 
-/** Why an output that the line still waits for will never come. */
+/** Like {@link findFailedEvent}, using parameters and dependencies that are already loaded. */
 export function failedInput(params: ResolvedParams, needed: readonly Needed[]): Problem | undefined {
   const awaited = new Set(leaves(params).flatMap(({ value }) => pendingIn(value).map((ref) => splitReference(ref).line)));
   return needed.flatMap((one) => (awaited.has(one.spec.id) ? (eventFailureOf(one) ?? []) : []))[0];
 }
 
-/** Resolves a line's parameters against the outputs of the lines it needs and the run's secrets. A text that became sensitive is masked as a whole, too. */
+/** Resolves a line's parameters from its dependencies' outputs and the run's secrets. Strings that interpolate a secret are also masked as a whole. */
 export function resolveLine(world: World, run: Run, line: RunLine, needed: readonly Needed[], secrets: RunSecrets): ResolvedParams {
   const outputs = new Map(needed.map((one) => [one.spec.id, openOutputs(world, secrets, one)]));
   const params = resolveParams(line.spec.params, {
@@ -100,11 +99,11 @@ export function resolveLine(world: World, run: Run, line: RunLine, needed: reado
   return params;
 }
 
-/** What a finished line says of one of its outputs. In a plan, one that is given once comes while the line would still make something. */
+/** Describes one output of a finished line. During planning, a once-only output is pending if the line would still create something. */
 function sourceOf(world: World, run: Run, line: Needed | undefined, output: string, value: Scalar | undefined): OutputSource {
   if (!line) return { value, sensitive: false };
   const spec = declaredOutputs(opOf(world, line.spec), line.spec.params)[output];
-  // An output that carried a registered value was not stored in clear either (`storeOutputs`).
+  // `storeOutputs` also stores null for an unmarked output that contains a secret.
   const sensitive = spec?.sensitive === true || spec?.once === true || stored(line)[output] === null;
   if (line.result?.structured?.includes(output)) return { value, sensitive, structured: true };
   if (!spec?.once) return { value, sensitive };
@@ -115,7 +114,7 @@ function sourceOf(world: World, run: Run, line: Needed | undefined, output: stri
 
 const stored = ({ result, redeploy }: Needed): LineResult['outputs'] => ({ ...result?.outputs, ...redeploy?.result?.outputs });
 
-/** A finished line's outputs: the public ones from its result, the sensitive ones unsealed; with those of its redeploy. */
+/** All outputs of a finished line and its redeploy, with sensitive values decrypted. */
 function openOutputs(world: World, secrets: RunSecrets, { redeploy, ...line }: Needed): Record<string, Scalar> {
   if (redeploy) return { ...openOutputs(world, secrets, line), ...openOutputs(world, secrets, redeploy) };
   const result = line.result as LineResult;

@@ -26,7 +26,7 @@ import { nothingToAccept } from './to-accept.ts';
 import { nothingToAdopt, takesOver } from './to-adopt.ts';
 import { waysOn } from './ways-on.ts';
 
-/** Reads the line's live state now and judges every resource of it. Writes nothing, to provider or ledger (I4). */
+/** Reads a line's live state and decides what to do with each resource. Writes nothing to the provider or the ledger. */
 export async function inspect(job: Inspecting): Promise<Inspection> {
   const { world, op, run, line } = job;
   const found = await readLive(job);
@@ -38,21 +38,21 @@ export async function inspect(job: Inspecting): Promise<Inspection> {
   const judged = looked.map(({ evidence: _judged, ...resource }, at): Judged => ({ ...resource, verdict: verdicts[at] as Verdict }));
   const resources = withReplacements(job, asTicked(job, judged, evidence), () => wouldCreate(job));
   const refused = refusalOf(job, resources);
-  // What is only looked at is written nowhere, so that nothing about it can be refused.
+  // A line outside the run's selection is only read, so it is never refused.
   if (isBeside(run, line)) return { reading, resources };
   const own = onceRefusal(job, resources) ?? refused ?? secretInKey(world, changes);
   const refusal = own ?? (rulings.accepted ? undefined : (nothingToAdopt(job, resources) ?? nothingToAccept(job)));
   return { reading, resources, ...(refusal ? { refusal } : {}), ...rulings };
 }
 
-/** Why a line is refused: the first reason, and of edits all of them, since one decision is about the line. */
+/** Returns the line's first refusal. Drift refusals are merged, because the user resolves drift for the whole line. */
 function refusalOf({ run, line }: Inspecting, resources: readonly Judged[]): Problem | undefined {
   const [first, ...others] = resources.flatMap(({ verdict }) => (verdict.do === 'refuse' ? [verdict.problem] : []));
   const edits = [first, ...others].filter((one): one is Problem => one?.code === 'DRIFT_CHANGED');
   return first?.code === 'DRIFT_CHANGED' && edits.length > 1 ? allEdited(line.spec.id, waysOn(line.spec.id, run), edits) : first;
 }
 
-/** What is live, and what the line would make of it. An op that cannot keep what it would have to keep, because the value is gone, refuses the line. */
+/** Reads live state and computes the diff. Refuses the line if the op needs a once-only value that is no longer available. */
 async function readLive(job: Inspecting): Promise<{ reading: Reading<unknown>; changes: readonly ResourceChange[] } | { refusal: Problem }> {
   const { world, op, call, params, line } = job;
   try {
@@ -69,11 +69,10 @@ async function readLive(job: Inspecting): Promise<{ reading: Reading<unknown>; c
   }
 }
 
-/** What the line would make where nothing is. */
+/** The line's changes if none of its resources existed. */
 const wouldCreate = ({ world, op, params, call }: Inspecting): ResourceChange[] =>
   op.diff(params, { resources: [], outputs: {}, live: op.nothingLive }, call.context).map((change) => hideSecrets(world, change));
 
-/** Everything that one resource is judged by, read now. */
 async function look(job: Inspecting, reading: Reading<unknown>, wanted: ResourceChange): Promise<Omit<Judged, 'verdict'> & { evidence: Evidence }> {
   const { world, op, line, run, scope, ledger, call } = job;
   const identity: Identity = { adapter: op.adapter, account: call.identity, key: wanted.key };
@@ -101,9 +100,8 @@ async function look(job: Inspecting, reading: Reading<unknown>, wanted: Resource
 }
 
 /**
- * What an op's hash is of may be for the plan to say, by field: a plan that says another field than the one it was recorded by makes another
- * hash of the same state. Then it is looked up once more the way a destroy does, and compared as it was recorded: what a line says from now
- * on is no edit of anybody.
+ * An op may hash only the fields that the plan sets, so changing that set changes the hash of identical state. In that case this looks the
+ * resource up with the recorded fields, so a plan change is not mistaken for drift.
  */
 async function foundAsRecorded({ world, op, call }: Inspecting, entry: Entry | undefined, live: LiveResource): Promise<Fingerprint | undefined> {
   if (entry?.fingerprint === undefined || entry.recall === undefined || entry.id !== live.id) return undefined;
@@ -112,14 +110,14 @@ async function foundAsRecorded({ world, op, call }: Inspecting, entry: Entry | u
   return found?.id === live.id ? fingerprint(world.keys.fingerprint, found.hash) : undefined;
 }
 
-/** Whether the run was told to put the plan back in this line (R0.10). */
+/** Whether the run may overwrite outside changes to this line. */
 export const reconciles = ({ options: { reconcile } }: Run, line: string): boolean =>
   reconcile === true || (Array.isArray(reconcile) && reconcile.includes(line));
 
-/** Whether people see what this run, or the one it is the plan of, would take over, before it does. */
+/** Whether this run, or the apply that it previews, needs approval. If so, approvers see any adoption before it happens. */
 const asksPeople = ({ gated, kind, protects }: Run): boolean => gated === true || ((kind === 'plan' || kind === 'drift') && (protects?.length ?? 0) > 0);
 
-/** Sensitive outputs are known to the redactor before anything is emitted or stored, and to those of the run's other jobs once this one has ended. */
+/** Registers sensitive outputs with the redactor before anything is logged or stored. The run's other jobs learn them when this job ends. */
 export function registerOutputs({ world, op, line }: Pick<Inspecting, 'world' | 'op' | 'line'>, outputs: Readonly<Record<string, unknown>>): void {
   const declared = declaredOutputs(op, line.spec.params);
   for (const [name, value] of Object.entries(outputs)) {
@@ -129,20 +127,20 @@ export function registerOutputs({ world, op, line }: Pick<Inspecting, 'world' | 
   }
 }
 
-/** A side that shows a registered value becomes sensitive (R1.106). */
+/** Marks diff values that contain a known secret as sensitive. */
 export function hideSecrets(world: Pick<World, 'redactor'>, change: ResourceChange): ResourceChange {
   const hide = (side: ResourceChange['fields'][number]['before']) =>
     side.state === 'literal' && world.redactor.contains(String(side.value)) ? ({ state: 'sensitive' } as const) : side;
   return { ...change, fields: change.fields.map((field) => ({ ...field, before: hide(field.before), after: hide(field.after) })) };
 }
 
-/** A key is stored and shown everywhere: one that carries a secret is refused before the create. */
+/** Refuses resource keys and labels that contain a secret, because they are stored and displayed unmasked. */
 export function secretInKey(world: Pick<World, 'redactor'>, changes: readonly ResourceChange[]): Problem | undefined {
   const texts = changes.flatMap(({ key, label, recall }) => [key, label, ...(recall === undefined ? [] : [JSON.stringify(recall)])]);
   return secretInIdentity(world, 'The name of a resource', texts);
 }
 
-/** The changes of a line as they are stored and shown. What is left as it is shows no change: drift tells of it. */
+/** A line's changes for storage and display. Accepted or ignored drift appears as unchanged. */
 export const shownChanges = (resources: readonly (Pick<Judged, 'change'> & Partial<Pick<Judged, 'verdict'>>)[]): ShownChange[] =>
   resources.map(({ change: { hash: _hash, unreadable: _unreadable, recall: _recall, fields, ...shown }, verdict }) =>
     verdict?.do === 'leave'
@@ -150,10 +148,7 @@ export const shownChanges = (resources: readonly (Pick<Judged, 'change'> & Parti
       : { ...shown, ...(takesOver(verdict) ? { adopts: true as const } : {}), fields: fields.map(({ path, before, after }) => ({ path, before, after })) },
   );
 
-/**
- * The entry a resource has after a run saw it: who made it, its id, and its fingerprint. Run and fence are those of its
- * making: a rollback undoes what its own run created, and nothing else.
- */
+/** Builds a resource's ledger entry. `run` and `fence` keep their values from creation, so a rollback deletes only what its own run created. */
 export function entryFor(job: Inspecting, resource: Judged, made: LiveResource, createdBy: Entry['createdBy'], fence: number): Entry {
   const { world, op, line, run, call } = job;
   const before = resource.standing.entry;
@@ -185,7 +180,7 @@ export function entryFor(job: Inspecting, resource: Judged, made: LiveResource, 
   };
 }
 
-/** What an entry remembers of values that were given once: what it was written with, what its making gave, and what it stands in the place of. */
+/** Entry fields that track once-only inputs and outputs, and any replacement in this run. */
 function onceOf(
   job: Inspecting,
   before: Entry | undefined,
@@ -199,7 +194,7 @@ function onceOf(
   return { ...written, ...(given ? { onceFingerprints: given } : {}), ...(replaces ? { replaces } : {}) };
 }
 
-/** A write is marked before it is sent, so that no death loses it; the mark stays until a redeploy takes it away (P8). */
+/** Marks a write as needing a redeploy before it is sent, so that a crash cannot lose the redeploy. The redeploy clears the mark (P8). */
 export function redeployMark({ op, line, call, ledger }: Inspecting, { identity, verdict }: Judged): Pick<Entry, 'redeployDue'> {
   const writes = verdict.do === 'create' || verdict.do === 'update';
   const known = ledger?.entries.find((one) => identityHash(one) === identityHash(identity))?.redeployDue;
@@ -208,8 +203,8 @@ export function redeployMark({ op, line, call, ledger }: Inspecting, { identity,
 }
 
 /**
- * What is recorded of a resource's state, and when it was last known to be so. A value that is kept tells nothing of itself: one that a
- * line wrote, and keeps from now on, stays recorded as it was written, or nobody could tell any more whether it is still ours.
+ * A resource's fingerprint and the time it was observed. The hash of a kept value does not cover its content, so when a line switches to
+ * `keep`, the last written fingerprint is preserved to recognize our value later.
  */
 function seenAs({ keys, clock }: World, made: LiveResource, before: Entry | undefined): Partial<Entry> {
   const cleanAt = new Date(clock.now()).toISOString();
@@ -231,7 +226,7 @@ const recalled = (recall: Recall | undefined, parent: string | undefined): Pick<
   ...(parent === undefined ? {} : { parent }),
 });
 
-/** A line's call, knowing the keys whose create it has begun. */
+/** Adds the keys of the line's unfinished creates to the op call. */
 export function withBegun(call: OpCall, ledger: LedgerLine | undefined): OpCall {
   const begun = (ledger?.entries ?? []).filter(isIntent).map((entry) => entry.key);
   return begun.length === 0 ? call : { ...call, begun: new Set(begun) };

@@ -9,7 +9,7 @@ import type { Verdict } from './judge.ts';
 import type { LiveResource, Op, OpCall, Reading, ResourceChange } from './op.ts';
 import type { ResolvedParams } from './value.ts';
 
-/** One resource of a line: what is wanted, what is live, what is remembered, and what to do. */
+/** One resource of a line: its planned change, live state, ownership and verdict. */
 export interface Judged {
   readonly change: ResourceChange;
   readonly identity: Identity;
@@ -21,14 +21,13 @@ export interface Judged {
 export interface Inspection {
   readonly reading: Reading<unknown>;
   readonly resources: readonly Judged[];
-  /** The first refusal, when there is one: the whole line is refused with it. */
+  /** The first refusal, which blocks the whole line. */
   readonly refusal?: Problem;
-  /** A person's word that something of it rests on: an acceptance that leaves the line, a lift that lets it take something over. */
+  /** Overrides that affected the verdicts: a drift acceptance (`accepted`) or an adoption override (`lift`). */
   readonly accepted?: Ruling;
   readonly lift?: Ruling;
 }
 
-/** What an inspection needs of its job. */
 export interface Inspecting {
   readonly world: World;
   readonly run: Run;
@@ -38,6 +37,6 @@ export interface Inspecting {
   readonly call: OpCall;
   readonly params: ResolvedParams;
   readonly ledger: LedgerLine | undefined;
-  /** The object that the line's resources are parts of ({@link Op.lockOn}). */
+  /** The shared object that contains the line's resources ({@link Op.lockOn}). */
   readonly parent?: string | undefined;
 }

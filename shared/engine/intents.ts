@@ -13,7 +13,7 @@ import type { Op, OpCall, Remembered } from './op.ts';
 import type { Attempt } from './parent.ts';
 import { storable } from './secret-in-identity.ts';
 
-/** One ledger line, worked on from the ledger alone: rollback, destroy and settle need no plan. */
+/** Context for working on a ledger line without the plan file, as rollback, destroy and finalization do. */
 export interface Holding {
   readonly world: World;
   readonly run: Run;
@@ -21,18 +21,16 @@ export interface Holding {
   readonly tenure: Tenure;
   readonly guard: Deadline;
   readonly ledger: LedgerLine;
-  /** Binds the op of an entry to the provider block recorded with it (R1.68). */
+  /** Binds an entry's op to the provider block recorded in the entry. */
   readonly callOf: (entry: Entry) => Promise<{ op: Op; call: OpCall }>;
-  /** Who takes the locks of parent objects that are written: whoever only looks needs none. */
+  /** Holder for parent locks. Read-only callers omit it. */
   readonly attempt?: Attempt;
 }
 
 /**
- * Resolves the intents of a ledger line (P4): re-claim, then read the provider. Found with our mark: ours, recorded.
- * Found otherwise: somebody else's, the intent goes and the thing stays. Absent: the intent goes, then the claim.
- * Returns the line without intents.
- *
- * @throws LockkeeperError when the provider cannot be asked: the intent stays for the next run.
+ * Resolves a line's intents by claiming and looking up each resource (P4). A resource that we created is recorded. For any other resource,
+ * only the intent is dropped. If nothing exists, the intent is dropped and then the claim. Returns the updated line.
+ * @throws LockkeeperError if the provider is unavailable. The intent stays for the next run.
  */
 export async function resolveIntents(holding: Holding, only: (entry: Entry) => boolean = () => true): Promise<LedgerLine> {
   let { ledger } = holding;
@@ -63,14 +61,13 @@ async function resolveIntent(holding: Holding, intent: Entry): Promise<LedgerLin
   return without;
 }
 
-/** An entry as its op looks it up. */
 export const remembered = ({ key, id, recall }: Pick<Entry, 'key' | 'recall'> & { readonly id?: string | undefined }): Remembered => ({
   key,
   ...(id === undefined ? {} : { id }),
   ...(recall === undefined ? {} : { recall }),
 });
 
-/** Replaces one entry of the line by another, or takes it out, with what is to be told of it. */
+/** Replaces or removes one entry. Stores `outcome` in the same write, so that it can still be reported after a crash. */
 export async function replaceEntry(
   holding: Pick<Holding, 'world' | 'run' | 'scope' | 'tenure' | 'ledger'>,
   entry: Identity,
@@ -83,7 +80,7 @@ export async function replaceEntry(
   return saveLedgerLine(world, scope, tenure, run.id, ledger, { entries, ...(told ? { told: { ...told, run: run.id } } : {}) });
 }
 
-/** Takes the intent of a create that was plainly refused out of the ledger, then its claim. */
+/** Removes the intent of a create that the provider definitely rejected, then releases its claim. */
 export async function forgetIntent(holding: Pick<Holding, 'world' | 'run' | 'scope' | 'tenure' | 'ledger'>, { identity }: Judged): Promise<void> {
   const { world, scope } = holding;
   const claim = await readClaim(world, identity);

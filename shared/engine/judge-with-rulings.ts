@@ -9,7 +9,7 @@ import type { Inspecting } from './inspecting.ts';
 import { type Evidence, judge, type Verdict } from './judge.ts';
 import { editedAs, isEdited } from './to-accept.ts';
 
-/** The verdicts on a line's resources, and the person's word that they rest on where they would be others without it. */
+/** A line's verdicts, and the override that changed them, if any. */
 export interface Ruled {
   readonly verdicts: readonly Verdict[];
   readonly lift?: Ruling;
@@ -17,8 +17,8 @@ export interface Ruled {
 }
 
 /**
- * Judges a line's resources, and asks for a person's word where one could change a refusal: an acceptance for what was edited outside, a
- * lift for what exists and nobody has claimed. Nothing else is read for the lines that need none.
+ * Evaluates a line's resources. Reads an override only if it could remove a refusal: an acceptance for drift, or an adoption override for an
+ * existing unclaimed resource.
  */
 export async function judgeWithRulings(job: Inspecting, evidence: readonly Evidence[]): Promise<Ruled> {
   const { world, scope, run, line } = job;
@@ -35,7 +35,7 @@ export async function judgeWithRulings(job: Inspecting, evidence: readonly Evide
     : { verdicts };
 }
 
-/** What was shown when somebody let the line take it over, it may; anything else is shown before. */
+/** Allows adoption only of the exact state that was shown to the user. */
 function judgeLifted({ run, call }: Inspecting, evidence: Evidence, lift: Ruling): Verdict {
   const { op, change, found } = evidence;
   const identity = identityHash({ adapter: op.adapter, account: call.identity, key: change.key });
@@ -46,7 +46,7 @@ function judgeLifted({ run, call }: Inspecting, evidence: Evidence, lift: Ruling
   return { ...verdict, problem: { ...verdict.problem, message } };
 }
 
-/** An acceptance leaves the line where it is of every edit that is there; one edit more, or another one, is refused and shown first. */
+/** An acceptance applies only if it covers all current drift. Any new or different change is refused. */
 function judgeAccepted(job: Inspecting, evidence: readonly Evidence[], verdicts: readonly Verdict[], accepted: Ruling): Ruled {
   const edits = evidence.map((one) => editedAs(job, one));
   const isLeft = (edited: Edited | undefined) => edited !== undefined && leaves(accepted, job.run, edited);
@@ -61,10 +61,7 @@ function notAccepted(verdict: Verdict, { by, usedBy }: Ruling): Verdict {
   return { ...verdict, problem: { ...verdict.problem, message } };
 }
 
-/**
- * A line that was accepted as somebody edited it counts as unchanged, all of it: nothing of it is written, and what is as wanted is
- * recorded still. What belongs to somebody else is refused as ever.
- */
+/** Suppresses every write in a line with accepted drift. Matching resources are still recorded, and resources with another owner are still refused. */
 function leftAs(verdict: Verdict, { until = '', by, reason = '' }: Ruling): Verdict {
   const drift = 'drift' in verdict && verdict.drift ? { drift: { ...verdict.drift, message: leftMessage[verdict.drift.kind] ?? verdict.drift.message } } : {};
   if (verdict.do === 'create' || verdict.do === 'update' || isRefusedFor('ADOPT_REQUIRED')(verdict)) return { do: 'leave', ...drift };

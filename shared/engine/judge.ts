@@ -8,51 +8,51 @@ import type { LiveResource, Op, ResourceChange } from './op.ts';
 import { ownedByOther } from './owned-by-other.ts';
 import { type WaysOn, waysFromUnknown } from './ways-on.ts';
 
-/** Who owns an identity, as its claim says: nobody (or an owner that left nothing), this line, or somebody else. */
+/** The owner of an identity according to its claim. An abandoned claim counts as `nobody`. */
 export type Ownership = { readonly by: 'nobody' } | { readonly by: 'us' } | { readonly by: 'other'; readonly scope: string; readonly line: string };
 
-/** Everything a verdict on one resource rests on. All of it was read now, never taken from a plan's snapshot. */
+/** The inputs to one resource's verdict. Always freshly read, never taken from a saved plan. */
 export interface Evidence {
   readonly op: Pick<Op, 'adapter' | 'name' | 'promotes'>;
-  /** Key of the scope, and the line in it. */
+  /** The scope key. */
   readonly scope: string;
   readonly line: string;
   readonly change: ResourceChange;
   readonly live: LiveResource | undefined;
-  /** Keyed fingerprint of what is live. */
+  /** Keyed fingerprint of the live state. */
   readonly found: Fingerprint | undefined;
-  /** The same of what the entry was recorded of, where the plan speaks of other parts of the resource by now. */
+  /** Live fingerprint over the fields recorded in the entry, if the plan now sets different fields. */
   readonly foundAsRecorded?: Fingerprint | undefined;
   readonly entry: Entry | undefined;
   readonly owner: Ownership;
   readonly reconcile: boolean;
-  /** The plan wants something else of it than what was recorded. Absent: it wants the same, or nobody can tell. */
+  /** The planned state is known to differ from the recorded state. */
   readonly wantsOther?: true;
-  /** People see and approve what a line takes over, or have lifted the refusal for this line. */
+  /** The run requires approval, or a user has allowed this line to adopt. */
   readonly mayAdopt: boolean;
-  /** Whether what is live could be put back once it is written over. */
+  /** Whether the live value could be restored after being overwritten. */
   readonly restorable: boolean;
-  /** What to type to go on. */
+  /** Commands to suggest in a refusal. */
   readonly ways: WaysOn;
 }
 
 /**
- * What to do about one resource.
- * `nothing`: as recorded. `rely`: somebody else's, and fine as it is. `adopt`: exists as wanted, recorded as found.
- * `leave`: a person has accepted what was made of it, or policy lets it differ. `own`: an interrupted create of ours, found. `refresh`: as wanted, but not as recorded: recorded anew, without a word (R0.7).
+ * What to do with one resource.
+ * `nothing`: matches the plan and the ledger. `rely`: matches the plan and has another owner. `adopt`: matches the plan; add it to the ledger.
+ * `own`: left by our interrupted create; record it. `refresh`: matches the plan but not the ledger; update the entry silently.
  */
 export type Verdict =
   | { readonly do: 'nothing' | 'rely' | 'adopt' | 'own' | 'refresh' }
   | { readonly do: 'create'; readonly drift?: DriftItem }
-  /** `ignored`: policy lets all of it differ that does, each path with the reason. */
+  /** The drift is accepted, or ignored by policy. `ignored` lists each ignored path with its reason. */
   | { readonly do: 'leave'; readonly drift?: DriftItem; readonly ignored?: NonNullable<ScannedResource['ignored']> }
-  /** Ours, and to be deleted and made anew, because a person said so. */
+  /** Delete and recreate our resource at a user's request. */
   | { readonly do: 'replace' }
-  /** `adopts`: it was somebody else's, or nobody's, and is written over. `pointer`: the first update by an op that {@link Op.promotes}. */
+  /** `adopts`: overwrites a resource that Lockkeeper did not create. `pointer`: the first update by an op that {@link Op.promotes}. */
   | { readonly do: 'update'; readonly drift?: DriftItem; readonly replaced?: true; readonly adopts?: true; readonly pointer?: true }
   | { readonly do: 'refuse'; readonly problem: Problem; readonly drift?: DriftItem };
 
-/** Judges one resource against ledger, claim and live state (R0.4 to R0.11, R1.86). Pure. */
+/** Decides what to do with one resource from its ledger entry, claim and live state. Pure. */
 export function judge(evidence: Evidence): Verdict {
   const { op, change, live, entry, owner } = evidence;
   if (owner.by === 'other')
@@ -80,7 +80,6 @@ function judgeUnknown(evidence: Evidence): Verdict {
   return { do: 'refuse', problem: { code: 'ADOPT_REQUIRED', message, hint: waysFromUnknown(ways), details } };
 }
 
-/** Said before anything is written over, and not after. */
 export const unrestorable = (adapter: string): string => `What it holds now cannot be read at ${adapter}: once it is written over, nothing can put it back.`;
 
 function judgeKnown(evidence: Evidence, entry: Entry, live: LiveResource): Verdict {
@@ -103,13 +102,13 @@ function judgeKnown(evidence: Evidence, entry: Entry, live: LiveResource): Verdi
   return { do: 'refuse', problem: changedOutside(evidence, entry, replaced), drift };
 }
 
-/** Found there, and kept as it was: nothing of it was ever written, so that a line which would is the first to take it over. */
+/** Whether the resource was adopted with `keep` and never written. The first write then counts as an adoption. */
 const isOnlyKept = (entry: Entry, live: LiveResource): boolean =>
   entry.createdBy === 'adopted' && entry.kept === true && entry.foretells === undefined && entry.original?.id !== live.id;
 
 /**
- * Whether a resource found where an intent points is the one we began to create (P4): its creation is not older than the
- * intent, to the second as providers tell it, or its state is what the intent foretold, or in which it was found to be ours before.
+ * Whether a live resource is the one that an intent started to create (P4). It is if its state matches the expected or previously recorded
+ * fingerprint, or if it is no older than the intent. Times are compared in whole seconds, as providers report them.
  */
 export function carriesOurMark(intent: Entry, live: LiveResource, found: Fingerprint | undefined): boolean {
   const wasOurs = intent.fingerprint !== undefined && found !== undefined && compare(intent.fingerprint, found) === 'same';
@@ -119,13 +118,10 @@ export function carriesOurMark(intent: Entry, live: LiveResource, found: Fingerp
   return live.createdAt >= Math.floor(intent.begunAt / 1000) * 1000;
 }
 
-/** Between noting a write and its end, ms: a function's time-out, with a clock that is off on either side. */
+/** Longest time from recording an intent to finishing the write: the function timeout plus clock skew in both directions. */
 const longestWrite = 120_000;
 
-/**
- * A write of ours that died before its record, where the provider does not show the value: nobody can compare it, and it was made when ours
- * was. An edit of somebody else within that time cannot be told from it.
- */
+/** Recognizes our own unrecorded write by its timestamp when the provider hides the value. An outside change in the same time window is indistinguishable. */
 function isUnseenHalfDone({ foretells, begunAt }: Entry, { unreadable }: ResourceChange, live: LiveResource): boolean {
   return unreadable === true && foretells !== undefined && isWrittenAround(begunAt, live);
 }
@@ -136,7 +132,7 @@ export function isWrittenAround(begunAt: number | undefined, { changedAt }: Live
   return changedAt >= Math.floor(begunAt / 1000) * 1000 && changedAt <= begunAt + longestWrite;
 }
 
-/** A live value that a begun write would make: our own half-done work. */
+/** Whether live state matches a write that we started but have not recorded. */
 export const isForetold = (entry: Entry, found: Fingerprint | undefined): boolean =>
   entry.foretells !== undefined && found !== undefined && compare(entry.foretells, found) === 'same';
 

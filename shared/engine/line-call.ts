@@ -14,17 +14,17 @@ export const contextOf = (run: Pick<Run, 'environment' | 'scope' | 'branch' | 'c
   pullRequest: run.pullRequest,
 });
 
-/** Finds a line's op. The plan was checked: a missing one means that this version lost it since the run was prepared. */
+/** Finds a line's op. The plan was validated, so a missing op means that Lockkeeper's version changed after the run was prepared. */
 export function opOf(world: World, at: { adapter: string; op: string }): Op {
   const op = world.registry.find(at.adapter, at.op);
   if (op) return op;
   throw new LockkeeperError({ code: 'OP_UNKNOWN', message: `There is no op ${at.adapter}.${at.op} in this version.` });
 }
 
-/** Whether a line stands for a stack: an infrastructure tool is run for it. */
+/** Whether a line is a Terraform, OpenTofu or Pulumi stack. */
 export const isStack = (world: World, at: { adapter: string; op: string }): boolean => opOf(world, at).stack !== undefined;
 
-/** Every credential an op needs under a provider block: its adapter's own, and those that the block names. */
+/** The adapter's credentials plus any that the provider block names. */
 export const credentialsOf = (op: Op, provider: ProviderBlock): readonly CredentialSpec[] => [...op.credentials, ...(op.credentialsFor?.(provider) ?? [])];
 
 /** Binds a line's op to its credentials, its provider's ids and the job's deadline. */
@@ -35,11 +35,11 @@ export async function callFor(world: World, run: Run, line: Pick<RunLine, 'spec'
   return { op, call: { ...bound, identity } };
 }
 
-/** A provider block as the provider's own ids. A stack belongs to the repository that its code lies in. */
+/** Resolves a provider block to the provider's ids. A stack is identified by the repository that contains its code. */
 export const identityOf = (op: Op, { repository }: Pick<Run, 'repository'>, bound: Omit<OpCall, 'identity'>): Promise<Record<string, string>> =>
   op.stack ? Promise.resolve({ repository: repository.id }) : op.identity(bound);
 
-/** A problem as it may be stored and shown: message, hint and details masked, code and position as they are. */
+/** Masks secrets in a problem so that it can be stored and displayed. */
 export function maskProblem(world: Pick<World, 'redactor'>, problem: Problem): Problem {
   const { code, ...rest } = problem;
   return { code, ...world.redactor.maskJson(rest) };

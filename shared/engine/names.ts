@@ -3,7 +3,7 @@ import type { NamedResource } from '../run/items.ts';
 import type { Inspecting, Judged } from './inspecting.ts';
 import type { ResourceChange } from './op.ts';
 
-/** What a planned line names, to be held against what the other lines of the plan name. */
+/** The resources that a planned line names, used to detect conflicts between lines. */
 export const namesOf = (resources: readonly Judged[]): NamedResource[] =>
   resources.map(({ change, identity, verdict, standing, live }) => ({
     identity: identityHash(identity),
@@ -13,6 +13,6 @@ export const namesOf = (resources: readonly Judged[]): NamedResource[] =>
     ...(verdict.do === 'rely' && live?.kept ? { keeps: true as const } : {}),
   }));
 
-/** The same of names that wait for an output: with the same mark in it, a name is the same. */
+/** Like {@link namesOf}, for names that contain pending outputs. Equal placeholders count as equal values. */
 export const namesOfUnnamed = ({ op, call }: Pick<Inspecting, 'op' | 'call'>, changes: readonly ResourceChange[]): NamedResource[] =>
   changes.map(({ key, label }) => ({ identity: identityHash({ adapter: op.adapter, account: call.identity, key }), label, writes: true as const }));

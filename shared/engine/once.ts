@@ -12,28 +12,26 @@ import { leaves } from './resolve.ts';
 import { hashOfValue, type OncePart, type ResolvedParams, type Value } from './value.ts';
 
 /**
- * Outputs that only the answer to a create gives (R1.81). Whoever made the resource keeps a keyed fingerprint of each
- * (`onceFingerprints`); whoever was written with them keeps one of what it was given (`onceInputs`). Later runs have fingerprints alone: a
- * dependent whose every resource still carries what its producer gave is left as it is, and any other needs the value again, which is gone.
+ * Once-only outputs are values, such as generated passwords, that a provider returns only on create. The producer's entry stores their
+ * fingerprints (`onceFingerprints`), as does each consumer's (`onceInputs`). Later runs have only the fingerprints: a consumer that still
+ * matches is left unchanged, and any other is refused because the value is no longer available.
  */
 
-/** Fingerprints of the once-only outputs that a create has just answered. */
 export function onceGiven({ world, op, line }: Pick<Inspecting, 'world' | 'op' | 'line'>, outputs: Outputs): Readonly<Record<string, Fingerprint>> {
   const once = Object.entries(declaredOutputs(op, line.spec.params)).filter(([name, spec]) => spec.once && outputs[name] !== undefined);
   return Object.fromEntries(once.map(([name]) => [name, fingerprint(world.keys.fingerprint, hashOfValue(outputs[name] as string))]));
 }
 
-/** What a look shows of a line's outputs: none of those that its create alone gives. */
 export function lastingOutputs({ op, line }: Pick<Inspecting, 'op' | 'line'>, outputs: Outputs): Outputs {
   const declared = declaredOutputs(op, line.spec.params);
   return Object.fromEntries(Object.entries(outputs).filter(([name]) => !declared[name]?.once));
 }
 
-/** The fingerprints that a line's resources carry of what they gave when they were made. */
+/** Fingerprints of the once-only outputs recorded when the resources were created. */
 export const onceCarried = (resources: readonly Pick<Judged, 'standing'>[]): Readonly<Record<string, Fingerprint>> =>
   Object.assign({}, ...resources.map(({ standing }) => standing.entry?.onceFingerprints ?? {})) as Record<string, Fingerprint>;
 
-/** One leaf that is made of such outputs, as one fingerprint: of them by theirs, of what stands beside them by itself. Undefined: it cannot be told. */
+/** Combines a parameter's literal text and once-only fingerprints into one fingerprint. Undefined if a fingerprint is missing or uses another key. */
 function inputOf(key: FingerprintKey, parts: readonly OncePart[]): Fingerprint | undefined {
   const pieces: string[] = [];
   for (const part of parts) {
@@ -49,7 +47,7 @@ const onceLeaves = (params: ResolvedParams): { ref: string; value: Extract<Value
     (value.kind === 'known' || value.kind === 'keep') && value.once ? [{ ref: value.ref ?? '', value, parts: value.once }] : [],
   );
 
-/** What each resource of a line carries once it has been written with such outputs, by reference; undefined where the line has none. */
+/** Fingerprints of the line's once-only inputs by reference; undefined if it has none. */
 export function onceInputs({ world, params }: Pick<Inspecting, 'world' | 'params'>): Readonly<Record<string, Fingerprint>> | undefined {
   const known = onceLeaves(params).flatMap(({ ref, parts }) => {
     const input = inputOf(world.keys.fingerprint, parts);
@@ -58,13 +56,13 @@ export function onceInputs({ world, params }: Pick<Inspecting, 'world' | 'params
   return known.length === 0 ? undefined : Object.fromEntries(known);
 }
 
-/** Fingerprints of the values themselves: those that are known now, else those that were written before. */
+/** Fingerprints of the resolved input values if they are known, or else those recorded earlier. */
 export function onceValues({ world, params }: Pick<Inspecting, 'world' | 'params'>, before: Entry | undefined): readonly Fingerprint[] {
   const known = onceLeaves(params).flatMap(({ value }) => (value.kind === 'known' ? [fingerprint(world.keys.fingerprint, hashOfValue(value.value))] : []));
   return known.length > 0 ? known : (before?.onceValues ?? []);
 }
 
-/** A value that was given once, found again in what is live, is masked as it was when it was known (I1). */
+/** Masks live values whose fingerprint matches a once-only value written earlier. */
 export function registerOnce(
   { world, line, ledger }: Pick<Inspecting, 'world' | 'line' | 'ledger'>,
   outputs: Outputs,
@@ -79,15 +77,15 @@ export function registerOnce(
   }
 }
 
-/** Whether an entry says already what it was given. */
+/** Whether the entry already records all of these inputs. */
 export const carries = (entry: Entry, inputs: Readonly<Record<string, Fingerprint>>): boolean =>
   Object.values(inputs).every((input) => Object.values(entry.onceInputs ?? {}).some((one) => compare(one, input) === 'same'));
 
-/** What is made of values that are gone, so that the line can only be left as it is. */
+/** Parameters built from once-only values that are no longer available. */
 export const spentIn = (params: ResolvedParams): readonly Pick<ReturnType<typeof onceLeaves>[number], 'ref' | 'parts'>[] =>
   onceLeaves(params).filter(({ value }) => value.kind === 'keep');
 
-/** The parameters for a look at what is live: what is kept because its value is gone is looked at in full. */
+/** Turns unavailable once-only values from `keep` into `pending`, so that the op reads and hashes the full live value. */
 export function lookingAt(params: ResolvedParams): ResolvedParams {
   if (spentIn(params).length === 0) return params;
   return mapLeaves(params, (value) => (value.kind === 'keep' && value.once ? { kind: 'pending', ref: value.ref ?? '', sensitive: true } : value));
@@ -102,8 +100,8 @@ function mapLeaves(params: ResolvedParams, change: (value: Value) => Value): Res
 }
 
 /**
- * Why a line that needs a value which is gone cannot be left as it is: nobody knows what its producer gave, or a resource of it is missing,
- * was edited outside, or was not written with that. Reconciling helps nothing: there is no value to put back.
+ * Refuses a line that would need an unavailable once-only value: its fingerprint is unknown, or a resource is missing, has drifted or was
+ * written with another value. Reconciling cannot help, because there is no value to write.
  */
 export function onceRefusal({ world, params, line }: Inspecting, resources: readonly Judged[]): Problem | undefined {
   const spent = onceLeaves(params).filter(({ value }) => value.kind === 'keep');
@@ -118,7 +116,7 @@ export function onceRefusal({ world, params, line }: Inspecting, resources: read
   return undefined;
 }
 
-/** What tells that a resource is not as it was written with these; undefined: it is. */
+/** Explains how a resource differs from one written with these inputs; undefined if it matches. */
 function unlike({ live, verdict, standing: { entry } }: Judged, inputs: Readonly<Record<string, Fingerprint>>, key: FingerprintKey): string | undefined {
   if (!live || verdict.do === 'replace') return 'would be created';
   if (!entry || entry.createdBy === 'intent') return 'was not written by this line';
@@ -127,7 +125,7 @@ function unlike({ live, verdict, standing: { entry } }: Judged, inputs: Readonly
   return carries(entry, inputs) ? undefined : 'was written with another value';
 }
 
-/** The refusal, with the producers that would have to be made anew. */
+/** Builds the OUTPUT_UNAVAILABLE problem, naming the lines that would have to be recreated. */
 export function unavailable(line: string, ref: string, parts: readonly OncePart[], why: string): Problem {
   const producers = [...new Set(parts.flatMap((part) => (typeof part === 'string' ? [] : [splitReference(part.ref).line])))];
   const message = `Line ${line} needs ${ref}, which was given once, when ${listed(producers, 'and')} was made: ${why.replace(/\.$/, '')}.`;

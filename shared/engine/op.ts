@@ -5,89 +5,89 @@ import type { Params, ProviderBlock, ReleaseContext, Scalar } from '../plan/type
 import type { BackendConfig, StackRoot, StructuredVariables, Tool } from '../stacks/tool-work.ts';
 import type { FieldHashes, ResolvedParams, Side } from './value.ts';
 
-/** One output of an op: there at once, or when an outside event (`deploy`) has happened. */
+/** An op's output, available immediately or after an external event (`deploy`). */
 export interface OutputSpec {
   readonly available: 'immediate' | 'external';
   readonly event?: 'deploy';
   readonly sensitive?: boolean;
-  /** Given by the answer to the create alone, and by no later look: sensitive, too. */
+  /** Returned only by the create response and never readable again. Implies `sensitive`. */
   readonly once?: boolean;
   readonly about: string;
 }
 
 /**
- * What an op has to know of one resource to find and to remove it when the plan is gone, as plain data: paths, methods, names of fields.
- * Kept in the ledger and in receipts, in clear: never a secret.
+ * Data that an op needs to find and delete a resource without the plan file, such as paths, methods and field names. Stored unencrypted in the
+ * ledger and receipts, so it must not contain secrets.
  */
 export type Recall = ProviderBlock;
 
-/** A variable an adapter needs, and where a person creates its value, where the adapter knows. */
+/** A credential variable that an adapter needs. `createAt` tells users where to create the credential. */
 export interface CredentialSpec {
   readonly variable: string;
   readonly createAt?: string;
 }
 
-/** Where an op's requests go and what each carries. */
+/** Base URL and headers for an op's requests. */
 export interface Connection {
   readonly baseUrl: string;
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** One thing at a provider, as an op's read found it. */
+/** A resource as read from the provider. */
 export interface LiveResource {
-  /** The adapter's name for it, holding every dimension: `env:preview:feat/x:DATABASE_URL`. Never a secret. */
+  /** The adapter's fully qualified name for the resource, such as `env:preview:feat/x:DATABASE_URL`. Must not contain secrets. */
   readonly key: string;
   /** The provider's id. */
   readonly id: string;
-  /** SHA-256, hex, of the state that the plan controls. The engine stores it only under a key (HMAC). */
+  /** Hex SHA-256 of the state that the plan controls. The engine stores only an HMAC of it. */
   readonly hash: string;
   readonly label: string;
-  /** When the provider says it was created, epoch ms; a mark by which an interrupted create is recognised. */
+  /** Creation time according to the provider, epoch ms. Used to recognize an interrupted create. */
   readonly createdAt?: number;
-  /** When the provider says it was last written, epoch ms; a mark by which an interrupted update is recognised whose value it does not show. */
+  /** Last write time according to the provider, epoch ms. Used to recognize an interrupted update of a hidden value. */
   readonly changedAt?: number;
-  /** Found by its id where its key does not name it: somebody gave it another place, which may be one that people are asked about. Never deleted. */
+  /** The resource was found by id but no longer matches its key. It may now be in a protected environment, so it is never deleted. */
   readonly moved?: true;
   readonly recall?: Recall;
-  /** The line keeps whatever it holds: `hash` says that it is there, and not what it holds. */
+  /** The line uses `keep`, so `hash` covers the resource's existence but not its value. */
   readonly kept?: true;
   /** The provider never returns the value: `hash` changes with every write, and `changedAt` says when. */
   readonly writeOnly?: true;
 }
 
-/** What the plan wants of one resource, against what is live. */
+/** The difference between a resource's planned and live state. */
 export interface ResourceChange {
   readonly key: string;
   readonly kind: 'create' | 'update' | 'unchanged';
   readonly label: string;
-  /** What is there is deleted first: a person said so. Set by the engine. */
+  /** A user asked to delete and recreate the resource. Set by the engine. */
   readonly replaces?: true;
-  /** The hash the resource will have; absent while a value is pending. An intent foretells it. */
+  /** The resource's hash after the change, recorded in its intent. Absent while a value is pending. */
   readonly hash?: string;
-  /** The provider does not show what is there, so the op calls it an update: the engine compares with what was last written. */
+  /** The provider hides the live value, so the op reports an update and the engine compares against the last write. */
   readonly unreadable?: true;
   readonly fields: readonly FieldChange[];
-  /** For its intent: what finds it after a create whose answer was lost. */
+  /** Stored in the intent, to find the resource if the create response is lost. */
   readonly recall?: Recall;
 }
 
-/** One changed attribute: its sides for people, and hashes of both values ({@link fieldHashes}) for what is approved. */
+/** One changed attribute: old and new values for display, and their hashes ({@link fieldHashes}) for approval. */
 export interface FieldChange extends FieldHashes {
   readonly path: string;
   readonly before: Side;
   readonly after: Side;
 }
 
-/** A change as it is stored and shown: without hashes, from which a short value could be guessed. */
+/** A change for storage and display. Hashes are omitted because short values could be guessed from them. */
 export type ShownChange = Omit<ResourceChange, 'hash' | 'unreadable' | 'fields' | 'recall' | 'kind'> & {
-  /** `delete`: of a removal alone. */
+  /** `delete` appears only in removals. */
   readonly kind: ResourceChange['kind'] | 'delete';
   readonly fields: readonly ShownField[];
-  /** It is there, in no ledger, and written over. */
+  /** The change overwrites an existing resource that is in no ledger. */
   readonly adopts?: true;
-  /** Of what a stack manages: what becomes of it in the tool's state, alone or before it is updated. */
+  /** For a stack resource: the operation on the tool's state, on its own or before an update. */
   readonly as?: 'import' | 'forget' | 'move';
-  /** Of one that is made anew: the new one comes first, and what is there is deleted then. */
+  /** For a replacement: the new resource is created before the old one is deleted. */
   readonly createsFirst?: true;
 };
 export type ShownField = Omit<FieldChange, keyof FieldHashes> & { readonly forcesReplacement?: true };
@@ -96,15 +96,15 @@ export type Outputs = Readonly<Record<string, Scalar>>;
 
 export interface Reading<L> {
   readonly resources: readonly LiveResource[];
-  /** Immediate outputs that the live state already gives. */
+  /** Immediate outputs available from the live state. */
   readonly outputs: Outputs;
-  /** The op's own view of what is live, handed to `diff` and `apply`. */
+  /** The op's own representation of live state, passed to `diff` and `apply`. */
   readonly live: L;
   /** Shown with the run; not part of the approval digest. */
   readonly warnings?: readonly Problem[];
 }
 
-/** `done: false`: the provider is still at it; the job comes back after `seconds`. */
+/** `done: false` means that the provider is still working; the job is retried after `seconds`. */
 export type Applied =
   | {
       readonly done: true;
@@ -115,62 +115,62 @@ export type Applied =
     }
   | { readonly done: false; readonly seconds: number; readonly why: string };
 
-/** What a request needs: method and path below the adapter's base URL. `idempotent` marks a POST or PATCH that may be sent twice. */
+/** An HTTP request, with `path` relative to the adapter's base URL. `idempotent` marks a POST or PATCH as safe to retry. */
 export interface ProviderRequest<T> {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   readonly path: string;
   readonly query?: Readonly<Record<string, string | number | boolean | undefined>>;
   readonly body?: unknown;
-  /** How the body is written; absent: as JSON. */
+  /** Body encoding. Default: JSON. */
   readonly encoding?: 'json' | 'form';
-  /** Named instead of the usual type of that encoding. */
+  /** Overrides the encoding's default content type. */
   readonly contentType?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly idempotent?: boolean;
-  /** The answer's shape; anything else is PROVIDER_RESPONSE. */
+  /** Response schema. A mismatch throws PROVIDER_RESPONSE. */
   readonly answer: z.ZodType<T>;
 }
 
 /**
- * The one HTTP client, bound to an adapter's base URL, credential, redactor and the job's deadline.
- * Before anything but a GET leaves, the deadline is judged: no write starts unless its time-out ends before it (P1.2).
- *
- * @throws LockkeeperError PROVIDER_AUTH, _NOT_FOUND, _CONFLICT, _INVALID, _TRANSIENT, _TIMEOUT, _RESPONSE, _AGAIN; LOCK_LOST for a passed deadline.
+ * HTTP client bound to an adapter's base URL, credential and redactor. A request other than GET starts only if its timeout ends before the
+ * job's deadline (P1.2).
+ * @throws LockkeeperError PROVIDER_AUTH, _NOT_FOUND, _CONFLICT, _INVALID, _TRANSIENT, _TIMEOUT, _RESPONSE, _AGAIN; LOCK_LOST if the deadline
+ * has passed.
  */
 export interface ProviderHttp {
   send<T>(request: ProviderRequest<T>): Promise<T>;
 }
 
-/** What every call of an op is given. */
+/** Context passed to an op's methods. */
 export interface OpCall {
   readonly http: ProviderHttp;
-  /** The provider block as the plan has it. */
+  /** The provider block from the plan file. */
   readonly provider: ProviderBlock;
   /** The block resolved to the provider's own ids; part of the identity of every resource. */
   readonly identity: Readonly<Record<string, string>>;
   readonly context: ReleaseContext;
-  /** Keys whose create an attempt of this line has begun: what is found half-made under one of them is its work, and not there yet. */
+  /** Keys that this line has started to create. Treat a partly created resource with such a key as ours and not yet existing. */
   readonly begun?: ReadonlySet<string>;
-  /** In a plan, for an op that {@link Op.promotes}: a line before it writes something that needs a new build. */
+  /** Set when planning an op that {@link Op.promotes}, if an earlier line writes something that needs a new build. */
   readonly redeployPlanned?: true;
   now(): number;
 }
 
 /**
- * What stood in a resource before a line wrote over it, as the op can put it back. It is sealed in the ledger and shown to nobody:
- * `secret` is masked wherever else it appears, `form` holds what is no secret in any case (a type, a target).
+ * A resource's value before it was overwritten, in a form that the op can restore. Encrypted in the ledger and never displayed. `secret` is
+ * masked in all output; `form` holds non-secret attributes such as a type or target.
  */
 export interface Previous {
   readonly secret: string;
   readonly form?: Readonly<Record<string, Scalar>>;
 }
 
-/** One resource as the ledger remembers it: enough to find and delete it without the plan. `id` is absent for an intent. */
+/** Enough of a ledger entry to find and delete its resource without the plan file. An intent has no `id`. */
 export interface Remembered {
   readonly key: string;
   readonly id?: string;
   readonly recall?: Recall;
-  /** For a redeploy: the provider's time of the write, epoch ms, if its answer was recorded. */
+  /** For a redeploy: the provider's time of the write, epoch ms, if the response was recorded. */
   readonly changedAt?: number;
 }
 
@@ -198,110 +198,111 @@ export interface PreflightFinding {
 export type RedeployStatus = 'deployed' | 'pending' | 'outdated' | 'unbuilt' | 'undeployed';
 
 /**
- * One operation of an adapter. The engine knows providers only through this.
- * `read`, `diff`, `lookup`, `awaitExternal` and `list` write nothing; `apply` and `destroy` may be repeated.
+ * One operation of an adapter, and the engine's only interface to providers. `read`, `diff`, `lookup`, `awaitExternal` and `list` must not
+ * write. `apply` and `destroy` must be safe to repeat.
  */
 export interface Op<L = unknown> {
   readonly adapter: string;
   readonly name: string;
-  /** Raised when the meaning of key or hash changes; kept with every ledger entry. */
+  /** Increment when the meaning of a key or hash changes. Stored in every ledger entry. */
   readonly version: number;
   readonly credentials: readonly CredentialSpec[];
-  /** Further credentials that a provider block names itself. */
+  /** Additional credentials named by the provider block. */
   credentialsFor?(provider: ProviderBlock): readonly CredentialSpec[];
-  /** Variable that overrides the adapter's base URL, and the default. Absent where `connection` says it. */
+  /** The default base URL and the variable that overrides it. Omit when using `connection`. */
   readonly baseUrl?: { readonly variable: string; readonly default: string };
   /**
-   * Where requests go and what they carry, for an op whose provider block says so. Such an op reaches public addresses alone.
-   *
-   * @param credential a credential's value by its variable; throws PROVIDER_AUTH for one that is missing.
+   * Builds the base URL and headers from the provider block. Such an op can reach only public addresses.
+   * @param credential returns a credential's value, or throws PROVIDER_AUTH if it is missing.
    */
   connection?(provider: ProviderBlock, credential: (spec: CredentialSpec) => string): Connection;
   /**
-   * What a line uses of its adapter's block (R1.76): another line's part is none of its identity.
-   *
-   * @param variable the value of a variable where Lockkeeper runs, for blocks that may name one.
-   * @throws LockkeeperError PLAN_INVALID when the block lacks that part.
+   * Selects the part of the provider block that a line uses, so that other parts do not affect its identity.
+   * @param variable reads a variable from the environment where Lockkeeper runs.
+   * @throws LockkeeperError PLAN_INVALID if the block lacks that part.
    */
   providerFor?(block: ProviderBlock, params: Params, variable: (name: string) => string | undefined): ProviderBlock;
-  /** Shape of the provider block in the plan file. */
+  /** Schema of the provider block in the plan file. */
   readonly provider: z.ZodType;
-  /** Shape of the line's own keys in the plan file; value forms allowed where `value(…)` stands. */
+  /** Schema of the line's parameters. Wrap a field in `value(…)` to allow references. */
   readonly params: z.ZodType;
   readonly outputs: Readonly<Record<string, OutputSpec>>;
-  /** Further outputs that a line's own parameters declare. */
+  /** Additional outputs declared by a line's parameters. */
   outputsFor?(params: Params): Readonly<Record<string, OutputSpec>>;
-  /** Parameters that make resource keys (first path segment): while one is pending, nothing of the line can be read. */
+  /** Top-level parameters that determine resource keys. The line cannot be read while one of them is pending. */
   readonly keyParams: readonly string[];
   /** Where `params` accepts both, an unquoted `1.10` or `True` arrives as that text. Return true to get the number or boolean instead, as a JSON body needs. */
   keepsType?(param: UnquotedParam): boolean;
-  /** What `read` calls live where nothing is there. A line whose resources have no name yet is compared with it. */
+  /** The `live` value that `read` returns when nothing exists. Used to diff a line whose resource names are pending. */
   readonly nothingLive: L;
-  /** Fills what the line leaves out. Throws PARAM_INVALID for combinations the schema cannot express. */
+  /** Fills in omitted parameters. Throws PARAM_INVALID for invalid combinations that the schema cannot express. */
   defaults(params: Params, context: ReleaseContext): Params;
-  /** The environment the line writes, judged from its own parameters; undefined where the op has no notion of it. */
+  /** The environment that the line's parameters target; undefined if the op has no environments. */
   writesEnvironment(params: Params, provider: Params, context: ReleaseContext): string | undefined;
-  /** Resolves the provider block to ids: a project given by name or by id is one project. Once a run and block. */
+  /** Resolves the provider block to ids, so that a project's name and its id give the same identity. Called once per run and block. */
   identity(call: Omit<OpCall, 'identity'>): Promise<Record<string, string>>;
   /**
-   * The object whose other parts other lines write as well, as a key beside those of resources: each writes it whole, so one at a time does, and
-   * reads it again before (R1.54). Across scopes and environments. Never a secret.
+   * Key of a parent object that several lines update by rewriting it whole. The engine locks the key across scopes and environments, and
+   * rereads before writing. Must not contain secrets.
    */
   lockOn?(params: ResolvedParams, call: Pick<OpCall, 'provider' | 'identity' | 'context'>): string;
   read(params: ResolvedParams, call: OpCall): Promise<Reading<L>>;
-  /** Pure. */
+  /** Compares the parameters with live state. Pure. */
   diff(params: ResolvedParams, reading: Reading<L>, context: ReleaseContext): readonly ResourceChange[];
-  /** Makes `changes` (the creates and updates) real. Every value is known. A create refused with "exists" throws PROVIDER_CONFLICT with details.exists = true. */
+  /**
+   * Performs the creates and updates in `changes`. All values are resolved. If a resource to create already exists, throw PROVIDER_CONFLICT
+   * with `details.exists = true`.
+   */
   apply(params: ResolvedParams, reading: Reading<L>, changes: readonly ResourceChange[], call: OpCall): Promise<Applied>;
-  /** What is live of one remembered resource, by id, or by key for an intent. */
+  /** Reads one recorded resource by id, or by key for an intent. */
   lookup(resource: Remembered, call: OpCall): Promise<LiveResource | undefined>;
-  /** Absent is success. */
+  /** Deletes a resource. Must succeed if it is already gone. */
   destroy(resource: LiveResource, call: OpCall): Promise<void>;
-  /** What a resource holds now, out of what was read; undefined where the provider does not show it. Absent where nothing can be written over. Pure. */
+  /** Extracts a resource's current value from `reading`; undefined if the provider hides it. Omit if the op never overwrites. Pure. */
   capture?(key: string, reading: Reading<L>, params: ResolvedParams): Previous | undefined;
   /** What `apply` writes to a resource, in the form of `capture`. Makes a `writeOnly` resource restorable. Pure. */
   captureWritten?(key: string, params: ResolvedParams): Previous | undefined;
-  /** Puts back what `capture` told of this very resource. May be repeated. */
+  /** Writes back a value that `capture` returned for the same resource. Must be safe to repeat. */
   restore?(resource: LiveResource, previous: Previous, call: OpCall): Promise<void>;
-  /** External outputs, or undefined: not yet. Throws EXTERNAL_FAILED when it never will. */
+  /** Returns external outputs, or undefined if they are not ready. Throws EXTERNAL_FAILED if they will never arrive. */
   awaitExternal?(params: ResolvedParams, call: OpCall): Promise<Outputs | undefined>;
-  /** There for an op whose writes take hold only where something is deployed anew (P8). */
+  /** Set if the op's writes take effect only after a redeploy (P8). */
   readonly redeploy?: RedeployOp;
   /**
    * The redeploy group whose deployment this op releases. The line runs after that group's writes and redeploy. Its resource is a pointer
    * that always exists: it is updated without adoption and never deleted.
    */
   readonly promotes?: string;
-  /** How long `apply` may answer `done: false`, ms. Default: ten minutes; at most an hour. */
+  /** How long `apply` may keep returning `done: false`, in ms. Default: ten minutes; at most an hour. */
   readonly longestPollMs?: number;
   /** Checks lines against the provider's settings while the run is prepared. Writes nothing. */
   preflight?(preflight: Preflight, call: OpCall): Promise<readonly PreflightFinding[]>;
-  /** What lies where the line could own something: for unmanaged drift. */
+  /** Lists the resources that the line could manage, to detect unmanaged ones. */
   list?(params: ResolvedParams, call: OpCall): Promise<readonly LiveResource[]>;
-  /** Parameters that what `list` finds depends on: a run asks once for lines that agree in them. Absent: on any. */
+  /** Parameters that affect `list`. A run shares one call among lines with equal values. Default: all parameters. */
   readonly listParams?: readonly string[];
-  /** Lines under which the resources of these keys stay as they are; a key that no line can hold is in none. Pure. */
+  /** Generates lines that adopt these resources unchanged. Omits keys that no line can manage. Pure. */
   adopt?(keys: readonly string[]): readonly AdoptedLine[];
-  /** There for an op that stands for a person's work. */
+  /** Set if the op is a manual step. */
   readonly manual?: ManualOp;
-  /** There for an op that sends one request. */
+  /** Set if the op is a one-time action. */
   readonly action?: ActionOp;
-  /** There for an op whose line is a whole stack of an infrastructure tool. */
+  /** Set if the op runs a Terraform, OpenTofu or Pulumi stack. */
   readonly stack?: StackOp;
 }
 
-/** What an op says that stands for a stack. Nothing is sent for it: a tool runs, and of the rest of its contract the engine uses `identity` alone. */
+/** An op that runs an infrastructure tool instead of sending requests. Of its provider methods, the engine uses only `identity`. */
 export interface StackOp {
-  /** Whether every plan of its tool reads what is live. Where not, one that was not asked for drift says nothing of it. */
+  /** Whether the tool refreshes live state in every plan. If false, a plan reports drift only on request. */
   readonly readsLive: boolean;
-  /** @throws LockkeeperError PARAM_INVALID. Values that are pending are left out of `variables`: such a line is not planned yet. */
+  /** Builds the stack configuration. Pending values are omitted from `variables`; such a line is not planned yet. @throws LockkeeperError PARAM_INVALID. */
   of(params: ResolvedParams): StackLine;
 }
 
-/** One stack, as its line has it. */
+/** A stack's configuration from the plan file. */
 export interface StackLine {
   readonly tool: Tool;
-  /** Exact; absent: whatever is there. */
+  /** Exact tool version. Default: the installed version. */
   readonly version?: string;
   readonly root: StackRoot;
   readonly variables: Readonly<Record<string, Scalar>>;
@@ -312,61 +313,54 @@ export interface StackLine {
   readonly backend?: { readonly config: BackendConfig; readonly secrets: readonly string[] };
 }
 
-/**
- * What is deployed anew after writes of several lines, once for all of them. The engine remembers in the ledger what is due; `run` may be
- * called again for the same writes.
- */
+/** Redeploys once for the writes of several lines. The ledger tracks which redeploys are due. `run` may be called again for the same writes. */
 export interface RedeployOp {
-  /** Which of the account's deployments has the line's writes; undefined: none. From what stands in the file. Never a secret. */
+  /** Names the deployment affected by the line's writes, if any, from unresolved parameters. Must not contain secrets. */
   group(params: Params, context: ReleaseContext): string | undefined;
   /**
-   * Starts a deployment where the newest one of the run's commit is older than the writes, by the provider's own times. True: there is one
-   * that was asked for after them, by this call or an earlier one.
-   *
-   * @param written what was written and not deployed since; some of it may be gone.
+   * Starts a deployment if the latest one for the run's commit predates the writes, by the provider's clock. Returns true if this or an
+   * earlier call requested one after the writes.
+   * @param written resources written since the last deployment. Some may no longer exist.
    */
   run(written: readonly Remembered[], group: string, call: OpCall): Promise<boolean>;
   /** The redeploy stays due until this returns `deployed`. Absent: until `run` returns. Writes nothing. */
   status?(written: readonly Remembered[], group: string, call: OpCall): Promise<RedeployStatus>;
-  /** The op's external outputs, which are the deployment's; else as `awaitExternal`. */
+  /** The deployment's external outputs. Same contract as `awaitExternal`. */
   outputs(group: string, call: OpCall): Promise<Outputs | undefined>;
 }
 
-/**
- * A line that takes over what was found as it is (R0.3).
- * `id`: what it may be called; whoever writes it down makes it unique. `keys`: the resources it holds.
- */
+/** A generated line that adopts the resources in `keys` unchanged. `id` is a suggestion that the caller makes unique. */
 export interface AdoptedLine {
   readonly id: string;
   readonly params: Params;
   readonly keys: readonly string[];
 }
 
-/** A step that a person does, as the plan file tells it: Markdown with every value put in. Never a secret. */
+/** A manual step as Markdown, with all references resolved. Must not contain secrets. */
 export interface Step {
-  /** One line; the step's identity. */
+  /** A single line of text that identifies the step. */
   readonly title: string;
   readonly instructions: string;
-  /** What a destroy asks a person to do. Absent: the step is forgotten. */
+  /** Instructions to show on destroy. If absent, destroy only removes the ledger entry. */
   readonly undo?: string;
 }
 
 export type { StoredRequest } from '../ledger/entry.ts';
 
-/** What an op says that stands for a person's work. Nothing is sent for it: of the rest of its contract, the engine uses `diff` alone. */
+/** An op that a user performs by hand. Of its resource methods, the engine uses only `diff`. */
 export interface ManualOp {
   /** @throws LockkeeperError PARAM_INVALID; SECRET_IN_IDENTITY for a sensitive value anywhere. */
   step(params: ResolvedParams): Step;
-  /** Whether the provider shows the step as done; undefined where the line does not say how to look. */
+  /** Whether the provider shows the step as done; undefined if the line defines no check. */
   seen?(params: ResolvedParams, call: OpCall): Promise<boolean | undefined>;
 }
 
 /**
- * What an op says that sends one request instead of keeping a resource (R1.56). It is judged against the ledger alone: `read` is never
- * called. `diff` gives one change whose hash is that of the trigger.
+ * An op that sends one request instead of managing a resource. The engine consults only the ledger and never calls `read`. `diff` must return
+ * one change with the trigger's hash.
  */
 export interface ActionOp {
-  /** @param key the same for every attempt at the same sending: goes into the header the line names, where the API takes one. */
+  /** @param key idempotency key, stable across retries. Send it in the header that the line names, if any. */
   send(params: ResolvedParams, call: OpCall, key: string): Promise<void>;
   /** The request that a destroy sends; undefined where there is none. */
   undo(params: ResolvedParams): StoredRequest | undefined;

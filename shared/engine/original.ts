@@ -11,16 +11,13 @@ import type { Previous } from './op.ts';
 
 const previous = z.object({ secret: z.string(), form: z.record(z.string(), scalar).optional() });
 
-/** What a sealed first value is bound to: it opens for this resource alone. */
+/** Binds the encrypted value to one resource. */
 const placeOf = (identity: Identity): string => `original ${identityHash(identity)}`;
 
 /**
- * What is to be kept of a resource before a line writes over it: for one that is adopted now, that somebody made again, or that was
- * adopted as it was and has never been written. Undefined where the ledger has it already: the first capture stays (P4).
- *
- *     capture ─▶ intent, with it sealed ─▶ provider ─▶ record
- *
- * After a death between any two the ledger's own stays, so that a value of ours is never taken for the first.
+ * Captures the value of a resource that Lockkeeper is about to overwrite for the first time: one that is adopted, or was recreated outside
+ * Lockkeeper. The value is encrypted and stored with the intent, before the write. An existing capture always wins, so a retry never mistakes
+ * our value for the original (P4).
  */
 // mutation-point: original.capture
 export function originalToKeep(
@@ -41,7 +38,7 @@ export function originalToKeep(
 const takesOver = (verdict: Extract<Judged['verdict'], { do: 'update' }>, entry: Entry | undefined): boolean =>
   verdict.adopts === true || verdict.replaced === true || (entry?.createdBy === 'adopted' && (entry.original !== undefined || entry.updatedBy === undefined));
 
-/** The first value, opened; masked from now on. Undefined: it could not be read. @throws LockkeeperError SEAL_UNREADABLE. */
+/** Decrypts the original value and registers it for masking. Undefined if it could not be captured. @throws LockkeeperError SEAL_UNREADABLE. */
 export function openOriginal({ keys, redactor }: Pick<World, 'keys' | 'redactor'>, entry: Entry, { sealed }: Original): Previous | undefined {
   if (sealed === undefined) return undefined;
   const { data } = previous.safeParse(JSON.parse(open(keys.sealing, sealed, placeOf(entry))));

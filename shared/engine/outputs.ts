@@ -4,14 +4,14 @@ import type { World } from '../run/world.ts';
 import { declaredOutputs } from './declared-outputs.ts';
 import type { Op, Outputs } from './op.ts';
 
-/** `secret`: what is sealed before it is stored. `withheld`: outputs that no op marks, and in which a registered value stands. */
+/** `secret`: values to encrypt before storing. `withheld`: outputs that are not marked sensitive but contain a known secret. */
 export interface StoredOutputs {
   readonly outputs: Record<string, Scalar | null>;
   readonly secret: Record<string, Scalar> | undefined;
   readonly withheld: readonly string[];
 }
 
-/** Outputs as they may be stored: public ones in clear, sensitive ones as null; their values beside them, where a line needs them. */
+/** Prepares outputs for storage. Sensitive outputs become null, and their values are returned separately if the line has dependents. */
 export function storeOutputs(world: World, line: LineSpec, op: Op, outputs: Outputs): StoredOutputs {
   const declared = declaredOutputs(op, line.params);
   const isMarked = (name: string) => declared[name]?.sensitive === true || declared[name]?.once === true;

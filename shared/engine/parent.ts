@@ -5,16 +5,15 @@ import type { World } from '../run/world.ts';
 import type { Op, OpCall } from './op.ts';
 import type { ResolvedParams } from './value.ts';
 
-/** Who asks for a parent's lock: one attempt at one line, and until when that may work. */
+/** Identifies the line attempt that takes a parent lock, and its deadline. */
 export interface Attempt {
   readonly holder: string;
   readonly until: number;
 }
 
 /**
- * The object that a line's resources are parts of, where its op says so.
- *
- * @throws LockkeeperError SECRET_IN_IDENTITY when its name carries a registered value: it is stored in clear.
+ * Key of the shared object that contains the line's resources, if the op has one.
+ * @throws LockkeeperError SECRET_IN_IDENTITY if the key contains a secret, because it is stored unencrypted.
  */
 export function parentOf({ redactor }: Pick<World, 'redactor'>, op: Op, params: ResolvedParams, call: OpCall): string | undefined {
   const parent = op.lockOn?.(params, call);
@@ -22,11 +21,7 @@ export function parentOf({ redactor }: Pick<World, 'redactor'>, op: Op, params: 
   throw new LockkeeperError({ code: 'SECRET_IN_IDENTITY', message: `The name of the object to write would carry a secret value: ${redactor.mask(parent)}.` });
 }
 
-/**
- * Does what may write a parent object under its lock. Without a parent there is none to take.
- *
- * @throws ParentBusy while another line has it.
- */
+/** Runs `work` under the parent's lock, or directly if there is no parent. @throws ParentBusy if another line holds the lock. */
 export async function underParentLock<T>(world: LockWorld, parent: Identity | undefined, { holder, until }: Attempt, work: () => Promise<T>): Promise<T> {
   if (parent === undefined) return work();
   const hash = identityHash(parent);
@@ -34,7 +29,7 @@ export async function underParentLock<T>(world: LockWorld, parent: Identity | un
   try {
     return await work();
   } finally {
-    // What came of the work stands, also when the release is lost: the lock runs out.
+    // A failed release must not hide the result. The lock expires on its own.
     await releaseParentLock(world, hash, lock).catch(() => undefined);
   }
 }

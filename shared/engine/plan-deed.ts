@@ -8,7 +8,7 @@ import { judgeStep, todoOf } from './step.ts';
 
 const nothing = { changes: [], outputs: {} } as const;
 
-/** A manual step in a plan: `todo` with its instructions, or done (R1.36, R1.38). A gated run asks about what a person is to do. */
+/** Plans a manual step: `todo` with its instructions, or unchanged if it is done. The instructions are part of the approval. */
 export async function planStep(job: Inspecting, manual: ManualOp): Promise<LineResult> {
   const judged = await judgeStep(job, manual);
   if (judged.is !== 'todo') return done(job, judged.change);
@@ -16,7 +16,7 @@ export async function planStep(job: Inspecting, manual: ManualOp): Promise<LineR
   return { ...nothing, status: 'todo', waitingFor: 'confirmation', ...todoOf(job, judged), ...effects };
 }
 
-/** A one-off action in a plan: `run` when its trigger has not run in this scope (R1.36, R1.56). */
+/** Plans a one-time action: `run` if it has not run in this scope with its current trigger. */
 export async function planAction(job: Inspecting, action: ActionOp): Promise<LineResult> {
   const judged = await judgeAction(job, action);
   const problem = secretInKey(job.world, [judged.change]);
@@ -26,7 +26,6 @@ export async function planAction(job: Inspecting, action: ActionOp): Promise<Lin
   return { ...nothing, status: 'run', changes: shownChanges([judged]), ...effects };
 }
 
-/** What has been done once, and stands. */
 function done(job: Inspecting, { key, label }: ResourceChange): LineResult {
   const change = { key, label, kind: 'unchanged' as const, fields: [] };
   const seen = namesEffects(job.run) ? { seen: [effectOf(job, change, 'no-op')] } : {};

@@ -38,27 +38,23 @@ import { pendingIn } from './value.ts';
 
 const nothing = { changes: [], outputs: {} } as const;
 
-/** A plan writes nothing to a provider: a request that would is a mistake of the op (I4, R1.41). */
+/** Planning must not write to a provider. An attempt to do so is a bug in the op. */
 export const writesNothing: WriteGuard = {
   beforeWrite() {
     throw new Error('a plan tried to write to a provider');
   },
 };
 
-/** Asked once everything has been read: whether what was read says anything. */
+/** Called after a scan's reads. False if a concurrent run may have invalidated them. */
 export type Counts = () => Promise<boolean>;
 
-/**
- * One line of a plan: what an apply would do to it, judged the same way. Needs no claim: it may run twice (P1).
- *
- * @param counts of a scan. Absent: it does.
- */
+/** Plans one line with the same evaluation that apply uses. Needs no claim, because it is safe to run twice (P1). @param isReadValid passed by scans only. */
 export async function planPhaseLine(world: World, run: Run, line: RunLine, secrets: RunSecrets, counts?: Counts): Promise<JobAnswer> {
   if (run.stopping && !isAtWork(line)) return { result: { ...nothing, status: 'skipped' } };
   const { deferred, refusal } = line.spec;
   if (refusal) return { result: { ...nothing, status: 'blocked', problem: refusal } };
   if (deferred !== undefined) return { result: { ...nothing, status: 'pending', waitingFor: 'the merge', notes: { 'planned after merge': deferred } } };
-  // Renewed by every job, as in an apply. One that was lost is the guard's to find: what is planned here is not applied without it.
+  // Every job renews the lease, as in an apply. If it was lost, the approval check notices before anything is applied.
   if (isRechecking(run)) await enterLease(world, runScope(run), run.id);
   const needs = await readNeeds(world, run, line);
   if (needs.state === 'dead') return { result: { ...nothing, status: 'blocked', problem: needs.problem } };
@@ -101,7 +97,7 @@ export async function planPhaseLine(world: World, run: Run, line: RunLine, secre
   );
 }
 
-/** Nothing of the line can be looked for. A gated run asks about what it would create, each name with what it waits for in it (R1.36). */
+/** Plans a line whose resource names depend on pending outputs, so live state cannot be read. Approvers see creates with placeholders in the names. */
 function unnamed(job: Pick<Inspecting, 'world' | 'op' | 'call' | 'params'>, run: Run, line: RunLine, ref: string): JobAnswer {
   if (!namesEffects(run)) return { result: { ...nothing, status: 'pending', ...waitOf(ref) } };
   const changes = unnamedChanges(job);
@@ -113,13 +109,13 @@ function unnamed(job: Pick<Inspecting, 'world' | 'op' | 'call' | 'params'>, run:
 
 const fittingIn = (run: Run, line: Pick<RunLine, 'spec'>, result: LineResult): LineResult => (namesEffects(run) ? fitting(line, result) : result);
 
-/** Of what nobody can look at a scan says so, and what is to be done: never that it is as it should be. */
+/** In a scan, reports the line as impossible to check, with its pending work, so that it never appears to be in sync. */
 const withoutLook = (run: Run, result: LineResult, waits?: string): LineResult =>
   run.kind === 'drift' && !result.problem
     ? { ...result, scanned: { looked: 'cannot', resources: [], deeds: result.effects ?? [], ...(waits === undefined ? {} : { waits }) } }
     : result;
 
-/** What is asked about is kept in the line's item, and stays there when it is applied. */
+/** Blocks a result too large for the line's item, which keeps the approved effects throughout the apply. */
 function fitting({ spec }: Pick<RunLine, 'spec'>, result: LineResult): LineResult {
   const size = Buffer.byteLength(JSON.stringify([spec.params, result.changes, result.effects, result.seen, result.scanned]));
   if (size <= largestLine) return result;
@@ -131,7 +127,7 @@ const waitOf = (ref: string) => ({ waitingOn: splitReference(ref).line, waitingF
 
 async function answerOf(job: Inspecting, found: Inspection, pending: readonly string[], counts: boolean): Promise<JobAnswer> {
   const { world, run, line, op } = job;
-  // What nobody has merged, and what counts for nothing, shows nothing that a person could later give their word about.
+  // Previews of unmerged code and invalidated scans must not become the basis for a later accept or adopt.
   if (!run.options.afterMerge && counts) {
     await keepShown(job, found);
     await keepEdited(job, found);
@@ -169,14 +165,14 @@ async function answerOf(job: Inspecting, found: Inspection, pending: readonly st
   return { result: counts ? fittingIn(run, line, result) : notSeen(result), secret: stored.secret };
 }
 
-/** Other lines still need its outputs; of what it holds nothing is said, and a refusal of what was half done is none. */
+/** Drops findings and refusals that may reflect another run's unfinished writes. Keeps the outputs for dependent lines. */
 function notSeen({ effects: _effects, seen: _seen, drift: _drift, problem, status, ...result }: LineResult): LineResult {
   return { ...result, status: problem ? 'pending' : status, scanned: { looked: 'busy', resources: [] } };
 }
 
 const notesOf = (notes: Readonly<Record<string, string>>): Pick<LineResult, 'notes'> => (Object.keys(notes).length === 0 ? {} : { notes });
 
-/** Effects are kept where people are asked about them: of a refused line never, whose names may be the reason. */
+/** The effects to store for approval. Never called for a refused line, whose resource names may contain secrets. */
 function gatedEffects(job: Inspecting, inspection: Inspection): Pick<LineResult, 'effects' | 'seen' | 'accepted' | 'ignored'> {
   if (!namesEffects(job.run)) return {};
   const { resources } = inspection;
@@ -189,22 +185,19 @@ function gatedEffects(job: Inspecting, inspection: Inspection): Pick<LineResult,
   };
 }
 
-/**
- * What an outside event has given so far (R1.35). Of a line that would write, nothing: the event is still to come then, for what is written. An
- * approval of its present outputs would be one of what is about to be replaced.
- */
+/** Includes external outputs only if the line would not write. Otherwise a new event will replace them, and the approval would cover outdated values. */
 async function awaitedBy(job: Inspecting, { reading, resources, refusal }: Inspection): Promise<Awaited> {
   const writes = resources.some(({ verdict }) => verdict.do === 'create' || verdict.do === 'update' || verdict.do === 'replace');
   return writes || refusal ? { outputs: reading.outputs } : awaitOutputs(job, reading.outputs);
 }
 
-/** What a line gave when it was made, for the lines that were written with it. */
+/** Passes the fingerprints of the line's once-only outputs to its dependents. */
 function carriedOnce({ resources }: Inspection): Pick<LineResult, 'once'> {
   const once = onceCarried(resources);
   return Object.keys(once).length > 0 ? { once } : {};
 }
 
-/** Whoever approves an adoption is told what is taken over, and what of it nothing can put back. */
+/** Tells approvers which resources would be adopted, and which of them could not be restored. */
 function adoptedNote({ op, params }: Inspecting, { resources, reading, refusal }: Inspection): Readonly<Record<string, string>> {
   const taken = resources.filter(({ verdict }) => takesOver(verdict));
   if (refusal || taken.length === 0) return {};
@@ -214,13 +207,13 @@ function adoptedNote({ op, params }: Inspecting, { resources, reading, refusal }
   return { adopts: `${labels(taken)}, made by somebody else${warning}` };
 }
 
-/** What would be put back over somebody's edit: an update like any other to the eye, and no update like any other (R0.11). */
+/** Flags updates that overwrite outside changes, since they look like ordinary updates in the diff. */
 function reconciledNote({ resources }: Inspection): Readonly<Record<string, string>> {
   const back = resources.filter(({ verdict }) => verdict.do === 'update' && verdict.drift?.kind === 'changed').map(({ change }) => change.label);
   return back.length === 0 ? {} : { reconciles: `${back.join(', ')}: edited outside, and would be put back` };
 }
 
-/** Precedence of R1.37: refused, pending, then what would be written. */
+/** Blocked takes precedence over pending, and pending over any write. */
 function statusOf(inspection: Inspection, pending: boolean): PlannedStatus {
   if (inspection.refusal) return 'blocked';
   if (pending) return 'pending';

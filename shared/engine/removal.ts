@@ -10,20 +10,19 @@ import type { ShownChange } from './op.ts';
 import { deletion, effectOf, givingBack, isEdited, newestFirst, undoRequest } from './removal-effects.ts';
 import { undoTodo } from './undo-deed.ts';
 
-/** What it takes to look at what a line holds. */
 export type Looking = Pick<Holding, 'world' | 'run' | 'scope' | 'ledger' | 'callOf'>;
 
 /** What removing a line's entries would do. */
 export interface Removal {
-  /** As people approve them; of what is only forgotten there is none. */
+  /** Effects to approve. An entry that is only dropped from the ledger has none. */
   readonly effects: readonly Effect[];
-  /** As they are shown, newest entry first: the order in which they would go. */
+  /** Changes to display, in removal order (newest first). */
   readonly changes: readonly ShownChange[];
-  /** What would be left where it is, each with the reason. */
+  /** Resources that would be left in place, each with the reason. */
   readonly left: readonly string[];
-  /** What would be deleted although somebody edited it since. */
+  /** Resources that would be deleted despite outside changes. */
   readonly edited: readonly string[];
-  /** What a person would have to undo first. */
+  /** A manual step that a user must undo first. */
   readonly manual?: NonNullable<LineResult['manual']>;
 }
 
@@ -34,9 +33,8 @@ type Fate = Partial<{ readonly [K in 'effect' | 'change']: Removal[`${K}s`][numb
 };
 
 /**
- * What removing entries of a line would do by what is live now, judged entry by entry as `undoLine` does. Nothing is written.
- *
- * @throws LockkeeperError when a provider cannot be asked.
+ * Previews the removal of a line's entries against live state, using the same rules as `undoLine`. Writes nothing.
+ * @throws LockkeeperError if a provider is unavailable.
  */
 export async function removalOf(looking: Looking, only: (entry: Entry) => boolean): Promise<Removal> {
   const fates: Fate[] = [];
@@ -55,7 +53,7 @@ async function fateOf(looking: Looking, entry: Entry): Promise<Fate> {
   if (isDeed(entry)) return fateOfDeed(looking, entry);
   const claim = await readClaim(looking.world, entry);
   const isOurs = claim?.scope === looking.scope && claim.line === looking.ledger.line;
-  // Without a claim it is a copy and is only forgotten; an intent may have lost its own, and takes it again.
+  // An entry without the claim is a leftover copy and is only dropped. An intent can retake a claim that it lost.
   if (!isOurs && !(isIntent(entry) && claim === undefined)) return {};
   return entry.createdBy === 'adopted' ? fateOfAdopted(looking, entry) : fateOfOwn(looking, entry);
 }

@@ -7,23 +7,19 @@ import type { Inspecting, Judged } from './inspecting.ts';
 import type { LiveResource, ResourceChange } from './op.ts';
 
 /**
- * A line that a person has recreated: what Lockkeeper made of it is deleted and made anew in one run.
- *
- *     mark in the entry ─▶ provider delete ─▶ entry becomes an intent ─▶ create, as any other
- *
- * A death before the delete finds the mark and the thing; after it, the mark and nothing, or an intent: each goes on from there. Once it is
- * made, the entry has another id than the one it replaces.
+ * `lockkeeper recreate` replaces a resource in one run: mark the entry, delete the resource, turn the entry into an intent, then create as
+ * usual. A retry can resume after any step. The replacement is complete once the entry has a new id.
  */
 export const isReplaced = ({ verdict }: Judged): boolean => verdict.do === 'replace';
 
-/** What a resource replaces whose replacement this run has begun and not finished. */
+/** The entry's replacement marker, if this run started the replacement and has not finished it. */
 export function begunReplacement({ run }: Pick<Inspecting, 'run'>, entry: Entry | undefined): Entry['replaces'] {
   const { replaces } = entry ?? {};
   if (!entry || replaces?.run !== run.id) return undefined;
   return isIntent(entry) || entry.id === replaces.id ? replaces : undefined;
 }
 
-/** Verdicts with those of a line that is to be recreated: what is ours goes and comes again, and anything else is not ours to delete. */
+/** Adjusts the verdicts of a line being recreated. Resources that Lockkeeper created are replaced; others are refused. */
 export function withReplacements(job: Inspecting, resources: readonly Judged[], anew: () => readonly ResourceChange[]): Judged[] {
   if (!job.run.options.recreate?.includes(job.line.spec.id)) return [...resources];
   const changes = new Map(anew().map((change) => [change.key, change]));
@@ -41,7 +37,7 @@ export function withReplacements(job: Inspecting, resources: readonly Judged[], 
 const isMadeAnew = ({ run }: Inspecting, entry: Entry | undefined): boolean =>
   entry !== undefined && !isIntent(entry) && entry.replaces?.run === run.id && entry.id !== entry.replaces.id;
 
-/** It was made by us here, and is the very thing that we made. */
+/** Whether this line created this exact resource. */
 function mayReplace(job: Inspecting, { standing: { entry, owner } }: Judged, live: LiveResource): boolean {
   if (!entry || owner.by !== 'us') return false;
   if (isIntent(entry)) return begunReplacement(job, entry)?.id === live.id;
@@ -54,7 +50,7 @@ const notOurs = ({ line, op }: Inspecting, change: ResourceChange) => ({
   hint: `Delete it at ${op.adapter} yourself, if it has to go; the next run makes it then.`,
 });
 
-/** Deletes what is to be made anew. Returns the job as it goes on from there. */
+/** Deletes the resources being replaced. Returns the context with the updated ledger line. */
 export async function removeReplaced(job: Applying, resources: readonly Judged[]): Promise<Applying> {
   const replaced = resources.filter(isReplaced).flatMap((resource) => (resource.live ? [{ ...resource, live: resource.live }] : []));
   const marked = await saved(job, replaced, (entry, live) => {

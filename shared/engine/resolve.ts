@@ -15,11 +15,11 @@ export interface OutputSource {
   readonly value: Scalar | undefined;
   readonly sensitive: boolean;
   readonly structured?: true;
-  /** It is given once alone: the fingerprint of what was given, where that is known. Without a value, and not `awaited`, the value is gone. */
+  /** Set for a once-only output; `of` is its fingerprint, if known. With no value and no `awaited`, the output is no longer available. */
   readonly once?: { readonly of: Fingerprint | undefined; readonly awaited?: true };
 }
 
-/** Replaces every value form by what it stands for; literals stay. */
+/** Resolves all output, secret and `keep` references in the parameters. */
 export function resolveParams(params: Params, sources: ValueSources): ResolvedParams {
   return Object.fromEntries(Object.entries(params).map(([name, value]) => [name, resolve(value, sources)]));
 }
@@ -34,7 +34,7 @@ function resolve(value: PlanValue, sources: ValueSources): Resolved {
   return { kind: 'known', value, sensitive: false };
 }
 
-/** A text is known when all of it is, and as sensitive as its most sensitive part. With a value that is gone in it, it can only be kept. */
+/** An interpolated string is known if all parts are, and sensitive if any part is. It resolves to `keep` if it contains an unavailable once-only value. */
 function resolveText({ from, parts: written }: TextForm, sources: ValueSources): Value {
   const resolved = written.map((part) => (typeof part === 'string' ? part : resolveOutput(part.from, sources)));
   const parts = resolved.filter((part) => typeof part === 'string' || part.kind !== 'keep') as TextPiece[];

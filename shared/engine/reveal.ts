@@ -7,10 +7,9 @@ import { isAtOrBelow } from '../scans/ignored.ts';
 import type { FieldChange, ResourceChange } from './op.ts';
 
 /**
- * Shows what is live of the attributes that policy lists (`drift.show`), where the plan says a value in clear: there nobody keeps a secret on
- * purpose. What looks like one all the same, by its path, by what is in it, or because a run knows it as one, stays hidden (I1, R3.11).
- *
- * @param shows paths, each with all that is below it.
+ * Reveals the live values of attributes listed in `drift.show`, if the plan sets them to a literal. A value stays hidden if its path or
+ * content looks sensitive or it contains a known secret.
+ * @param shows attribute paths, each including its descendants.
  */
 export function reveal({ redactor }: Pick<World, 'redactor'>, shows: readonly string[], change: ResourceChange): ResourceChange {
   if (shows.length === 0) return change;

@@ -6,15 +6,15 @@ import type { LiveResource, ResourceChange } from './op.ts';
 
 type Keyed = Pick<World, 'keys'>;
 
-/** The secrets that a change writes, by reference, as fingerprints. Of what is not written nothing is known here. */
+/** Fingerprints of the secrets that a change writes, by reference. */
 function written({ keys }: Keyed, { fields }: ResourceChange): Record<string, Fingerprint> {
   const secrets = fields.flatMap(({ after, hashAfter }) => (after.state === 'secret' && hashAfter !== undefined ? [[after.ref, hashAfter] as const] : []));
   return Object.fromEntries(secrets.map(([ref, hash]) => [ref, fingerprint(keys.fingerprint, hash)]));
 }
 
 /**
- * What an entry remembers of the values a run gave its resource: each secret by its reference, so that a rotation shows and a destroy
- * knows what to mask; and the state that was written, where the provider does not show it again.
+ * Entry fields for written values: a fingerprint per secret reference, to detect rotation and tell a destroy what to mask, and the written
+ * state if the provider hides it.
  */
 export function remembered(world: Keyed, change: ResourceChange, made: LiveResource, before: Entry | undefined): Pick<Entry, 'secretFingerprints' | 'wrote'> {
   const secrets = { ...before?.secretFingerprints, ...written(world, change) };
@@ -26,8 +26,8 @@ const unshown = ({ keys }: Keyed, change: ResourceChange, made: LiveResource): F
   change.hash === undefined || change.hash === made.hash ? undefined : fingerprint(keys.fingerprint, change.hash);
 
 /**
- * A change of a resource whose value the provider does not show: none, when what is wanted is what was last written, and nobody has
- * written since. A rotated secret is another value, and so stays a change.
+ * Diffs a hidden value against the ledger. It is unchanged if the planned value matches our last write and the resource has not been written
+ * since. A rotated secret is a change.
  */
 export function comparedWithLastWrite({ keys }: Keyed, change: ResourceChange, live: LiveResource | undefined, { entry, owner }: Standing): ResourceChange {
   if (change.unreadable !== true || change.hash === undefined || !live || owner.by !== 'us') return change;
@@ -39,7 +39,7 @@ export function comparedWithLastWrite({ keys }: Keyed, change: ResourceChange, l
   return { key: change.key, kind: 'unchanged', label: live.label, hash: change.hash, fields: [] };
 }
 
-/** The secrets of some changes that have another value than when they were last written, and the run that wrote them: for a note (R1.32). */
+/** Note listing the secrets rotated since the last write, and the run that made that write. */
 export function rotationNote(world: Keyed, resources: readonly { readonly change: ResourceChange; readonly standing: Standing }[]): Record<string, string> {
   const rotated = new Map<string, string>();
   for (const { change, standing } of resources) {

@@ -11,13 +11,8 @@ import { planPhaseLine } from './plan-job.ts';
 import type { RunSecrets } from './run-secrets.ts';
 
 /**
- * One line of a scan: what a plan of it sees, which counts only where nobody was at work meanwhile. No lease is asked for and no run waits
- * (I4); a run that had one at either end, or in between, or that wrote the line, makes what was read no sight of anything: half of it may be
- * from before, and half from after.
- *
- *     lease, line ─ read ─ lease, line      the same fence, nobody's, and the same content: it counts
- *     lease ── grant ─ read ─ …             live at the second look
- *     read ─ grant, write, release ─ lease  another fence
+ * Scans one line by planning it without a lease, so that scans never block runs. The lease and ledger line are read before and after. If the
+ * lease was held at either point, or the fence or ledger version changed, the reads may be inconsistent and the findings are discarded.
  */
 export async function scanPhaseLine(world: World, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobAnswer> {
   const before = line.spec.stack ? await quietnessBefore(world, run, line) : await quietness(world, run, line);
@@ -27,11 +22,7 @@ export async function scanPhaseLine(world: World, run: Run, line: RunLine, secre
   });
 }
 
-/**
- * A stack's look takes many steps: how quiet it was before the first of them stands in the line.
- *
- * @throws Again where another step was first.
- */
+/** A stack scan spans several jobs, so the first one stores its observation in the run line. @throws RetryLater if another job stored one first. */
 async function quietnessBefore(world: World, run: Run, line: RunLine): Promise<Quietness> {
   if (line.quiet) return line.quiet;
   const now = await quietness(world, run, line);
@@ -40,7 +31,7 @@ async function quietnessBefore(world: World, run: Run, line: RunLine): Promise<Q
   return now;
 }
 
-/** What stands in the way of a look, and what it is told from an earlier one by. A clock that is off makes a lease look live for longer. */
+/** Returns whether the scope is idle, and a marker that changes with each lease grant or ledger write. Extends the lease by the allowed clock skew. */
 async function quietness(world: World, run: Run, { spec }: RunLine): Promise<Quietness> {
   const scope = runScope(run);
   const lease = await readLease(world, scope);

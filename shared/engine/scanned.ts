@@ -9,7 +9,7 @@ import type { Inspecting, Inspection, Judged } from './inspecting.ts';
 import type { ResourceChange } from './op.ts';
 import { storable } from './secret-in-identity.ts';
 
-/** A plan refuses a line that was edited outside, and every line that needs it; a scan looks on, and says what putting it back would do. */
+/** Turns drift refusals into updates, so that a scan shows the repair and continues with dependent lines. */
 export function asRepaired(inspection: Inspection): Inspection {
   const { refusal, ...seen } = inspection;
   const resources = inspection.resources.map((resource): Judged => {
@@ -23,7 +23,6 @@ export function asRepaired(inspection: Inspection): Inspection {
   return { ...seen, resources, ...(other ? { refusal: other } : {}) };
 }
 
-/** What a look at a line's resources found, each by itself. */
 export const scannedOf = (job: Inspecting, { resources }: Inspection): ScannedLine => ({
   looked: 'yes',
   resources: resources.map((resource) => scanned(job, resource)),
@@ -58,7 +57,7 @@ function scanned(job: Inspecting, resource: Judged): ScannedResource {
   };
 }
 
-/** Only what is live has a part in it, and not what the plan says by now. Where no path is known, the whole of it has. */
+/** Identifies one instance of drift from live values only, so plan changes do not affect it. Uses the whole resource if no attribute hashes are known. */
 function driftFingerprint({ world, op, call }: Inspecting, { change, live }: Judged, drifted: string, left: ResourceChange['fields']): string {
   const held = left.flatMap(({ path, hashBefore }) => (hashBefore === undefined ? [] : [[path, fingerprint(world.keys.fingerprint, hashBefore)] as const]));
   const whole = live && held.length === 0 ? fingerprint(world.keys.fingerprint, live.hash) : undefined;

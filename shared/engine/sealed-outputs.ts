@@ -4,14 +4,12 @@ import type { World } from '../run/world.ts';
 import type { SealingKey } from '../secrets/keys.ts';
 import { open, seal, sealedUnder } from '../secrets/seal.ts';
 
-/** Sensitive outputs of one line of a run, sealed under the run's own key: they open for that line and run alone, and as long as the run has its key. */
+/** Encrypts sensitive outputs with the run's key, bound to this run and line. */
 export const sealOutputs = (key: SealingKey, run: string, line: string, outputs: Readonly<Record<string, Scalar>>): string =>
   seal(key, JSON.stringify(outputs), placeOf(run, line));
 
 /**
- * A line's sensitive outputs, each registered with the redactor before the caller emits or stores anything. None, where none
- * are sealed, or under a key that the run has forgotten.
- *
+ * Decrypts a line's sensitive outputs and registers them with the redactor. Empty if there are none or the run's key was deleted.
  * @throws LockkeeperError SEAL_UNREADABLE
  */
 export function openSealed(
@@ -25,7 +23,7 @@ export function openSealed(
   return outputs;
 }
 
-/** From now on the value of a sensitive output is masked. The text of a boolean stands everywhere and is not looked for. */
+/** Registers a sensitive output for masking. Booleans are skipped because `true` and `false` appear everywhere. */
 export function registerOutput({ redactor }: Pick<World, 'redactor'>, value: Scalar, about: string): void {
   if (typeof value !== 'boolean') redactor.register(String(value), about);
 }

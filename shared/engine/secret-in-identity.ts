@@ -5,10 +5,8 @@ import type { LiveResource } from './op.ts';
 type Redacting = Pick<World, 'redactor'>;
 
 /**
- * What makes an identity is stored and shown everywhere: keys, labels, and the parent objects that are locked. One that carries a
- * registered value is refused before anything is written (I1).
- *
- * @param what what would carry it, as a sentence's subject.
+ * Refuses keys, labels and parent names that contain a secret, because they are stored and displayed unmasked.
+ * @param what the subject of the error message.
  */
 export function secretInIdentity({ redactor }: Redacting, what: string, texts: readonly string[]): Problem | undefined {
   const carrying = texts.find((text) => redactor.contains(text));
@@ -16,22 +14,19 @@ export function secretInIdentity({ redactor }: Redacting, what: string, texts: r
   return { code: 'SECRET_IN_IDENTITY', message: `${what} would carry a secret value: ${redactor.mask(carrying)}.` };
 }
 
-/**
- * Id and label of a resource as an entry may keep them. An id that carries a value, which nobody knew before the provider made it, is
- * left out: the resource is found by its key, as an interrupted create is.
- */
+/** Masks the label, and omits a provider-assigned id that contains a secret. Such a resource is later looked up by key. */
 export function storable({ redactor }: Redacting, { id, label }: Pick<LiveResource, 'id' | 'label'>): { readonly id?: string; readonly label: string } {
   return redactor.contains(id) ? { label: redactor.mask(label) } : { id, label: redactor.mask(label) };
 }
 
 const because = 'a secret value stands there, so it is kept nowhere in clear';
 
-/** What a person is told of ids that are not stored. */
+/** Note listing the ids that were not stored. */
 export function withheldIds({ redactor }: Redacting, resources: readonly Pick<LiveResource, 'id' | 'key'>[]): Record<string, string> {
   const ids = resources.filter(({ id }) => redactor.contains(id)).map(({ key }) => `the id of ${redactor.mask(key)}`);
   return ids.length === 0 ? {} : { withheld_ids: `${ids.join(', ')}: ${because}` };
 }
 
-/** The same of outputs that no op marks. */
+/** Note listing outputs that contain a secret without being marked sensitive. */
 export const withheldOutputs = (names: readonly string[]): Record<string, string> =>
   names.length === 0 ? {} : { withheld_outputs: `${names.join(', ')}: ${because}` };

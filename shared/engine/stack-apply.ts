@@ -44,10 +44,8 @@ import { nothingToAdopt } from './to-adopt.ts';
 const nothing = { changes: [], outputs: {} } as const;
 
 /**
- * A line that is a stack, from its claim to its result. Its tool runs in a job that outlives this one many times over (P9): each time round this
- * goes the same way, and finds what has been begun.
- *
- *     claim on the stack ─▶ entry, begun ─▶ record of the job ─▶ job ─▶ … ─▶ what it did: entry and record in one write ─▶ result
+ * Applies one stack line. The tool job outlives this function, so each invocation resumes from stored state (P9): claim the stack, mark its
+ * entry as begun, record and start the job, poll it, then update the entry and close the job record in one write.
  */
 export async function applyStackLine(world: World, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobAnswer> {
   const begun = await hasBegunTool(world, run, line);
@@ -81,7 +79,7 @@ export async function applyStackLine(world: World, run: Run, line: RunLine, secr
 
 const lostLease = (holder = 'unknown') => ({ code: 'LOCK_LOST', message: `Run ${holder} has taken the lease.` }) as const;
 
-/** What has to hold before the tool may write: that it is the stack's owner, and that what it will do is what people have seen. */
+/** Checks the approval and claims the stack before the tool may write. */
 async function begin(job: ApplyingStack): Promise<JobAnswer> {
   const { world, run, line, scope, op, hand, guard } = job;
   const { identity } = hand;
@@ -94,7 +92,7 @@ async function begin(job: ApplyingStack): Promise<JobAnswer> {
   if (approved?.length === 0 && isAppliedUpstream(job, entryOf(job.ledger, identity))) return outputsOnly(job);
   const isDone = approved !== undefined && (approved.length === 0 || isApplied(job, approved));
   const gives = line.spec.dependants.length > 0;
-  // What is as it is wanted, and not in the ledger yet, is looked at once more, and recorded (R0.7).
+  // An unchanged stack that is not yet in the ledger still runs the tool, so that it gets recorded.
   if (isDone && !gives && entryOf(job.ledger, identity)) return { result: { ...nothing, status: 'unchanged', ...named(job, false) } };
   if (approved && !isDone && savedIn(approved) && !(await savedIsThere(job)))
     return moved(job, 'state', `The saved plan of line ${line.spec.id} is not there any more.`);
@@ -131,7 +129,7 @@ async function outputsOnly(job: ApplyingStack): Promise<JobAnswer> {
   return status === 'unchanged' || status === 'skipped' ? answer : moved(job, 'drift', movedMessage(job.line.spec.id));
 }
 
-/** One look at the job, from its record to what it did. */
+/** Starts or polls the tool job, and records its outcome once it ends. */
 async function goOn(job: ApplyingStack): Promise<JobAnswer> {
   const { line, hand } = job;
   try {
@@ -145,7 +143,7 @@ async function goOn(job: ApplyingStack): Promise<JobAnswer> {
 
 const noRole: ReadonlySet<Code> = new Set<Code>(['ROLE_REFUSED', 'PROVIDER_AUTH']);
 
-/** Without its role the job never gets its work, unless somebody else was quicker to give it: nothing was written, and nothing is held for it. */
+/** Handles a failure to assume the role. Unless another worker already delivered the job's input, the job cannot have written anything. */
 async function roleRefused(job: ApplyingStack, error: LockkeeperError): Promise<JobAnswer> {
   const record = job.ledger.external;
   const end = whereToolsRun(job.world);
@@ -207,7 +205,7 @@ async function appliedAnswer(job: ApplyingStack, record: ToolRecord | undefined,
   return { result: listedIn(line, result), secret: stored.secret };
 }
 
-/** What was applied is applied, however much it was: of a list that no item has room for, the beginning is told. */
+/** Truncates the change and drift lists to fit the line's item. The apply has already happened, so size must not fail the line. */
 function listedIn({ spec }: RunLine, result: LineResult): LineResult {
   const sizeOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(value));
   let room = largestLine - sizeOf([spec, { ...result, changes: [], drift: [] }]);
@@ -221,13 +219,13 @@ function listedIn({ spec }: RunLine, result: LineResult): LineResult {
   return { ...result, changes, drift, notes: { ...result.notes, 'not listed': `${left} more changes` } };
 }
 
-/** The saved plan that the job has run, where there was one. */
+/** SHA-256 of the saved plan that the job applied, if any. */
 const planOf = ({ line }: ApplyingStack): string | undefined => line.spec.approved && savedIn(line.spec.approved)?.sha256;
 
 const writesOf = (changes: Applied['changes']): boolean =>
   changes.some(({ actions, previousAddress }) => previousAddress !== undefined || actions.some((one) => one !== 'none' && one !== 'read'));
 
-/** What a job has done that its run did not live to hear. */
+/** Notes about a tool job that outlived its run. */
 function leftNotes({ run, did, done, notDone, unsavedState }: NonNullable<LedgerLine['left']>, line: string): Record<string, string> {
   const what = did === 'applied' ? 'had applied it' : did === 'failed' ? 'had failed' : `had been ended (${did})`;
   const more = brokenOffNotes({ ...(done ? { done } : {}), ...(notDone ? { notDone } : {}) });
@@ -242,12 +240,12 @@ async function failed(job: ApplyingStack, record: ToolRecord | undefined, failur
   const { line, run, world } = job;
   const { approved } = line.spec;
   if (approved && (failure.cause === 'state-moved' || failure.cause === 'not-approved')) {
-    // The stop stands before anything else is written (R4.6): a death after it finds the round over.
+    // Mark the run stale first, so that a retry after a crash sees that the round has ended.
     const answer = await moved(job, failure.cause === 'state-moved' ? 'state' : 'drift', movedMessage(line.spec.id));
     await recordNothing(job, record);
     return answer;
   }
-  // Half made is made: what was to be created was not there, done or not.
+  // Every planned create counts as ours, finished or not, because the resource did not exist before.
   const made = madeBy(failure.planned?.changes ?? approvedChanges(job.hand.identity.key, approved ?? []));
   const known = { ...(failure.state ? { state: failure.state } : {}), made, fresh: wasEmpty(job, failure), by: run.id };
   await (wroteNothing(failure, askedOf(job).do === 'plan-and-apply')
@@ -269,7 +267,7 @@ async function failed(job: ApplyingStack, record: ToolRecord | undefined, failur
   };
 }
 
-/** Whether an apply that broke off was of a plan that was made where there was no state; Pulumi's plans do not tell. */
+/** Whether an interrupted apply started with no state. Pulumi plans do not reveal this. */
 function wasEmpty({ hand, line: { spec } }: ApplyingStack, { cause, planned, done = [] }: ToolFailure): boolean {
   if (hand.stack.tool === 'pulumi' || (cause !== 'apply-failed' && done.length === 0)) return false;
   if (planned) return planned.state === undefined;
@@ -279,13 +277,13 @@ function wasEmpty({ hand, line: { spec } }: ApplyingStack, { cause, planned, don
 
 const movedMessage = (line: string): string => `What line ${line} would do is not what was approved any more: nothing of it was done.`;
 
-/** What was approved cannot be run any more: nothing was written, and the run is planned again (P7). */
+/** Skips a line whose approved plan can no longer be applied, and marks the run for replanning (P7). */
 async function moved({ world, run, line }: ApplyingStack, cause: 'state' | 'drift', message: string): Promise<JobAnswer> {
   await recordStale(world, run, line.spec.id, cause);
   return { result: { ...nothing, status: 'skipped', moved: true, problem: { code: 'PLAN_STALE', message } } };
 }
 
-/** What other lines name is held against it, and its entry stays whatever came of the line. */
+/** Names the stack in every result, for conflict detection and so that its entry is kept whatever the outcome. */
 const named = ({ hand }: ApplyingStack, writes: boolean): Pick<LineResult, 'names' | 'stack'> => ({
   names: stackNames(hand, writes, true),
   stack: { key: hand.identity.key },

@@ -1,4 +1,4 @@
-/** What an apply asks of a stack's tool, by what was approved for its line. */
+/** Derives a stack's tool command from what was approved for its line. */
 import type { Effect } from '../approvals/effect.ts';
 import { sealedUnder } from '../secrets/seal.ts';
 import { openerOf } from '../stacks/kept-object.ts';
@@ -7,24 +7,24 @@ import { approvedChanges, headOf, savedIn } from './stack-effects.ts';
 import { type Asked, lookOf, type StackInHand } from './stack-job.ts';
 import type { ApplyingStack } from './stack-record.ts';
 
-/** Whether what was approved can be run at all: not a stack that waited for other lines, whose plan nobody has seen. */
+/** False if the stack was approved while still pending, because approvers have not seen its plan. */
 export const isApproved = (hand: StackInHand, approved: readonly Effect[]): boolean =>
   savedIn(approved.filter(({ address }) => address === headOf(hand.identity).address)) !== undefined || approvedChanges(hand.identity.key, approved).length > 0;
 
-/** A round of this run, or an attempt, has applied exactly this plan: what is left of it is looked at anew, and is satisfied where nothing is (P7). */
+/** Whether an earlier round or attempt applied this exact saved plan. If so, the stack is replanned to check that no changes remain (P7). */
 export function isApplied({ ledger, hand }: ApplyingStack, approved: readonly Effect[]): boolean {
   const saved = savedIn(approved)?.sha256;
   return saved !== undefined && entryOf(ledger, hand.identity)?.stack?.applied === saved;
 }
 
-/** Only whether it can be opened: what it holds is hashed where it is run. Under another key of the stack's own nobody ever can. */
+/** Checks that the saved plan exists and was encrypted with the installation's current key. The tool job verifies its hash. */
 export async function savedIsThere({ world, line }: ApplyingStack): Promise<boolean> {
   const saved = line.spec.stack?.saved;
   if (saved === undefined || sealedUnder(saved.sealed) !== world.keys.sealing.id) return false;
   return (await world.objects?.get(saved.object)) !== undefined;
 }
 
-/** Exactly the saved plan, where one was approved; what was ticked, as far as it still is that; else whatever the plan says. */
+/** Applies the approved saved plan if there is one. Otherwise plans and applies in one job, limited to the approved changes if the line has an approval. */
 export function askedOf(job: ApplyingStack): Asked {
   const { world, run, line, hand } = job;
   const { approved, stack } = line.spec;

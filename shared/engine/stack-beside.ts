@@ -9,8 +9,8 @@ import { runForPlan } from './stack-run.ts';
 import { leftBeside } from './ticked-line.ts';
 
 /**
- * A stack that a tick leaves as it is. Where other lines take what it gives its tool is asked for that, without a lock, and writes nothing. What a
- * pending change would make of an output is not there yet: whoever needs that one waits. Nobody fails because of it.
+ * Reads the outputs of a stack that a dashboard request did not select, using a plan without a lock. Outputs with pending changes are omitted,
+ * so their consumers wait. Never fails the line.
  */
 export async function stackBeside(job: StackPlanning, stackOp: StackOp): Promise<JobAnswer> {
   const { world, line, op } = job;

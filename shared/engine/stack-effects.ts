@@ -1,4 +1,4 @@
-/** What a stack's tool would do, as people approve it and as they see it. */
+/** Converts a stack's plan to effects for approval and changes for display. */
 
 import { resourceOf } from '../approvals/differences.ts';
 import { type Action, actionsOf, type Effect, inOrder, isWrite, type SavedPlan } from '../approvals/effect.ts';
@@ -16,10 +16,7 @@ export const stackKey = ({ path, stack, backend }: StackRoot): string =>
 /** The key of one resource of a stack. */
 export const inStack = (stack: string, address: string): string => `${stack}/${address}`;
 
-/**
- * What a plan would do: one effect for each resource of which it says anything, and first one of the stack as a whole, which names the saved plan
- * that is run. Without anything to do there is none of the stack.
- */
+/** One effect per resource in the plan. If any of them writes, adds a head effect for the whole stack that identifies the saved plan. */
 export function stackEffects(identity: Identity, plan: StackPlan): { readonly effects: readonly Effect[]; readonly seen: readonly Effect[] } {
   const all = plan.changes.map((change) => effectOf(identity, change));
   const writes = all.filter(isWrite);
@@ -27,16 +24,15 @@ export function stackEffects(identity: Identity, plan: StackPlan): { readonly ef
   return { effects: inOrder([...head, ...writes]), seen: inOrder(all.filter((effect) => !isWrite(effect))) };
 }
 
-/** The address of one resource of a stack, as its effect has it. */
+/** The effect address of one resource in a stack. */
 export const addressInStack = (identity: Identity, address: string): string => addressOf(identity, inStack(identity.key, address));
 
-/** The stack as a whole: its tool is run. */
+/** The effect that represents running the tool on the whole stack. */
 export const headOf = (identity: Identity): Effect => ({ address: addressOf(identity, identity.key), action: 'run', paths: [], waitsFor: [] });
 
-/** A stack whose variables wait for other lines: it cannot be planned yet, and is asked about when it can. */
+/** Head effect for a stack that waits for other lines. It needs a new approval once it can be planned. */
 export const waitingHead = (identity: Identity, waitsFor: readonly string[]): Effect => ({ ...headOf(identity), waitsFor: [...new Set(waitsFor)].sort() });
 
-/** The saved plan that approved effects name. */
 export const savedIn = (effects: readonly Effect[]): SavedPlan | undefined => effects.find(({ saved }) => saved !== undefined)?.saved;
 
 const savedOf = ({ saved, state }: StackPlan): Pick<Effect, 'saved'> =>
@@ -61,19 +57,19 @@ function effectOf(identity: Identity, change: StackChange): Effect {
 
 const movedFrom = 'move from ';
 
-/** The one word for what is done, and all of it where that does not say so. */
+/** The change's primary action, plus the full list (`does`) if that action alone is ambiguous. */
 function actionOf({ actions, previousAddress }: StackChange): { readonly action: Action; readonly does?: readonly string[] } {
   const done = actions.filter((action) => action !== 'none');
   const moved = previousAddress === undefined ? [] : [`${movedFrom}${previousAddress}`];
   const action = wordOf(done, moved.length > 0);
   const does = [...moved, ...done];
-  // Of a replacement the order says the rest, but where the old one is only forgotten, or the new one is taken over first.
+  // `order` fully describes a replacement unless it involves a forget or an import.
   const isPlain = does.length < 2 || (action === 'replace' && done.every((one) => one === 'create' || one === 'delete'));
   return moved.length === 0 && isPlain ? { action } : { action, does };
 }
 
 function wordOf(done: readonly StackAction[], moved: boolean): Action {
-  // What goes is never hidden behind what takes its place, be that made, taken over or only read.
+  // Report a replacement so that a create, import or read never hides the removal.
   const goes = done.includes('delete') || done.includes('forget');
   if (goes && done.some((one) => one === 'create' || one === 'import' || one === 'read')) return 'replace';
   const [first] = done;
@@ -81,7 +77,7 @@ function wordOf(done: readonly StackAction[], moved: boolean): Action {
   return first === 'none' ? 'no-op' : first;
 }
 
-/** As it is shown: the names of attributes, and values of those alone that policy lists. What is lost comes first. */
+/** Changes for display, destructive ones first. Includes values only for attributes that policy lists. */
 export function stackChanges(stack: string, { changes }: Pick<StackPlan, 'changes'>): ShownChange[] {
   return withinValueBudget(changes)
     .flatMap((change) => shownOf(stack, change) ?? [])
@@ -102,12 +98,12 @@ function shownOf(stack: string, change: StackChange): ShownChange | undefined {
 
 const labelOf = ({ address, previousAddress }: StackChange): string => (previousAddress === undefined ? address : `${address} (was ${previousAddress})`);
 
-/** A key of fingerprints that this stack alone has: its job is given no other. */
+/** Derives a fingerprint key for one stack, so that tool jobs never receive the installation's key. */
 export function stackFingerprintKey(key: FingerprintKey, hash: string): { readonly id: string; readonly key: string } {
   return { id: key.id, key: Buffer.from(fingerprint(key, `stack ${hash}`).mac, 'hex').toString('base64') };
 }
 
-/** Approved effects of a stack as its tool's job is told them. */
+/** Converts approved effects to the tool job's input format. */
 export function approvedChanges(stack: string, effects: readonly Effect[]): StackChange[] {
   return effects.flatMap((effect): StackChange[] => {
     const key = resourceOf(effect);

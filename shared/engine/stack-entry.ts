@@ -11,7 +11,7 @@ import type { Applying } from './applying.ts';
 import type { StackLine } from './op.ts';
 import { nestedSecrets, stackLabel } from './stack-job.ts';
 
-/** What the ledger keeps of a stack's variables: a destroy gives the tool the same. */
+/** The stack inputs stored in the ledger, so that a destroy can pass the same values. */
 const variables = z.object({
   variables: z.record(z.string(), scalar),
   secretVariables: z.array(z.string()),
@@ -21,10 +21,7 @@ const variables = z.object({
 
 const placeOf = (identity: Identity): string => `variables of stack ${identityHash(identity)}`;
 
-/**
- * The entry of a stack that is about to be applied. There is no intent: what an apply that was cut off has made lies in the tool's own state,
- * and whoever takes the stack down finds it there.
- */
+/** The entry for a stack about to be applied. No intent is needed, because the tool's state records what an interrupted apply created. */
 export function begunEntry({ world, op, line, run, tenure }: Applying, identity: Identity, stack: StackLine, before: Entry | undefined): Entry {
   const { tool, version, root, ...inputs } = stack;
   const known = before?.stack?.state;
@@ -59,7 +56,6 @@ export function begunEntry({ world, op, line, run, tenure }: Applying, identity:
   };
 }
 
-/** What a destroy needs. */
 const madeOf = ({ tool, version, root, commit, sealed }: StackEntry): StackMade => ({
   tool,
   ...(version === undefined ? {} : { version }),
@@ -68,35 +64,31 @@ const madeOf = ({ tool, version, root, commit, sealed }: StackEntry): StackMade 
   sealed,
 });
 
-/**
- * The entry after a job that wrote nothing: what is there was made by an earlier one, of another commit perhaps, and with other variables. A destroy
- * goes by those, and not by files that no apply has ever come to.
- */
+/** The entry after a job that wrote nothing. Reverts to the previous commit and variables, so that a destroy uses a configuration that was actually applied. */
 export function untouchedEntry(entry: Entry): Entry {
   const { begun: _begun, before, tool, version, root, commit, sealed, ...known } = entry.stack as StackEntry;
   return { ...entry, stack: { ...(before ?? madeOf({ tool, ...(version === undefined ? {} : { version }), root, commit, sealed })), ...known } };
 }
 
-/** What is known of a stack once a job of it is over. */
 export interface StackKnown {
   readonly state?: StateMark;
-  /** An apply has ended as it should: what is in the stack is known from now on. `found`: something was, that Lockkeeper has not made. `plan`: the saved plan it was. */
+  /** Set after a successful apply. `found`: the stack has resources that Lockkeeper did not create. `plan`: SHA-256 of the saved plan. */
   readonly applied?: { readonly found: boolean; readonly plan?: string };
-  /** What broke off began where there was no state: whatever is in the stack was made since. */
+  /** The interrupted apply started with no state, so Lockkeeper created everything in the stack. */
   readonly fresh?: boolean;
-  /** Of one that broke off: addresses of what it is known to have made. */
+  /** Addresses that an interrupted apply is known to have created. */
   readonly made?: readonly string[];
-  /** The run that wrote, or may have. */
+  /** The run that wrote, or may have written, to the stack. */
   readonly by?: string;
 }
 
-/** What applies have made that broke off, as an entry remembers it: without a secret that is part of an address, and no more than it has room for. */
+/** Merges the addresses created by interrupted applies, masking secrets and truncating to fit the entry. */
 const remembered = (world: Pick<World, 'redactor'>, before: readonly string[], more: readonly string[]): string[] =>
   firstTold([...new Set([...before, ...more.map((address) => world.redactor.mask(address))])]);
 
 /**
- * The entry once it is known what an apply has done. Until one has ended as it should, what broke off before it is remembered: whatever else is found
- * in the stack then was there first, and a stack with such things in it is never destroyed.
+ * The entry after an apply with a known outcome. Until one succeeds, the entry tracks what failed applies created. Anything else in the stack
+ * existed before, and such a stack is never destroyed.
  */
 export function settledEntry(world: Pick<World, 'clock' | 'redactor'>, entry: Entry, { state, applied, made: more = [], fresh, by }: StackKnown): Entry {
   const { begun: _begun, before: _before, made: before = [], ...stack } = entry.stack as StackEntry;
@@ -116,17 +108,17 @@ export function settledEntry(world: Pick<World, 'clock' | 'redactor'>, entry: En
   };
 }
 
-/** The entry of a stack of whose apply nobody knows what it did: what else is in the stack may have been there first, or not. */
+/** The entry after an apply with an unknown outcome, which may have created unrecorded resources. */
 export function unknownEntry(entry: Entry, by: string): Entry {
   const { before: _before, ...stack } = entry.stack as StackEntry;
   return { ...entry, updatedBy: by, stack };
 }
 
-/** All that may be taken down of a stack of which no apply has ended as it should: what is known to be made here. Undefined: all that is in it. */
+/** For a stack that was never applied successfully, the addresses known to be ours. Undefined means that the whole stack may be destroyed. */
 export const onlyOurs = ({ cleanAt, stack }: Entry): readonly string[] | undefined =>
   cleanAt === undefined && !stack?.fresh ? (stack?.made ?? []) : undefined;
 
-/** What a job that its own run did not hear has made is ours all the same: whatever else is found in the stack was there first. */
+/** Adds the resources created by a tool job that outlived its run, so that they do not count as pre-existing. */
 export function withLeft(world: Pick<World, 'redactor'>, entry: Entry, left: LedgerLine['left']): Entry {
   if (!left || !entry.stack) return entry;
   if (left.did !== 'applied' && left.did !== 'failed') return unknownEntry(entry, left.run);
@@ -134,7 +126,7 @@ export function withLeft(world: Pick<World, 'redactor'>, entry: Entry, left: Led
   return { ...entry, stack: { ...entry.stack, ...(left.state ? { state: left.state } : {}), ...(made.length > 0 ? { made } : {}) } };
 }
 
-/** Whether there was something in a stack before its first apply: what nothing of ours has made. */
+/** Whether the stack had resources before Lockkeeper first applied it. */
 export function wasThere(
   { redactor }: Pick<World, 'redactor'>,
   { createdBy, cleanAt, stack }: Entry,
@@ -146,7 +138,7 @@ export function wasThere(
   return resources.some((address) => !ours.has(redactor.mask(address)));
 }
 
-/** The stack that an entry stands for. @throws LockkeeperError SEAL_UNREADABLE: its variables were sealed under another key. */
+/** Rebuilds a stack's configuration from its entry. @throws LockkeeperError SEAL_UNREADABLE if its variables were encrypted with another key. */
 export function stackOfEntry({ keys, redactor }: Pick<World, 'keys' | 'redactor'>, entry: Entry): StackLine & Pick<StackEntry, 'commit'> {
   const { tool, version, root, commit, sealed } = entry.stack as StackEntry;
   const { data } = variables.safeParse(JSON.parse(open(keys.sealing, sealed, placeOf(entry))));

@@ -14,39 +14,37 @@ import { type Owner, ownedByOther } from './owned-by-other.ts';
 import type { RunSecrets } from './run-secrets.ts';
 import { stackFingerprintKey, stackKey } from './stack-effects.ts';
 
-/** A stack that a line, or an entry of the ledger, stands for, and what its tool is given. */
+/** A stack from a plan line or ledger entry, with the policy settings for its tool. */
 export interface StackInHand {
   readonly stack: StackLine;
   readonly identity: Identity;
   readonly given: StackSpec;
-  /** The commit whose files it is made of. */
+  /** The commit that provides the stack's source files. */
   readonly commit: string;
-  /** Texts that may not come out in anything, beside those of its secret variables. */
+  /** Strings to mask in addition to the secret variables. */
   readonly masks: readonly string[];
 }
 
-/** What a job of a stack is made in. */
 export type StackWork = Pick<Inspecting, 'world' | 'run'> & { readonly secrets: RunSecrets };
 
-/** What a tool is asked to do, beside what is the same of every job of the stack. */
+/** The options that vary between jobs of one stack. */
 export type Asked = Pick<ToolWork, 'do' | 'destroys' | 'lock' | 'drift' | 'refresh' | 'approved' | 'only' | 'outputs'>;
 
 /**
- * Whether a job looks at what is live: then a plan of it puts back what was found, be it by a tool that does so anyway or by one that is told to
- * (Pulumi: only where it finds something, R2.24). A scan and the run of a tick ask alike, so that the row is of what the tick will do.
+ * With drift checking on, the plan also reverts the drift it finds (Pulumi refreshes only if it finds any). Scans and dashboard requests use
+ * the same options, so the dashboard shows what a request will do.
  */
 export const lookOf = (looks: boolean): Pick<Asked, 'drift' | 'refresh'> => (looks ? { drift: true, refresh: true } : { drift: false });
 
-/** One job of a stack. `approved`: it does what people have seen, and nothing else. */
+/** A request for one tool job. `approved`: the job may make only approved changes. */
 export interface StackRequest extends ToolRequest {
-  /** The hash of its identity. */
+  /** The stack's identity hash. */
   readonly stack: string;
   readonly approved: boolean;
   /** The role's credentials set the time limit, so raising the policy's would not help. */
   readonly roleLimited: boolean;
 }
 
-/** What a stack is called, for people. */
 export const stackLabel = ({ tool, root }: StackLine): string => `${tool} ${stackKey(root)}`;
 
 export const stackIdentity = (adapter: string, account: Readonly<Record<string, string>>, { root }: StackLine): Identity => ({
@@ -55,25 +53,24 @@ export const stackIdentity = (adapter: string, account: Readonly<Record<string, 
   key: stackKey(root),
 });
 
-/** The refusal of a stack that another scope has. */
 export function stackOfOther(op: Parameters<typeof ownedByOther>[0], stack: StackLine, { key }: Identity, owner: Owner, own: Owner): Problem {
   const problem = ownedByOther(op, { key, kind: 'update', label: stackLabel(stack), fields: [] }, owner, own);
   return problem.hint === undefined ? { ...problem, hint: 'Give this line a `workspace` of its own, as `shop-${ctx.slug}`; or release it there.' } : problem;
 }
 
-/** Where jobs are run. @throws LockkeeperError where no tool can be run. */
+/** @throws LockkeeperError if this process cannot run infrastructure tools. */
 export function whereToolsRun({ tools, objects, ...world }: World): ToolJobWorld & Pick<World, 'roles'> {
   if (tools && objects) return { ...world, tools, objects };
   throw new LockkeeperError({ code: 'INTERNAL', message: 'This program has nothing that runs infrastructure tools.' });
 }
 
-/** @throws LockkeeperError for a line that was prepared by a version that knows no stacks. */
+/** @throws LockkeeperError if the line was prepared by a version without stack support. */
 export function givenTo({ id, stack }: LineSpec): StackSpec {
   if (stack) return stack;
   throw new LockkeeperError({ code: 'INTERNAL', message: `Nobody prepared what the tool of line ${id} is given.` });
 }
 
-/** Why the files are not there that the tool would work on: nothing is run without them. */
+/** Reports that a commit's source files are unavailable to the tool. */
 export function sourceProblem({ sources }: StackWork['run'], commit: string): Problem | undefined {
   const source = sources?.[commit];
   if (source && !('problem' in source)) return undefined;
@@ -81,7 +78,6 @@ export function sourceProblem({ sources }: StackWork['run'], commit: string): Pr
   return { code: 'SOURCE_UNUSABLE', message: `The files of commit ${commit.slice(0, 7)} cannot be had: ${why}.` };
 }
 
-/** Whatever keeps a stack's tool from being run at all. */
 export const unready = (job: StackWork, { given, commit }: Pick<StackInHand, 'given' | 'commit'>): Problem | undefined =>
   (job.world.simulated ? notSimulated : undefined) ?? missingSecret(job, given) ?? sourceProblem(job.run, commit);
 
@@ -90,7 +86,7 @@ const notSimulated = {
   message: 'Nothing of a stack is simulated: its tool would work on the real state, with invented secrets.',
 } as const;
 
-/** A variable of the tool's environment whose secret has no value: nothing is run without it. */
+/** Reports the first secret in the tool's environment that could not be resolved. */
 function missingSecret({ secrets: { references, failures } }: StackWork, { secrets }: StackSpec): Problem | undefined {
   const missing = Object.entries(secrets).find(([, address]) => references[address] === undefined);
   if (!missing) return undefined;
@@ -98,7 +94,7 @@ function missingSecret({ secrets: { references, failures } }: StackWork, { secre
   return { code: 'SECRET_UNRESOLVED', message: `stacks.secrets.${name}: ${failures[address] ?? `${address} has no value`}.` };
 }
 
-/** One job of a stack's tool: what it may do, for how long, and what it is told once it asks. */
+/** Builds a tool job request. `work` is evaluated when the job asks for its input. */
 export function stackRequest(job: StackWork, inHand: StackInHand, asked: Asked): StackRequest {
   const purpose = asked.do === 'plan' ? 'plan' : 'apply';
   return {
@@ -106,7 +102,7 @@ export function stackRequest(job: StackWork, inHand: StackInHand, asked: Asked):
     stack: identityHash(inHand.identity),
     ...timeLimitOf(inHand.given, purpose),
     work: () => workOf(job, inHand, asked, purpose),
-    // A plan of a run that stops is wanted by nobody; an apply that has begun ends early only where a person stops it.
+    // A plan ends whenever its run stops. A running apply ends early only if a user cancels it.
     ends: purpose === 'plan' ? job.run.stopping !== undefined : isCancelled(job.run),
     approved: asked.approved !== undefined,
   };
@@ -157,7 +153,7 @@ function secretVariables({ secrets }: StackWork, given: StackSpec): Record<strin
   );
 }
 
-/** Credentials of the role that policy names, made right before they are handed over, and known to the redactor. */
+/** Assumes the role named in the policy just before the job needs it, and registers the credentials for masking. */
 async function roleVariables({ world, run }: StackWork, { planRole, applyRole }: StackSpec, purpose: ToolPurpose): Promise<Record<string, string>> {
   const role = purpose === 'plan' ? planRole : applyRole;
   if (role === undefined) return {};

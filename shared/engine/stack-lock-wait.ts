@@ -15,7 +15,7 @@ type Waiting = Pick<RunLine, 'round' | 'phase' | 'spec' | 'lockWait'>;
 export async function noteLockWait(job: StackWork, line: Waiting, attempt: ToolRecord, { lock }: ToolFailure): Promise<void> {
   const { world, run } = job;
   const holder = world.redactor.mask(lockText(lock));
-  // A worker may have died between the record and the message.
+  // A worker may have crashed between saving the record and queuing the message.
   if (line.lockWait?.holder === holder) return line.lockWait.token === attempt.token ? queueStep(world, run) : undefined;
   await logEvent(world, run, 'stack locked', { detail: `${line.spec.id}: ${holder}` });
   await save(job, line, { holder, token: attempt.token, attemptMs: world.clock.now() - attempt.started });
@@ -35,7 +35,7 @@ async function save({ world, run }: StackWork, { round, phase, spec }: Waiting, 
   await queueStep(world, run);
 }
 
-/** Who has the tool's lock, as far as the tool says so. */
+/** Describes the holder of the state lock, as reported by the tool. */
 export function lockText(lock: ToolFailure['lock']): string {
   const { who, since, operation, id } = lock ?? {};
   const by = who === undefined ? 'somebody else' : who;

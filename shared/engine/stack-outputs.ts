@@ -9,7 +9,7 @@ import { declaredOutputs } from './declared-outputs.ts';
 import type { Op } from './op.ts';
 import { registerOutput } from './sealed-outputs.ts';
 
-/** A stack's outputs as they may be stored, and those that the line names and nobody gave. */
+/** A stack's outputs prepared for storage, and the names of those that cannot be passed on. */
 export interface GivenByStack {
   readonly result: Pick<LineResult, 'outputs' | 'structured'>;
   readonly secret: Record<string, Scalar> | undefined;
@@ -18,12 +18,12 @@ export interface GivenByStack {
   readonly tooLarge: readonly string[];
 }
 
-/** Of all outputs of a line together: they are kept in its item, and beside it. */
+/** Limit for all outputs of a line together, which must fit in its item. */
 const mostCharacters = 64 * 1024;
 
 /**
- * Outputs of the stack that the line names: public ones in clear, those that the tool marks, and those in which a registered value stands, as null,
- * with their values beside them where a line needs them. Marked ones are known to the redactor from now on.
+ * Prepares a line's declared outputs for storage. Outputs that are marked sensitive or contain a secret become null, and their values are
+ * returned separately if the line has dependents. Registers marked outputs for masking.
  */
 export function storeStackOutputs(world: World, op: Op, line: LineSpec, found: Readonly<Record<string, StackOutput>>): GivenByStack {
   const names = Object.keys(declaredOutputs(op, line.params));
@@ -52,7 +52,7 @@ export function storeStackOutputs(world: World, op: Op, line: LineSpec, found: R
   };
 }
 
-/** What the job checks in its plan, before it writes. */
+/** The outputs that the job must find in its plan before it applies. */
 export function wantedOutputs(op: Op, { params, links }: LineSpec): Pick<ToolWork, 'outputs'> {
   const named = Object.keys(declaredOutputs(op, params));
   return named.length === 0 ? {} : { outputs: { named, used: links?.usedOutputs ?? named } };

@@ -22,18 +22,16 @@ import { runForPlan } from './stack-run.ts';
 import { scannedStack, toldOf } from './stack-scanned.ts';
 import { isAppliedUpstream, pendingUpstream } from './stack-upstream.ts';
 
-/** Whether a job of the line may still be running: of a run that is stopped it is ended, and not left alone. */
+/** Whether the line's tool job may still be running. A stopping run must end such a job. */
 export const isAtWork = ({ tool }: Pick<RunLine, 'tool'>): boolean => isOpen(tool);
 
 const nothing = { changes: [], outputs: {} } as const;
 
-/** A stack's line as it is worked on. */
 export interface StackPlanning extends Inspecting {
   readonly line: RunLine;
   readonly secrets: RunSecrets;
 }
 
-/** The stack that a line stands for, as its parameters have it. */
 export function inHand(job: Pick<StackPlanning, 'world' | 'op' | 'call' | 'params' | 'run' | 'line'>, stackOp: StackOp): Promise<StackInHand> {
   const stack = stackOp.of(job.params);
   const identity = stackIdentity(job.op.adapter, job.call.identity, stack);
@@ -41,11 +39,9 @@ export function inHand(job: Pick<StackPlanning, 'world' | 'op' | 'call' | 'param
 }
 
 /**
- * A stack in a plan: its tool plans it, in a job that writes nothing, and the plan is kept where people are asked about it, or may be. One of a recheck
- * that holds is run by nobody: what was approved is what runs (R4.5). In a scan it takes no lock, and looks for drift right after its plan (R2.7, R2.8);
- * where that fails, what it told all the same is kept (R3.23).
- *
- * @param counts of a scan: whether what was seen counts, asked once it has been.
+ * Plans a stack in a read-only tool job, and saves the plan if the run requires approval. The plan from a passing recheck is never applied;
+ * the approved one is. A scan takes no state lock and also checks for drift, keeping partial findings if that check fails.
+ * @param isReadValid passed by scans only.
  */
 export async function planStack(job: StackPlanning, stackOp: StackOp, counts?: () => Promise<boolean>): Promise<JobAnswer> {
   const { world, run, line } = job;
@@ -56,7 +52,7 @@ export async function planStack(job: StackPlanning, stackOp: StackOp, counts?: (
   const waitingOn = upstream.at(-1);
   if (waitingOn !== undefined) return { result: { ...(await waitingStack(job, stackOp, upstream)), waitingOn } };
   const isScan = run.kind === 'drift';
-  // What nobody has merged keeps nobody from the stack.
+  // A preview of unmerged code must not lock others out of the stack.
   const lock = !isScan && run.options.afterMerge !== true;
   const request = stackRequest(job, hand, { do: 'plan', lock, ...wantedOutputs(job.op, line.spec), ...lookOf(isScan || run.options.ticked !== undefined) });
   const ran = await runForPlan(job, line, request);
@@ -67,7 +63,7 @@ export async function planStack(job: StackPlanning, stackOp: StackOp, counts?: (
   const { outcome } = ran;
   const told = await stackResult(world, at, hand, outcome);
   if (outcome.did === 'failed') {
-    // A preview that failed has nothing checked beside it; where it succeeded it is the check that failed (R2.9).
+    // In a scan, `blocked` means that the plan failed and `error` that the drift check after it failed.
     const status = outcome.cause === 'output-missing' || (isScan && outcome.planned === undefined) ? 'blocked' : 'error';
     const scanned = isScan ? { scanned: { looked: 'busy', resources: [], stack: toldOf(outcome.drift ?? []) } as const } : {};
     return { result: withRoom(job, { ...nothing, status, problem: failureProblem(outcome, ran, line), ...told, ...scanned }) };
@@ -124,7 +120,7 @@ async function plannedAnswer(job: StackPlanning, hand: StackInHand, plan: StackP
   return { result: fitting(job, result), secret: stored.secret };
 }
 
-/** Nobody is asked about what only its owner may apply. A stack of another scope that is as it is wanted is relied on. */
+/** Refuses changes to a stack with another owner before approval is requested. Reading such a stack unchanged is allowed. */
 async function othersStack({ world, run, scope, line, op, ledger }: StackPlanning, { identity, stack }: StackInHand): Promise<Problem | undefined> {
   if (run.kind === 'drift') return undefined;
   const own = { scope, line: line.spec.id };
@@ -137,7 +133,7 @@ async function keepPlan({ world }: StackPlanning, { saved }: StackPlan): Promise
   return keepObject(whereToolsRun(world), `${savedPlansPrefix}${saved.sha256}/`, world.ids.fresh(), Buffer.from(saved.bytes, 'base64'));
 }
 
-/** Named for what becomes of the stack itself, which stays, whatever of it goes: a first apply creates it. */
+/** The status describes the stack as a whole: `create` for a first apply, otherwise `update`, even if resources are deleted. */
 function statusOf({ changes }: Pick<StackPlan, 'changes'>, entry: Entry | undefined): PlannedStatus {
   const done = new Set(changes.flatMap(({ actions, previousAddress }) => [...actions, ...(previousAddress === undefined ? [] : ['move'])]));
   for (const idle of ['none', 'read']) done.delete(idle);
@@ -145,7 +141,7 @@ function statusOf({ changes }: Pick<StackPlan, 'changes'>, entry: Entry | undefi
   return done.size === 1 && done.has('create') && entry?.stack?.state === undefined ? 'create' : 'update';
 }
 
-/** Nothing of a stack can be planned while it waits for another line: people see that it waits, and are asked about it when it can. */
+/** Result for a stack that cannot be planned until other lines are applied. It needs a new approval then. */
 export async function waitingStack(
   job: Pick<StackPlanning, 'world' | 'op' | 'call' | 'params' | 'run' | 'line'>,
   stackOp: StackOp,
@@ -156,13 +152,13 @@ export async function waitingStack(
   return { ...nothing, status: 'pending', ...shown, names: stackNames(hand, true, false) };
 }
 
-/** Why a plan failed is told in any case; what was found beside it, where an item has room for it. */
+/** Drops partial scan findings if necessary, so that the failure itself always fits in the item. */
 function withRoom({ line: { spec } }: StackPlanning, result: LineResult): LineResult {
   const { scanned: _scanned, ...rest } = result;
   return Buffer.byteLength(JSON.stringify([spec, result])) <= largestLine ? result : { ...rest, ...(result.scanned ? { scanned: notSeen } : {}) };
 }
 
-/** What is asked about is kept in the line's item, and stays there when it is applied. */
+/** Blocks a result too large for the line's item, which keeps the approved effects throughout the apply. */
 function fitting({ line: { spec } }: StackPlanning, result: LineResult): LineResult {
   const size = Buffer.byteLength(JSON.stringify([spec.params, result.changes, result.effects, result.seen, result.scanned, result.drift]));
   if (size <= largestLine) return result;

@@ -29,7 +29,7 @@ const codes: Readonly<Record<ToolFailureCause, Code>> = {
   stopped: 'TOOL_FAILED',
 };
 
-/** Why a stack's line failed, with the kind and position of each error and the command to run next. It quotes no free text of the tool's. */
+/** Describes a stack failure with each error's kind and position, and the command to run next. Never quotes the tool's free text. */
 export function failureProblem(
   failure: ToolFailure & { readonly words?: string },
   runner: RunnerReport,
@@ -59,7 +59,7 @@ function limitAdvice({ cappedAtMs, roleLimited }: RunnerReport): string {
   return 'Raise `stacks.time_limit` in the policy, or split the stack.';
 }
 
-/** A job without an answer. */
+/** Describes a tool job that ended without a result. */
 export function lostProblem({ lost, ...runner }: { readonly lost: Lost } & RunnerReport): Problem {
   const details = { cause: lost };
   const summary = runner.summary === undefined ? '' : ` ${runner.summary}`;
@@ -70,7 +70,6 @@ export function lostProblem({ lost, ...runner }: { readonly lost: Lost } & Runne
 
 const unknown = 'Nobody knows what it had done by then: the next run reads that from the state.';
 
-/** Causes that are found before anything is written. */
 const before: ReadonlySet<ToolFailureCause> = new Set<ToolFailureCause>([
   'busy',
   'tool-missing',
@@ -86,16 +85,16 @@ const before: ReadonlySet<ToolFailureCause> = new Set<ToolFailureCause>([
   'not-approved',
 ]);
 
-/** Whether a job that failed has certainly written nothing. `plansFirst`: it was to plan, and to apply what it had planned. */
+/** Whether a failed job definitely wrote nothing. @param plansFirst the job was a combined plan and apply. */
 export function wroteNothing({ cause, done, planned }: ToolFailure, plansFirst: boolean): boolean {
   if ((done ?? []).length > 0) return false;
   return before.has(cause) || (plansFirst && inEither.has(cause) && done === undefined && planned === undefined);
 }
 
-/** Causes that a plan may fail for as well as an apply. Of a job that does both, an apply that has begun comes with its plan. */
+/** Causes that can occur in either phase. A combined job includes its plan in the failure once the apply has started. */
 const inEither: ReadonlySet<ToolFailureCause> = new Set<ToolFailureCause>(['not-understood', 'output-too-large', 'timed-out', 'stopped']);
 
-/** What a tool did before it broke off, as it reads it back from the state. */
+/** Lists what an interrupted apply did and did not complete, according to the state. */
 export function brokenOffNotes({ done, notDone }: Pick<ToolFailure, 'done' | 'notDone'>): Readonly<Record<string, string>> {
   return {
     ...(done && done.length > 0 ? { done: listed(done) } : {}),
@@ -103,7 +102,7 @@ export function brokenOffNotes({ done, notDone }: Pick<ToolFailure, 'done' | 'no
   };
 }
 
-/** As many addresses as a note names, and as much of each. */
+/** Maximum addresses per note, and characters per address. */
 const [mostAddresses, mostOfOne] = [50, 300];
 
 export function listed(addresses: readonly string[]): string {

@@ -1,4 +1,4 @@
-/** How what has become of a stack is written into its line of the ledger. */
+/** Records the outcome of a stack's tool job in the ledger. */
 import { dropClaim, readClaim } from '../ledger/claim.ts';
 import type { Entry, LedgerLine } from '../ledger/entry.ts';
 import { identityHash } from '../ledger/identity.ts';
@@ -11,7 +11,6 @@ import type { RunSecrets } from './run-secrets.ts';
 import { untouchedEntry } from './stack-entry.ts';
 import type { StackInHand } from './stack-job.ts';
 
-/** A stack's line under its run's lease. */
 export interface ApplyingStack extends Applying {
   readonly line: RunLine;
   readonly secrets: RunSecrets;
@@ -28,7 +27,7 @@ function replaced(ledger: LedgerLine, hand: StackInHand, entry: Entry | undefine
   return [...ledger.entries.filter((one) => identityHash(one) !== wanted), ...(entry ? [entry] : [])];
 }
 
-/** A job that wrote nothing leaves the stack as it was known before: one that was new here is not held any more, and the claim goes with it. */
+/** Reverts the entry after a job that wrote nothing. If the stack was new in this run, removes its entry and claim. */
 export async function recordNothing(job: ApplyingStack, record: ToolRecord | undefined): Promise<void> {
   const { world, scope, run, line, hand } = job;
   const isNew = (entry: Entry) => entry.run === run.id && entry.cleanAt === undefined && entry.updatedBy === undefined;
@@ -39,10 +38,8 @@ export async function recordNothing(job: ApplyingStack, record: ToolRecord | und
 }
 
 /**
- * What is known of the stack now, and that its job is over, in one write: whoever comes later finds both or neither. Like everything that a provider
- * has answered it is recorded even when the job's time is nearly up.
- *
- * @param next what the entry comes to; undefined: it goes.
+ * Updates the entry and closes the job record in one atomic write, even when the deadline is near.
+ * @param next returns the new entry, or undefined to remove it.
  */
 export async function recordEnd(
   { world, scope, tenure, run, ledger, hand }: ApplyingStack,

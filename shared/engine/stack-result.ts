@@ -1,4 +1,4 @@
-/** What a job of a stack came to, as its line stores and shows it. */
+/** Converts a tool job's outcome to line result fields. */
 
 import type { DriftFields } from '../drift/record.ts';
 import { identityHash } from '../ledger/identity.ts';
@@ -10,7 +10,7 @@ import type { SealedObject, ToolOutcome } from '../stacks/tool-work.ts';
 import { inStack } from './stack-effects.ts';
 import { type StackInHand, stackLabel, whereToolsRun } from './stack-job.ts';
 
-/** What stands in every result of a stack. */
+/** Stores the tool output and returns the fields common to all stack results. */
 export async function stackResult(
   world: World,
   at: { readonly run: string; readonly line: string },
@@ -25,16 +25,16 @@ export async function stackResult(
   return { stack: { key: identity.key, ...more, ...(warnings ? { warnings } : {}), ...(words ? { words } : {}), ...(diff ? { diff } : {}) } };
 }
 
-/** The tool's own words go where a person with access reads them, and nowhere else. */
+/** Tool output is stored masked and encrypted, for authorized users only. */
 const keepWords = (world: World, { run, line }: { readonly run: string; readonly line: string }, words: string): Promise<SealedObject> =>
   keepForPeople(whereToolsRun(world), `${wordsPrefix}${run}/${line}/`, world.ids.fresh(), Buffer.from(world.redactor.mask(words)));
 
-/** The stack itself, to be held against what other lines name. */
+/** Names the stack, to detect conflicts between lines. */
 export const stackNames = ({ identity, stack }: StackInHand, writes: boolean, owns: boolean): readonly NamedResource[] => [
   { identity: identityHash(identity), label: stackLabel(stack), ...(writes ? { writes: true } : {}), ...(owns ? { owns: true } : {}) },
 ];
 
-/** What of a stack is not as its state has it, beside what its plan would do. */
+/** Drift items for stack resources that differ from the tool's state. */
 export function stackDrift(
   line: { readonly id: string; readonly adapter: string; readonly op: string },
   stack: string,

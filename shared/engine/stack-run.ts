@@ -16,19 +16,19 @@ import { write } from '../table/write.ts';
 import { type StackRequest, type StackWork, whereToolsRun } from './stack-job.ts';
 import { endLockWait, endLockWaitIfRunning, noteLockWait } from './stack-lock-wait.ts';
 
-/** `later`: after so many seconds there may be more to see. Otherwise what became of the last job of this work. */
+/** Either the seconds until the next poll (`later`), or the outcome of the last job. */
 export type Ran = { readonly later: number } | (Ended & RunnerReport & { readonly record?: ToolRecord; readonly waited?: Retried });
 
-/** A place for the records of a work that may take several jobs. */
+/** Stores job records for a tool request that may need several attempts. */
 interface WorkPlace {
   readonly place: RecordPlace;
-  /** Jobs of it that came to nothing before. */
+  /** Earlier unsuccessful attempts. */
   readonly before: Retried | undefined;
-  /** Lets the next step begin another job. */
+  /** Closes the record so that the next step can start a new job. */
   again(record: ToolRecord, retried: Retried): Promise<unknown>;
 }
 
-/** One step of what the tool does under the lease: its record lies in the ledger line. */
+/** Starts or polls a tool job that needs the lease. Its record is in the ledger line. */
 export function runUnderLease(job: StackWork, at: UnderLease, request: StackRequest): Promise<Ran> {
   const { world, run } = job;
   const place = ledgerPlace({ ...world, objects: whereToolsRun(world).objects }, { ...at, stack: request.stack });
@@ -47,14 +47,14 @@ export function runUnderLease(job: StackWork, at: UnderLease, request: StackRequ
   });
 }
 
-/** Whether a job of this very work was begun under the lease: it is gone on with, whatever has been decided since. */
+/** Whether this round and phase already started a tool job. A started job is followed to its end even if the run has since stopped or gone stale. */
 export async function hasBegunTool(world: StackWork['world'], run: StackWork['run'], line: RunLine): Promise<boolean> {
   if (line.attempt < 2) return false;
   const external = (await readLedgerLine(world.table, runScope(run), line.spec.id))?.external;
   return external !== undefined && external.run === run.id && external.round === line.round && external.phase === line.phase;
 }
 
-/** The same of a plan, which needs no lease: its record lies in the run's line. */
+/** Starts or polls a plan job. It needs no lease, so its record is in the run line. */
 export function runForPlan(job: StackWork, line: RunLine, request: StackRequest): Promise<Ran> {
   return runWork(job, line, request, {
     place: planPlace(job.world, line),
@@ -70,7 +70,7 @@ export function runForPlan(job: StackWork, line: RunLine, request: StackRequest)
 
 async function runWork(job: StackWork, line: UnderLease['line'], request: StackRequest, { place, before, again }: WorkPlace): Promise<Ran> {
   const early = place.found || request.ends ? 0 : untilNextTry(job, before);
-  // Whoever else wakes the line meanwhile, as the end of a job does, begins nothing.
+  // Respect the retry delay even if another event, such as the end of a job, wakes the line early.
   if (early > 0) return { later: early };
   const tools = whereToolsRun(job.world);
   const { refusal, ...ran } = await advance(tools, place, request);
@@ -95,17 +95,15 @@ async function runWork(job: StackWork, line: UnderLease['line'], request: StackR
   return { later: betweenTries(job) };
 }
 
-/** Seconds between two jobs of one work. */
 const betweenTries = ({ world }: Pick<StackWork, 'world'>): number => Math.max(1, Math.min(30, Math.floor(world.timing.leaseTtl / 3000)));
 
 const untilNextTry = (job: StackWork, before: Retried | undefined): number =>
   before?.at === undefined ? 0 : Math.ceil((before.at - job.world.clock.now()) / 1000) + betweenTries(job);
 
-/** How long and often another job is tried. */
 const longestWait = 10 * 60_000;
 const mostStarts = 5;
 
-/** Somebody else has the tool's lock, for a while; the state moved between plan and apply of one job; or no process ever took the work. */
+/** Retries, within limits, if the state is locked, the state changed between the plan and apply of an unapproved job, or the job never started. */
 function comesAgain(ended: Ended, { since, times }: Retried, now: number, request: StackRequest): boolean {
   if ('lost' in ended) return ended.lost === 'not-begun' && times < mostStarts;
   if (lockedOut(ended)) return now - since <= Math.min(longestWait, request.timeLimitMs);

@@ -11,11 +11,9 @@ import { addressInStack, headOf, inStack, stackChanges, stackEffects } from './s
 import type { Side } from './value.ts';
 
 /**
- * What a look at a stack found, resource by resource: what somebody edited outside, and what its plan would do. A tool applies all of its plan or
- * nothing (R2.25): so every effect of it stands in what was found where anything of it is told, and none where all that is left to do is to put back
- * what policy ignores.
- *
- * @param plan made with a look for drift; of Pulumi, with what was found put back, which is what a repair runs (R2.24).
+ * Builds a stack's scan result: the drift and planned change of each resource. A tool applies its whole plan, so the result includes every
+ * effect if anything is reported, and none if the plan only reverts ignored drift.
+ * @param plan created with drift checking. For Pulumi it includes reverting the drift, as a repair would.
  */
 export function scannedStack(identity: Identity, plan: StackPlan, rules: readonly IgnoreRule[]): ScannedLine {
   const effects = new Map(stackEffects(identity, plan).effects.map((effect) => [effect.address, withoutSaved(effect)]));
@@ -41,7 +39,7 @@ export function scannedStack(identity: Identity, plan: StackPlan, rules: readonl
   return { looked: 'yes', resources, stack: { ...toldOf(plan.drift, plan.version), ...(head && isAnythingTold ? { head } : {}) } };
 }
 
-/** What is told of the tool's own records, beside the resources: of what is in sync the address alone. */
+/** Reduces the tool's drift records to the fields that reports use. */
 export function toldOf(records: readonly DriftFields[], version?: string): StackLook {
   const told = records.map(({ address, resourceType, status, unobserved, attributes, attributesUnobserved, ownership, fellBackFrom }) =>
     withoutUndefined({ address, resourceType, status, unobserved, attributes, attributesUnobserved, ownership, fellBackFrom }),
@@ -57,7 +55,7 @@ export function toldOf(records: readonly DriftFields[], version?: string): Stack
   };
 }
 
-/** Records of resources that are as they should be, or of which nobody looked: more of them say nothing more, and a line's item holds so much. */
+/** Caps the in-sync and unchecked records so that the result fits in the line's item. */
 const mostPlain = 500;
 const isPlain = (status: DriftFields['status']): boolean => status === 'in-sync' || status === 'recorded';
 
@@ -66,7 +64,7 @@ const withoutUndefined = <T extends object>(fields: { readonly [K in keyof T]: T
 
 const hasDrifted = ({ status }: DriftFields): boolean => status === 'drifted' || status === 'missing';
 
-/** One resource, as drift and as plan see it. */
+/** One resource's drift record and planned change. */
 interface Seen {
   readonly key: string;
   readonly address: string;
@@ -82,7 +80,7 @@ interface JudgedResource extends Seen {
   readonly told: boolean;
   readonly pending: boolean;
   readonly ignored: NonNullable<ScannedResource['ignored']>;
-  /** Of what drifted, what is left beside what policy ignores: what is live before what was recorded. */
+  /** Drifted attributes that policy does not ignore. `before` is the live value and `after` the recorded one. */
   readonly fields: ShownChange['fields'];
 }
 
@@ -91,7 +89,7 @@ function judge(seen: Seen, rules: readonly IgnoreRule[], isAnyDrifted: boolean):
   const drifted = record === undefined ? undefined : record.status === 'missing' ? 'missing' : 'changed';
   const fields = (record?.attributes ?? []).map(fieldOf);
   const writes = effect !== undefined && isWrite(effect);
-  // Outputs follow what they are made of: beside drift nobody can tell an intended one from one that comes back.
+  // When resources have drifted, an output change may only be a result of that drift, so it does not count as pending.
   const follows = change?.type === 'output' && isAnyDrifted;
   if (drifted === undefined) return { ...seen, drifted, told: false, pending: writes && !follows, ignored: [], fields };
   const { reasons, left, all } = ignoredPaths(rules, { key, label: address, fields }, drifted);
@@ -123,7 +121,7 @@ function changeOf({ key, address, shown, drifted, told, fields }: JudgedResource
   return { ...(shown ?? { key, label: address }), kind, fields };
 }
 
-/** A record's before is what was expected, and a change's what is live. */
+/** Swaps the sides: `before` is the expected value in a drift record, but the live value in a change. */
 function fieldOf({ path, before, after, sensitive }: Attribute): ShownChange['fields'][number] {
   return sensitive === true ? { path, before: { state: 'sensitive' }, after: { state: 'sensitive' } } : { path, before: sideOf(after), after: sideOf(before) };
 }
@@ -134,10 +132,7 @@ function sideOf(value: unknown): Side {
   return { state: 'literal', value: typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean' ? value : JSON.stringify(value) };
 }
 
-/**
- * Of exactly this edit: only what is live has a part in it. Where no attribute tells them apart, as of a secret of which the tool shows the same on
- * both sides, the whole resource as the plan found it does.
- */
+/** Identifies one instance of drift from live values only. Uses the whole resource's fingerprint if no attribute differs visibly, as with masked secrets. */
 function driftFingerprint({ effectAddress, drifted, record, change }: JudgedResource): string {
   const live = (record?.attributes ?? []).map(({ path, after, fingerprints }) => [path, fingerprints?.after ?? null, after ?? null]);
   const whole = live.length === 0 && drifted === 'changed' ? (change?.before?.mac ?? null) : null;

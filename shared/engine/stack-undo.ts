@@ -23,7 +23,6 @@ import { type Ran, runForPlan, runUnderLease } from './stack-run.ts';
 
 const nothing = { changes: [], outputs: {} } as const;
 
-/** A ledger line that holds stacks, as they are taken down. */
 export interface UndoingStack extends Holding {
   readonly line: RunLine;
   readonly secrets: RunSecrets;
@@ -31,18 +30,15 @@ export interface UndoingStack extends Holding {
 
 export const isStackEntry = ({ stack }: Entry): boolean => stack !== undefined;
 
-/** What a rollback says of the stacks that its run has applied: their tools know no way back, and a destroy would take away what was there before. */
+/** Notes for stacks that a rollback leaves applied. The tools cannot roll back, and a destroy would also delete resources from earlier runs. */
 export const keptStacks = ({ entries }: LedgerLine, only: (entry: Entry) => boolean): string[] =>
   entries.filter((entry) => isStackEntry(entry) && only(entry)).map(({ label }) => `${label} (a stack is not rolled back: what was applied of it stays)`);
 
 /**
- * Takes down what a line holds of stacks, one after the other, the newest first: its tool destroys it, in a job as of an apply. What was there
- * before Lockkeeper first applied it is only let go of, and so is a copy, whose claim is somebody else's (P4). Where no apply has ever ended as it
- * should, it goes only if a fresh plan of that touches nothing but what is known to be made here.
- *
- *     claim ─▶ record of the job ─▶ job ─▶ … ─▶ entry out, told, record over: one write ─▶ claim away
- *
- * @returns the ledger line once no stack is left that is to go; else what the line answers.
+ * Destroys a line's stacks in tool jobs, newest first. An adopted stack, or one whose claim belongs elsewhere, is only dropped from the ledger
+ * (P4). A stack that was never applied successfully is destroyed only if a fresh plan touches nothing but resources known to be ours.
+ * One write removes the entry, stores the outcome and closes the job record. The claim is released last.
+ * @returns the ledger line once all selected stacks are gone; otherwise the job's result.
  */
 export async function undoStacks(base: UndoingStack, only: (entry: Entry) => boolean): Promise<{ readonly ledger: LedgerLine } | JobAnswer> {
   let { ledger } = base;
@@ -81,13 +77,12 @@ async function undoStack(job: UndoingStack, entry: Entry): Promise<{ readonly le
   return { ledger };
 }
 
-/** A stack of the scope, and its line. */
 interface Heir {
   readonly line: LedgerLine;
   readonly entry: Entry;
 }
 
-/** A stack of the scope that was first applied later, over the same state: a root that was moved. What is in it is its own by now. */
+/** Finds a newer stack in the scope with the same state lineage, as after moving a root module. That stack now owns the resources. */
 async function heirOf({ world, scope }: Pick<UndoingStack, 'world' | 'scope'>, { stack, sequence }: Entry): Promise<Heir | undefined> {
   const lineage = stack?.state?.lineage;
   if (lineage === undefined) return undefined;
@@ -95,7 +90,7 @@ async function heirOf({ world, scope }: Pick<UndoingStack, 'world' | 'scope'>, {
   return all.find((other) => other.entry.stack?.state?.lineage === lineage && other.entry.sequence > sequence);
 }
 
-/** What was made here stays ours to take down, under the name that has it now: that is written before the old one is let go. */
+/** Marks the successor as created by Lockkeeper before the old entry is dropped, so that its resources can still be destroyed. */
 async function passOn(job: UndoingStack, entry: Entry, heir: Heir): Promise<UndoingStack> {
   const { world, scope, tenure, run, ledger, guard } = job;
   if (entry.createdBy !== 'lockkeeper' || heir.entry.createdBy === 'lockkeeper') return job;
@@ -109,25 +104,25 @@ const sameState = ({ entry }: Heir): string => `${entry.label} has the same stat
 const wasThereBefore = 'there was something in it before it was first applied here';
 const mayHaveBeen = 'it was never applied to its end here, and there is something in it of which nobody knows who made it';
 
-/** Nothing was deleted, since a fresh plan would have deleted more than what is known to be made here. */
+/** Whether the job refused to destroy because its plan included resources not known to be ours. */
 const holdsMore = ({ world }: UndoingStack, only: readonly string[], outcome: ToolOutcome): boolean =>
   outcome.did === 'failed' && outcome.cause === 'not-approved' && besideOwn(only, outcome.planned?.changes ?? [], world.redactor.mask).length > 0;
 
-/** What earlier attempts of this run have told. */
+/** The outcome stored by earlier attempts in this run. */
 function toldBy({ run, ledger: { told } }: UndoingStack): Told {
   if (told?.run !== run.id) return { destroyed: [], kept: [], changedOutside: [] };
   const { run: _run, ...lists } = told;
   return lists;
 }
 
-/** All that its tool is given comes from the entry and from policy: the plan may be gone. */
+/** Uses only the entry and the policy, because the plan file may be gone. */
 function handOf({ world, line }: Pick<UndoingStack, 'world' | 'line'>, entry: Entry): StackInHand {
   const { commit, ...stack } = stackOfEntry(world, entry);
   const { adapter, account, key } = entry;
   return { stack, identity: { adapter, account, key }, given: givenTo(line.spec), commit, masks: [] };
 }
 
-/** Exactly the plan that was approved, where people were asked; of a stack of which nothing was shown to go, nothing goes. */
+/** Applies the approved destroy plan, if there is one. If the approval has no changes for this stack, nothing is deleted. */
 function askedOf({ world, line }: UndoingStack, { identity }: StackInHand, only: readonly string[] | undefined): Asked {
   const { approved, stack } = line.spec;
   const destroy = { lock: true, drift: false, destroys: true } as const;
@@ -147,7 +142,6 @@ function isOf({ adapter, account, key }: Identity, { address }: Effect): boolean
   return of === adapter && JSON.stringify(at) === JSON.stringify(Object.entries(account).sort()) && (name === key || name.startsWith(`${key}/`));
 }
 
-/** What a removal that did not come to its end leaves. */
 async function notGone(job: UndoingStack, entry: Entry, hand: StackInHand, ran: Exclude<Ran, { later: number }>): Promise<JobAnswer> {
   const { world, run, line } = job;
   if ('lost' in ran) {
@@ -171,7 +165,7 @@ async function notGone(job: UndoingStack, entry: Entry, hand: StackInHand, ran: 
 }
 
 async function takeOut({ world, scope, tenure, run, ledger, guard }: UndoingStack, entry: Entry, told: Told, record?: ToolRecord): Promise<LedgerLine> {
-  // What the tool has destroyed is recorded in any case.
+  // A completed destroy is recorded even when the deadline is near.
   if (!record) guard.beforeWrite(world.timing.storeTimeout);
   const wanted = identityHash(entry);
   const entries = ledger.entries.filter((one) => identityHash(one) !== wanted);
@@ -189,14 +183,13 @@ async function endRecord({ world, scope, tenure, run, ledger }: UndoingStack, re
   await saveLedgerLine(world, scope, tenure, run.id, ledger, { ...ended, ...entries });
 }
 
-/** What taking down a line's stack would do: part of what the removal of the line would. */
+/** The stack's part of a line's removal plan. */
 export type PlannedRemoval = Pick<Removal, 'effects' | 'changes' | 'left'> & { readonly stack?: NonNullable<LineResult['stack']> };
 
 /**
- * What taking down the newest stack of a line would do, by its tool's own plan; the plan is kept where people are asked about it. A line that holds
- * several is asked about one by one.
- *
- * @returns undefined where there is none; else what the line answers while nobody knows yet, or never will.
+ * Plans the destruction of a line's newest stack, and saves the plan if the run requires approval. Several stacks in one line are approved one
+ * at a time.
+ * @returns undefined if there is no stack, or the job's result if planning is unfinished or failed.
  */
 export async function planStackRemoval(
   job: Omit<UndoingStack, 'tenure' | 'guard' | 'attempt'>,

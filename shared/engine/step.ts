@@ -13,24 +13,23 @@ import type { Inspecting } from './inspecting.ts';
 import type { ManualOp, ResourceChange, Step } from './op.ts';
 import { confirmCommand } from './ways-on.ts';
 
-/** What is known of a step now. */
 export interface JudgedStep {
   readonly step: Step;
   readonly change: ResourceChange;
   readonly identity: Identity;
   readonly entry: Entry | undefined;
-  /** The line that the plan no longer has and whose entry it is: this line is its new name. */
+  /** The removed line that holds the entry, if this line was renamed. */
   readonly from?: LedgerLine;
-  /** Of title and instructions, as they are rendered now. */
+  /** Fingerprint of the current title and instructions. */
   readonly shown: Fingerprint;
   readonly observable: boolean;
-  /** A person's word about this line, whatever it was about. */
+  /** The line's unused confirmation, which may be for different instructions. */
   readonly confirmation?: Ruling;
   readonly is: 'recorded' | 'confirmed' | 'verified' | 'todo';
   readonly drift?: DriftItem;
 }
 
-/** A step and the removal of one are two things to confirm, whatever their words. */
+/** Includes the action, so doing and undoing a step need separate confirmations even with identical text. */
 export const fingerprintOfStep = (world: Pick<World, 'keys'>, action: 'do' | 'undo', title: string, text: string): Fingerprint =>
   fingerprint(
     world.keys.fingerprint,
@@ -40,8 +39,8 @@ export const fingerprintOfStep = (world: Pick<World, 'keys'>, action: 'do' | 'un
   );
 
 /**
- * Judges a step against ledger, confirmation and what the provider shows (R1.55). A person's word stands: it is not overruled by a look
- * that disagrees. What was only seen is looked at again every time. Instructions that have changed are a step nobody has done yet.
+ * Decides whether a manual step is done. A user's confirmation is final, even if the provider disagrees. A step verified only at the provider
+ * is checked on every run. Changing the instructions resets the step.
  */
 export async function judgeStep(job: Inspecting, manual: ManualOp): Promise<JudgedStep> {
   const { world, op, call, params, scope, line } = job;
@@ -58,28 +57,27 @@ export async function judgeStep(job: Inspecting, manual: ManualOp): Promise<Judg
   if (isAbout(confirmation, shown)) return { ...known, is: 'confirmed' };
   const seen = await manual.seen?.(params, call);
   const todo = { ...known, observable: seen !== undefined };
-  // What was seen once and cannot be looked for any more stands.
+  // A verified step stays done if its check has been removed.
   if (seen || (seen === undefined && recorded)) return { ...todo, is: recorded ? 'recorded' : 'verified' };
   return { ...todo, is: 'todo', ...(recorded ? { drift: missing(job, change) } : {}) };
 }
 
-/** Whether these very instructions were done and not undone since: a removal that was given up after somebody had undone the step leaves that word. */
+/** Whether these exact instructions were completed and not undone. An abandoned removal can leave an undo confirmation behind. */
 function isRecorded(world: Pick<World, 'keys'>, entry: Entry | undefined, shown: Fingerprint, confirmation: Ruling | undefined): boolean {
   if (!entry?.fingerprint || compare(entry.fingerprint, shown) === 'different') return false;
   const { title = '', undo } = entry.manual ?? {};
   return undo === undefined || !isAbout(confirmation, fingerprintOfStep(world, 'undo', title, undo));
 }
 
-/** A person's word about a step that nothing has used up: another run's recorded it, or forgot the step with it. */
+/** Reads a line's confirmation, unless another run has consumed it. */
 export async function readConfirmation({ table }: Pick<World, 'table'>, scope: string, run: string, line: string): Promise<Ruling | undefined> {
   const word = await readRuling(table, scope, 'confirm', line);
   return word && isUnused(word, run) ? word : undefined;
 }
 
-/** Whether a word is about exactly this text: one about other instructions counts for nothing. */
 export const isAbout = (word: Ruling | undefined, shown: Fingerprint): boolean => word?.shown !== undefined && compare(word.shown, shown) === 'same';
 
-/** What a secret may not come near: instructions are shown to everybody who can read the pull request. */
+/** Instructions are visible to everyone who can read the pull request, so they must not contain secrets. */
 function refuseSecrets({ redactor }: Pick<World, 'redactor'>, { title, instructions, undo = '' }: Step): void {
   if (![title, instructions, undo].some((text) => redactor.contains(text))) return;
   throw new LockkeeperError({
@@ -89,8 +87,8 @@ function refuseSecrets({ redactor }: Pick<World, 'redactor'>, { title, instructi
 }
 
 /**
- * The entry of what was done once: in this line, or in one that the plan no longer has, whose new name this line is (P4). Nothing at a
- * provider stands behind it, so no claim is asked. One that a death left in both is taken out of the other now.
+ * Finds the entry of a manual step or one-time action in this line or, after a rename, in a removed line (P4). These entries have no claim. If
+ * a crash left the entry in both lines, `from` is returned so that the caller finishes the move.
  */
 export async function findDeed({ world, run, scope, ledger }: Inspecting, identity: Identity): Promise<{ entry: Entry | undefined; from?: LedgerLine }> {
   const wanted = identityHash(identity);
@@ -110,7 +108,7 @@ function missing({ op, line }: Inspecting, { key, label }: ResourceChange): Drif
   return { kind: 'missing', adapter: op.adapter, op: op.name, line: line.spec.id, resource: { key, label }, message };
 }
 
-/** What is stored and shown of a step that nobody has done. */
+/** Line result fields for a pending manual step. */
 export function todoOf(
   { run, line }: Pick<Inspecting, 'run' | 'line'>,
   { step, shown, observable, drift }: JudgedStep,
@@ -120,7 +118,7 @@ export function todoOf(
   return { manual, ...(drift ? { drift: [drift] } : {}) };
 }
 
-/** Why a line, or its removal, does not go on. */
+/** The problem reported while a line or its removal waits for a manual step. */
 export const pendingStep = (line: string, { title, action, confirm = `lockkeeper confirm ${line}` }: ManualTodo) => ({
   code: 'MANUAL_STEP_PENDING' as const,
   message:

@@ -5,19 +5,16 @@ import type { Inspecting, Judged } from './inspecting.ts';
 import { type Evidence, judge, type Verdict } from './judge.ts';
 import { isEdited } from './to-accept.ts';
 
-/**
- * Whether a run that a tick started does nothing with this line: none of what was ticked is of it, and it is looked at for what it gives to
- * lines of which something is.
- */
+/** Whether a dashboard request selected nothing in this line. Such a line is read only for its outputs. */
 export const isBeside = (run: Pick<Run, 'options'>, { spec }: Pick<RunLine, 'spec'>): boolean =>
   run.options.ticked !== undefined && spec.approved?.length === 0;
 
-/** What such a line says where it cannot even be looked at: nothing, which fails nobody. */
+/** The neutral result for an unselected line, used even if it cannot be read. */
 export const leftBeside: LineResult = { status: 'unchanged', changes: [], outputs: {} };
 
 /**
- * The verdicts of a run that a tick started. What was not ticked is left as it is, be it pending, edited or refused; what was ticked is put back
- * over an edit, which is what the tick said of exactly this edit. Whether it still is that edit the line's effects tell (P7).
+ * Adjusts verdicts for a dashboard request: unselected resources are left unchanged, and selected drift is overwritten. The later comparison
+ * of effects verifies that it is still the same drift (P7).
  */
 export function asTicked(job: Inspecting, judged: readonly Judged[], evidence: readonly Evidence[]): readonly Judged[] {
   const { run, line } = job;
@@ -33,7 +30,7 @@ function verdictAs(verdict: Verdict, isTicked: boolean, evidence: Evidence): Ver
   return { do: 'leave', ...('drift' in verdict && verdict.drift ? { drift: verdict.drift } : {}) };
 }
 
-/** Said of a line of which something is left, or its receipt would call it unchanged and no more. */
+/** Lists the changes that were not selected, so that the receipt does not just call the line unchanged. */
 export function leftNote({ run }: Pick<Inspecting, 'run'>, resources: readonly Judged[]): Readonly<Record<string, string>> {
   const left =
     run.options.ticked === undefined

@@ -9,10 +9,9 @@ import type { Evidence, Verdict } from './judge.ts';
 import type { LiveResource } from './op.ts';
 import { storable } from './secret-in-identity.ts';
 
-/** Whether a resource was edited outside, and is refused for it. */
 export const isEdited = (verdict: Verdict): boolean => verdict.do === 'refuse' && verdict.problem.code === 'DRIFT_CHANGED';
 
-/** An edited resource as a person's word about it is bound to it. */
+/** The identity and live fingerprint that an acceptance is bound to. */
 export const editedAs = ({ world, call }: Pick<Inspecting, 'world' | 'call'>, { op, change, live }: Evidence): Edited | undefined =>
   live && asBound(world, { adapter: op.adapter, account: call.identity, key: change.key }, live);
 
@@ -25,8 +24,8 @@ const foundIn = ({ world }: Inspecting, resources: readonly Judged[]): Found =>
   resources.flatMap(({ identity, live }) => (live ? [asBound(world, identity, live)] : []));
 
 /**
- * Keeps what a person's word about an edited line is, or will be, about. Of a refused line each edit, before it is shown; of one that is
- * accepted without anything having been shown, what its run found. An acceptance of nothing ends.
+ * Stores refused drift before it is shown, so that a later acceptance covers exactly that state. An acceptance given before anything was shown
+ * is bound to what its run finds, or ended if there is no drift.
  */
 export async function keepEdited(job: Inspecting, { resources, refusal, accepted }: Inspection): Promise<void> {
   const { world, scope, run, line } = job;
@@ -39,8 +38,8 @@ export async function keepEdited(job: Inspecting, { resources, refusal, accepted
 }
 
 /**
- * A person's word that leaves a line as somebody edited it, where nobody did, would be one about edits that nobody saw: its run says so, and
- * does nothing else with the line. A later round finds what became of an edit that was there.
+ * Refuses to accept a line without drift, since that would cover future changes that no one has seen. Applies only to the first round; by
+ * later rounds the drift may have been resolved.
  */
 export function nothingToAccept({ run, line }: Pick<Inspecting, 'run' | 'line'>): Problem | undefined {
   if (!isMadeToAccept(run, line.spec.id) || run.round > 1) return undefined;

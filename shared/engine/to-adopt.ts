@@ -7,11 +7,11 @@ import { fingerprint } from '../secrets/fingerprint.ts';
 import type { Inspecting, Inspection, Judged } from './inspecting.ts';
 import type { Verdict } from './judge.ts';
 
-/** Whether a resource is there, in no ledger, and written over by its line, or would be if a person let it. */
+/** Whether the line overwrites an unmanaged resource, or would do so if a user allowed it. */
 export const takesOver = (verdict: Verdict | undefined): boolean =>
   (verdict?.do === 'update' && verdict.adopts === true) || (verdict?.do === 'refuse' && verdict.problem.code === 'ADOPT_REQUIRED');
 
-/** Keeps what a refused line is about to show of what it would take over, before it is shown: a person's word is about that. */
+/** Stores the resources that need adoption before they are shown, so that a later override covers exactly that state. */
 export async function keepShown({ world, scope, run, line }: Inspecting, { refusal, resources }: Inspection): Promise<void> {
   if (refusal?.code !== 'ADOPT_REQUIRED') return;
   const found: Found = resources.flatMap(({ verdict, live, identity }) =>
@@ -22,8 +22,8 @@ export async function keepShown({ world, scope, run, line }: Inspecting, { refus
 }
 
 /**
- * A person's word about a line that has nothing to take over is no word about anything: its run says so instead of writing what nobody
- * spoke of. What this very run has taken over, before a death or in an earlier round, was there.
+ * Refuses an adopt command for a line with nothing to adopt, instead of applying unrelated changes. Resources that this run adopted in an
+ * earlier attempt or round still count.
  */
 export function nothingToAdopt({ run, line, ledger }: Inspecting, resources: readonly Judged[]): Problem | undefined {
   if (!isMadeFor(run, line.spec.id)) return undefined;

@@ -7,19 +7,16 @@ import { undoRequest } from './removal-effects.ts';
 import { fingerprintOfStep, isAbout, readConfirmation } from './step.ts';
 import { confirmCommand } from './ways-on.ts';
 
-/** What taking a deed back came to: something was undone, a person has to do it, or there was nothing to undo. */
+/** Empty if there was nothing to undo. */
 export interface TakenBack {
-  /** What was undone, for people. */
+  /** Display text for what was undone. */
   readonly undone?: string;
   readonly waitsFor?: NonNullable<LineResult['manual']>;
-  /** It is not among what people approved: nothing was sent. */
+  /** The undo request was not approved and was not sent. */
   readonly moved?: true;
 }
 
-/**
- * Takes a deed back before it is forgotten: a step with `undo` when a person has confirmed exactly that (R1.71), an action with `undo` by
- * sending it, at least once (R1.56). Neither is anything at a provider that could be looked up.
- */
+/** Undoes a manual step or one-time action that defines `undo`. A step waits for a user's confirmation; an action's undo request is sent at least once. */
 export async function takeBack(
   holding: Holding & { readonly ledger: LedgerLine },
   entry: Entry,
@@ -39,7 +36,7 @@ async function undoStep({ world, scope, run, ledger }: Holding, entry: Entry, ti
   return word && isAbout(word, todo.shown) ? { undone: `${entry.label}, as ${word.by.name} confirmed` } : { waitsFor: todo };
 }
 
-/** What a person has to undo before a step is forgotten, as it is shown to them. */
+/** The undo instructions to show before a manual step is removed. */
 export function undoTodo(world: Holding['world'], run: Holding['run'], line: string, title: string, instructions: string): NonNullable<LineResult['manual']> {
   const shown = fingerprintOfStep(world, 'undo', title, instructions);
   return { title, action: 'undo', instructions, observable: false, confirm: confirmCommand(line, run), shown };

@@ -29,7 +29,7 @@ import { toldBefore, type Undone, undoLine } from './undo-line.ts';
 
 const nothing = { changes: [], outputs: {} } as const;
 
-/** One line of a destroy or of a rollback. Both work from the ledger alone, and neither looks whether the run is stopping (P1). */
+/** Destroys or rolls back one line using only the ledger. Continues even if the run is stopping (P1). */
 export async function undoPhaseLine(world: World, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobAnswer> {
   const rollingBack = run.phase === 'rolling-back';
   // mutation-point: undo.start
@@ -48,7 +48,6 @@ export async function undoPhaseLine(world: World, run: Run, line: RunLine, secre
       result: { ...nothing, status: 'skipped', problem: { code: 'LOCK_LOST', message: `Run ${entry.lease?.holder ?? 'unknown'} has taken the lease.` } },
     };
   const found = await readLedgerLine(world.table, scope, line.spec.id);
-  // A line that stands on this one must be gone first; one that could not be removed, or waits for a person, keeps this one standing.
   if (!found) return { result: { ...nothing, status: rollingBack ? 'rolled_back' : 'destroyed' } };
 
   const guard = deadline(world.clock, line.until, entry.tenure.deadline);
@@ -69,7 +68,7 @@ export async function undoPhaseLine(world: World, run: Run, line: RunLine, secre
   const undone = await restoreThenRemove({ ...holding, ledger, restores, removes: taken, mayWrite }, only, blocked);
   if (undone.moved) return moved(world, run, line);
   if (undone.ledger.entries.length === 0) await useUpWord(world, run, line.spec.id, ledger);
-  // Nothing is left that could have been edited.
+  // The line has no resources left, so its drift acceptance ends.
   if (undone.ledger.entries.length === 0 && !rollingBack) await endAcceptance(world, scope, run.id, line.spec.id);
   const kept = [...undone.kept, ...spared];
   const notRestored = [...undone.notRestored, ...spared];
@@ -78,7 +77,7 @@ export async function undoPhaseLine(world: World, run: Run, line: RunLine, secre
   };
 }
 
-/** What a run both created and updated is removed, not restored. */
+/** A resource that the run both created and updated is removed, not restored. */
 async function selectEntries(world: World, run: Run): Promise<Pick<Restoring, 'removes' | 'restores'>> {
   const rollingBack = run.phase === 'rolling-back';
   const head = rollingBack ? await readHead(world.table, runScope(run)) : undefined;
@@ -88,7 +87,7 @@ async function selectEntries(world: World, run: Run): Promise<Pick<Restoring, 'r
 
 type Reverted = Undone & Restored;
 
-/** @param blocked why nothing of the line may be deleted. */
+/** @param blocked if set, the reason why the line's resources must not be deleted. */
 async function restoreThenRemove(job: Restoring, only: EntryFilter, blocked: Problem | undefined): Promise<Reverted> {
   const restored = await restoreLine(job);
   const holding = { ...job, ledger: restored.ledger };
@@ -102,13 +101,13 @@ const restoreNotes = ({ restored, notRestored }: Pick<Reverted, 'restored' | 'no
   ...(notRestored.length > 0 && { unrestored: notRestored.join(', ') }),
 });
 
-/** Which entries of its lines a removal takes. */
+/** Selects the entries that a destroy or prune removes. */
 export const goesIn = ({ kind, options }: Pick<Run, 'kind' | 'options'>): ((entry: Entry) => boolean) => (kind === 'prune' ? prunes({ options }) : () => true);
 
-/** A removal makes nothing that another line could have been given. */
+/** Removals produce no outputs. */
 const noOutputs: GivenOutputs = new Map();
 
-/** What would go is not what was approved any more: nothing of that is deleted, and the run is planned again (P7). */
+/** Stops a removal that no longer matches the approval, and marks the run for replanning (P7). */
 async function moved(world: World, run: Run, line: RunLine): Promise<JobAnswer> {
   await recordStale(world, run, line.spec.id, 'drift');
   const message = `What removing line ${line.spec.id} would delete is not what was approved any more.`;
@@ -116,8 +115,8 @@ async function moved(world: World, run: Run, line: RunLine): Promise<JobAnswer> 
 }
 
 /**
- * A step that is forgotten takes every word about it along: one that was left would count for the next scope of that name. An attempt
- * that died before this finds the line empty, and does it again.
+ * Consumes a removed step's confirmation, which would otherwise apply to a future scope with the same name. A retry after a crash finds the
+ * line empty and repeats this.
  */
 async function useUpWord(world: World, run: Run, line: string, { adapter, op }: LedgerLine): Promise<void> {
   if (!world.registry.find(adapter, op)?.manual) return;

@@ -14,29 +14,23 @@ interface Undoing extends Holding {
   readonly mayWrite: (effect: Effect) => boolean;
 }
 
-/** What became of one line that was undone or destroyed, by this attempt and by those of its run before. */
+/** The combined outcome of this run's attempts to undo or destroy a line. */
 export interface Undone extends Told {
   readonly ledger: LedgerLine;
-  /** A step that a person has to undo first. */
+  /** A manual step that a user must undo first. */
   readonly waitsFor?: Pick<LineResult, 'manual'>['manual'];
-  /** Something of it is not as people approved it: that was not touched, and nothing after it. */
+  /** An entry no longer matches the approval. It and all later entries were left untouched. */
   readonly moved?: true;
   readonly problem?: Problem;
 }
 
 /**
- * Destroys what one ledger line holds, newest first (R1.67). Adopted entries are never deleted: they get their first value back where it
- * is still ours to give, and are forgotten (R1.69). An entry
- * is re-read before its delete; one that was made again outside under another id is left (R0.20), and so is one
- * that was moved to where nobody was asked about it (I7). An entry without its claim
- * is a copy and is only forgotten (P4).
- *
- *     read claim ─▶ re-read ─▶ provider delete ─▶ entry out of the ledger, told ─▶ claim away, by the writeId read first (P4)
- *
- * What is to be told of an entry is written with the very write that takes it out: a death after that finds it there.
- *
- * @param only which entries; a rollback takes those its own run created.
- * @param mayWrite where people were asked: whether an effect, as it was found right now, is among what they approved.
+ * Deletes a ledger line's resources, newest first. Adopted resources get their original value back where possible and are never deleted. A
+ * resource recreated or moved outside Lockkeeper is left in place, and an entry without its claim is only dropped (P4).
+ * For each entry: read the claim, reread the resource, delete it, remove the entry, then release the claim using the `writeId` read first. The
+ * write that removes the entry also stores the outcome, so it survives a crash.
+ * @param only selects entries. A rollback selects those that its run created.
+ * @param mayWrite checks each effect against the approval, if there is one.
  */
 export async function undoLine(base: Holding, only: (entry: Entry) => boolean, mayWrite: (effect: Effect) => boolean = () => true): Promise<Undone> {
   const holding = { ...base, mayWrite };
@@ -51,7 +45,7 @@ export async function undoLine(base: Holding, only: (entry: Entry) => boolean, m
   }
 }
 
-/** What earlier attempts and rounds of this run told. */
+/** The outcome stored by earlier attempts and rounds of this run. */
 export function toldBefore({ run, ledger: { told } }: Holding): Told {
   if (told?.run !== run.id) return { destroyed: [], kept: [], changedOutside: [] };
   const { run: _run, ...lists } = told;
@@ -73,7 +67,7 @@ async function undoEntries(holding: Undoing, only: (entry: Entry) => boolean, st
   return undone;
 }
 
-/** The lock is that of the object recorded with the entry: the plan may name another by now, or be gone. */
+/** Locks the parent recorded in the entry, because the plan file may have changed or be gone. */
 export function underItsParent<T>({ world, attempt }: Holding, { adapter, account, parent }: Entry, work: () => Promise<T>): Promise<T> {
   if (parent === undefined || attempt === undefined) return work();
   return underParentLock(world, { adapter, account, key: parent }, attempt, work);
@@ -109,13 +103,13 @@ async function undoEntry(holding: Undoing, entry: Entry, undone: Undone): Promis
   return forget({ ...holding, ledger: marked }, entry, claim, { ...undone, destroyed: [...undone.destroyed, entry.label], changedOutside });
 }
 
-/** Once it is deleted nobody can see any more that it was edited: that is written down first. */
+/** Records the drift before the delete, because a retry could no longer detect it. */
 function markChanged(holding: Holding, entry: Entry): Promise<LedgerLine> {
   holding.guard.beforeWrite(holding.world.timing.storeTimeout);
   return replaceEntry(holding, entry, { ...entry, deletedThough: holding.run.id });
 }
 
-/** A deed has no claim and nothing to look up: it is taken back as it says itself, then forgotten. */
+/** Manual steps and one-time actions have no claim and no resource to look up. */
 async function undoDeed(holding: Undoing, entry: Entry, undone: Undone): Promise<Undone> {
   const back = await takeBack(holding, entry, holding.mayWrite);
   if (back.moved) return { ...undone, moved: true };
@@ -123,7 +117,7 @@ async function undoDeed(holding: Undoing, entry: Entry, undone: Undone): Promise
   return takeOut(holding, entry, { ...undone, destroyed: back.undone ? [...undone.destroyed, back.undone] : undone.destroyed });
 }
 
-/** Entry first, then the claim as it was read before: the other way round another scope could claim what our ledger still holds. */
+/** Removes the entry before the claim. In the other order, another scope could claim a resource that is still in our ledger. */
 async function forget(holding: Holding, entry: Entry, claim: Claim | undefined, undone: Undone): Promise<Undone> {
   // mutation-point: undo.remove-entry
   const gone = await takeOut(holding, entry, undone);

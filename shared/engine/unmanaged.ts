@@ -7,12 +7,12 @@ import { standing } from './evidence.ts';
 import type { Inspecting, Inspection } from './inspecting.ts';
 import type { Op } from './op.ts';
 
-/** So many unmanaged resources a line reports at most, and so many that may be somebody's it asks about to find them. */
+/** Per line: how many unmanaged resources to report, and how many candidates to check for an owner. */
 const most = { reported: 20, asked: 200 } as const;
 
 /**
- * What lies where the line could own something, that no line wants and no scope owns (R0.2, R0.13, R0.24). Never touched.
- * A list that cannot be read is no finding, and no failure of the line. A busy provider is waited for: findings are part of the approval digest.
+ * Lists resources near the line's own that it does not declare and no scope owns. They are only reported. A failed listing is ignored, but a
+ * busy provider is retried because findings are part of the approval digest.
  */
 export async function unmanaged(job: Inspecting, inspection: Pick<Inspection, 'resources'>): Promise<DriftItem[]> {
   const { op, params, call, line } = job;
@@ -41,12 +41,12 @@ export async function unmanaged(job: Inspecting, inspection: Pick<Inspection, 'r
   }
 }
 
-/** So much time has to be left of a job for a list: what it has written is in the ledger, and its answer is not to be late for a look around. */
+/** Listing is skipped with less time left, so that it cannot make a finished job miss its deadline. */
 const enoughMs = 30_000;
 
 /**
- * The same after a line was applied. Of the lines that would be told the same, the first of the plan asks; the report leaves out what another
- * line wants. No list, nor a store that does not say whose something is, fails or delays what was done already.
+ * Like {@link findUnmanaged}, but never fails or retries the finished line. Among lines with the same listing only the first fetches it, and
+ * the report omits resources that other lines declare.
  */
 export async function unmanagedBeside(job: Applying, inspection: Pick<Inspection, 'resources'>): Promise<DriftItem[]> {
   const { line, op, guard } = job;
@@ -64,11 +64,7 @@ export async function unmanagedBeside(job: Applying, inspection: Pick<Inspection
   }
 }
 
-/**
- * What a line's list depends on, as one string: of several lines that would ask the same, one does.
- *
- * @param spec as its run is prepared.
- */
+/** Key shared by lines whose `list` calls return the same result. */
 export function placeOf({ list, listParams }: Pick<Op, 'list' | 'listParams'>, { adapter, op, provider, params }: LineSpec): string | undefined {
   if (!list) return undefined;
   const asked = listParams === undefined ? params : Object.fromEntries(listParams.map((name) => [name, params[name] ?? null]));

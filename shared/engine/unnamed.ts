@@ -9,8 +9,8 @@ import { fieldHashes, hashOfValue, isValue, pendingIn, type Resolved, type Resol
 type Unnamed = Planning & Pick<Inspecting, 'params'>;
 
 /**
- * What a line would create whose resources cannot be named, and so not looked for, before another line's output is there: its changes
- * against nothing, with each such output's mark in the names. A resource that is there after all is another effect, and is asked about.
+ * Plans a line whose resource names depend on pending outputs. The resources cannot be looked up, so this assumes that none exist and uses
+ * placeholders in their names. If one does exist, its effect will differ and need a new approval.
  */
 export function unnamedChanges({ world, op, call, params }: Unnamed): ResourceChange[] {
   const names = leaves(params).flatMap(({ value }) => (value.kind === 'pending' ? [value] : []));
@@ -27,10 +27,10 @@ export function unnamedEffects(job: Unnamed, changes: readonly ResourceChange[])
   return inOrder(changes.map((change) => effectOf(job, change, actionOf(job.op), undefined, inName(change))));
 }
 
-/** What a line that has done nothing yet would do: a deed makes no resource. */
+/** The action of a line's first apply. */
 export const actionOf = ({ manual, action }: Pick<Op, 'manual' | 'action'>): Effect['action'] => (manual ? 'todo' : action ? 'run' : 'create');
 
-/** The parameters with marks for the outputs that names are made of. What is kept as it is would have to be looked at: it is no change. */
+/** Replaces pending outputs in key parameters with placeholders. Drops `keep` values, which need live state and are not changes. */
 function withMarks(params: ResolvedParams, keyParams: readonly string[]): ResolvedParams {
   return membersOf(params, (node, name) => marked(node, keyParams.includes(name)));
 }
@@ -44,7 +44,7 @@ function marked(node: Resolved, inName: boolean): Resolved | undefined {
 
 type Pending = Extract<Value, { readonly kind: 'pending' }>;
 
-/** A value as it stands in a name: each output that is not there yet by its mark. */
+/** Renders a pending value with a placeholder for each unknown output. */
 const nameOf = ({ ref, parts }: Pending): string =>
   parts ? parts.map((part) => (typeof part === 'string' ? part : part.kind === 'known' ? String(part.value) : markOf(part.ref))).join('') : markOf(ref);
 
@@ -53,7 +53,7 @@ function membersOf(params: ResolvedParams, change: (node: Resolved, name: string
   return Object.fromEntries(members.flatMap(([name, node]) => (node === undefined ? [] : [[name, node]])));
 }
 
-/** An attribute that is the name itself waits for what the name waits for. */
+/** Shows an attribute as pending again if its value is a name with placeholders. */
 function unmarked(field: FieldChange, names: readonly Pending[]): FieldChange {
   const name = names.find((one) => field.hashAfter === hashOfValue(nameOf(one)));
   if (name === undefined) return field;

@@ -3,11 +3,11 @@ import type { Scalar } from '../plan/types.ts';
 import type { Fingerprint } from '../secrets/fingerprint.ts';
 
 /**
- * One leaf of a line's parameters after resolution.
- * `known`: the value, `sensitive` when it came from a secret or a sensitive output, `ref` when it came from anywhere but the file.
- * `pending`: the output of another line that is not known yet. `unresolved`: a secret whose source failed. `keep`: what is live stays.
- * A text with outputs in it has `parts`, and itself as it is written for its `ref`; it is pending while one of them is. `once`: it is made of
- * outputs that were given once; kept, when their values are gone.
+ * One resolved parameter value.
+ * `known`: has a value. It is `sensitive` if it came from a secret or sensitive output, and has a `ref` unless it is a literal.
+ * `pending`: waits for another line's output. `unresolved`: a secret that could not be read. `keep`: leave the live value unchanged.
+ * An interpolated string has `parts`, uses its template as `ref`, and is pending while any part is. A value built from once-only outputs has
+ * `once`, and becomes `keep` when they are no longer available.
  */
 export type Value =
   | {
@@ -24,14 +24,14 @@ export type Value =
   | { readonly kind: 'unresolved'; readonly ref: string }
   | { readonly kind: 'keep'; readonly ref?: string; readonly once?: readonly OncePart[] };
 
-/** A piece of a value made of once-only outputs: what is no such output, or one by its fingerprint. Without one nobody knows what it was. */
+/** Part of a value built from once-only outputs: literal text, or an output with its fingerprint if that is known. */
 export type OncePart = string | { readonly ref: string; readonly once: Fingerprint | undefined };
 
-/** A piece of a text: what stands there, or the output that does. */
+/** Part of an interpolated string: literal text or an output. */
 export type TextPiece = string | Output;
 export type Output = Extract<Value, { readonly kind: 'known' | 'pending' }> & { readonly ref: string };
 
-/** The outputs that a leaf is made of: none, one, or those in a text. */
+/** The outputs that a value references. */
 export function outputsOf(value: Value): readonly Output[] {
   if (value.kind !== 'known' && value.kind !== 'pending') return [];
   if (value.parts) return value.parts.filter((part) => typeof part !== 'string');
@@ -46,20 +46,20 @@ export const pendingIn = (value: Value): readonly string[] =>
 export type Resolved = Value | readonly Resolved[] | { readonly [key: string]: Resolved };
 export type ResolvedParams = { readonly [name: string]: Resolved };
 
-/** What people see of one side of a change. */
+/** The old or new value of a change, for display. */
 export type Side =
   | { readonly state: 'literal'; readonly value: Scalar }
   | { readonly state: 'sensitive'; readonly ref?: string }
-  /** `on`: the outputs that a text waits for, whose reference is the text itself. */
+  /** For an interpolated string, `ref` is the template and `on` lists the pending outputs. */
   | { readonly state: 'pending'; readonly ref: string; readonly on?: readonly string[] }
   | { readonly state: 'secret'; readonly ref: string }
-  /** `ref`: what it was made of, where its value is gone. */
+  /** `ref` names the once-only source, if that value is no longer available. */
   | { readonly state: 'kept'; readonly ref?: string }
   | { readonly state: 'absent' }
-  /** Policy does not list it; or, with `unknown`, it is known only after the apply. */
+  /** Policy does not list the attribute or, with `unknown`, its value is known only after the apply. */
   | { readonly state: 'unshown'; readonly unknown?: true };
 
-/** How a value is shown: literals in clear, everything else by its reference. */
+/** Converts a value for display. Sensitive and pending values appear as their reference. */
 export function sideOf(value: Value): Side {
   switch (value.kind) {
     case 'known':
@@ -75,26 +75,22 @@ export function sideOf(value: Value): Side {
   }
 }
 
-/** What the engine knows of an attribute beside what people see: SHA-256, hex, of what it has and will have, stored only under a key. */
+/** Hex SHA-256 hashes of an attribute's old and new values. Only HMACs of them are stored. */
 export interface FieldHashes {
-  /** What it has, as the provider says: a function, so that no serialisation can take it along. Shown only where policy wants it ({@link reveal}). */
+  /** The live value, wrapped in a function so that it cannot be serialized by accident. Shown only if `drift.show` lists it. */
   readonly live?: () => Scalar;
-  /** Absent where there is none, or the provider does not show it. */
+  /** Absent if there is no live value or the provider hides it. */
   readonly hashBefore?: string;
-  /** Absent while it is pending, and where the plan does not say it. */
+  /** Absent if the value is pending or the plan does not set it. */
   readonly hashAfter?: string;
-  /** Of the outputs in a pending text that are known already, by `line.output`. */
+  /** Hashes of the already known outputs in a pending string, by `line.output`. */
   readonly hashesKnown?: Readonly<Record<string, string>>;
 }
 
-/** SHA-256, hex, of one value as text: every op hashes the value of an attribute so, and the engine that of an output. */
+/** Hex SHA-256 of a value's text. Ops hash attributes and the engine hashes outputs this way, so that they can be compared. */
 export const hashOfValue = (value: Scalar): string => createHash('sha256').update(String(value), 'utf8').digest('hex');
 
-/**
- * The hashes of an attribute, and what is live of it.
- *
- * @param before the value it has. @param after the value it is to have, as the plan gives it.
- */
+/** Hashes an attribute's values. @param before the live value. @param after the planned value. */
 export function fieldHashes(before: Scalar | undefined, after: Value | undefined): FieldHashes {
   return {
     ...(before === undefined ? {} : { live: () => before, hashBefore: hashOfValue(before) }),
@@ -108,5 +104,5 @@ function knownHashes(text: Value): Pick<FieldHashes, 'hashesKnown'> {
   return known.length === 0 ? {} : { hashesKnown: Object.fromEntries(known) };
 }
 
-/** A leaf, told apart from a map by its `kind`. Plan maps cannot collide: their leaves are values, never bare strings. */
+/** Distinguishes a value from a map by its string `kind`. A map with a `kind` key cannot match, because its members are never bare strings. */
 export const isValue = (node: Resolved): node is Value => !Array.isArray(node) && typeof (node as { kind?: unknown }).kind === 'string';

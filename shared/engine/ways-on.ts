@@ -2,7 +2,7 @@ import type { Run } from '../run/items.ts';
 
 type Where = Pick<Run, 'environment' | 'pullRequest' | 'branch' | 'plan'>;
 
-/** The commands by which a person decides about a line, as they are typed for the place a run works in. */
+/** Commands that resolve a blocked line, with the flags for its run's scope. */
 export interface WaysOn {
   readonly reconcile: string;
   readonly accept: string;
@@ -22,10 +22,10 @@ export function waysOn(line: string, run: Where): WaysOn {
   };
 }
 
-/** How a person says that a step is done, or undone, as it is typed for the place a run works in. */
+/** The command that confirms a manual step or its undo. */
 export const confirmCommand = (line: string, run: Where): string => `lockkeeper confirm ${typedWord(line)}${placeOf(run)}`;
 
-/** The flags that lead to where a run works, from whatever branch is checked out: nothing that is the usual one is said. */
+/** Flags that select a run's scope from any checked-out branch. Defaults are omitted. */
 export function placeOf({ environment, pullRequest, branch, plan }: Where): string {
   const flags = [
     ...(environment === 'preview' ? [] : ['--env', typedWord(environment)]),
@@ -35,19 +35,15 @@ export function placeOf({ environment, pullRequest, branch, plan }: Where): stri
   return flags.map((flag) => ` ${flag}`).join('');
 }
 
-/**
- * The three ways on from a resource that was edited outside.
- *
- * @param absorbs some of what is live can be written into the plan file by a command.
- */
+/** Lists the three ways to resolve drift. @param absorbs whether `lockkeeper absorb` can copy any of the live values. */
 export const waysFromDrift = ({ reconcile, absorb, accept, plan }: WaysOn, absorbs: boolean): string => {
   const makeIt = absorbs ? `\`${absorb}\`` : `edit the line to what is live, and look with \`${plan}\``;
   return `Put the plan back: \`${reconcile}\`. Make it the plan: ${makeIt}. Leave it for now: \`${accept}\`.`;
 };
 
-/** The ways on from a resource that nobody has claimed. */
+/** Lists the options for an existing resource that Lockkeeper does not manage. */
 export const waysFromUnknown = ({ adopt }: WaysOn): string =>
   `Let the line take it over: \`${adopt}\`. Keep it as it is: write \`{ keep: true }\` for its value. Or give the line a resource of its own.`;
 
-/** A word as a POSIX shell reads it back. */
+/** Quotes an argument for a POSIX shell if necessary. */
 export const typedWord = (text: string): string => (/^[\w./@:-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);

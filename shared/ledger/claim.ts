@@ -24,12 +24,10 @@ export async function readClaim(world: LeaseWorld, identity: Identity): Promise<
 }
 
 /**
- * Makes `scope` and `line` the owner of an identity before anything about it is written or sent (P4).
- * Already ours: still a write with a fresh writeId, so that whoever saw the old one cannot steal it any more.
- * Somebody else's: taken only when its owner has neither an entry for it nor a live lease. The live lease of our own scope is ours:
- * there the owner is a line that nobody works on.
- *
- * @param isIdle whether a line of our own scope is none of those that our run works on.
+ * Claims an identity before it is recorded or written (P4). Retaking our own claim renews its `writeId`, so that a competitor that read the
+ * old one cannot take it. Another owner's claim is taken only if that owner has no entry for it and is inactive: another scope without a live
+ * lease, or an idle line in our scope.
+ * @param isIdle whether a line in our scope is absent from our run.
  */
 export async function takeClaim(
   world: LeaseWorld,
@@ -51,15 +49,15 @@ export async function takeClaim(
   }
 }
 
-/** Of a line in our own scope no late worker can make an entry any more: our lease is sealed. */
+/** Within our own scope, the lease's fence stops late workers from adding an entry. */
 async function isLeft(world: LeaseWorld, claim: Claim, identity: Identity, scope: string, isIdle: (line: string) => Promise<boolean>): Promise<boolean> {
   if (claim.scope !== scope) return isAbandoned(world, claim, identity);
   return (await isIdle(claim.line)) && !(await hasEntry(world, claim, identity));
 }
 
 /**
- * Read in this order, strongly: claim, then lease, then ledger line. Entry first would miss one that the owner records
- * just before its lease runs out (P4).
+ * Order matters: read the claim, the lease, then the ledger line, all with strong consistency. Reading the ledger first could miss an entry
+ * recorded just before the lease expires (P4).
  */
 export async function isAbandoned(world: LeaseWorld, claim: Claim, identity: Identity): Promise<boolean> {
   // mutation-point: claim.check-lease
@@ -75,7 +73,7 @@ async function hasEntry(world: LeaseWorld, claim: Claim, identity: Identity): Pr
   return line?.entries.some((entry) => identityHash(entry) === wanted) === true;
 }
 
-/** Moves a claim to another line, of the same scope unless another is named, on condition of the claim that was seen. */
+/** Moves a claim to another line or scope, if it has not changed since it was read. */
 export async function moveClaim(world: LeaseWorld, identity: Identity, seen: Claim, line: string, scope: string = seen.scope): Promise<boolean> {
   const key = claimKey(identityHash(identity));
   const { adapter, account } = identity;
@@ -84,7 +82,7 @@ export async function moveClaim(world: LeaseWorld, identity: Identity, seen: Cla
   return result.won;
 }
 
-/** Removes a claim on condition of the writeId that was read before its entry was removed: by owner would take a successor's. */
+/** Deletes a claim if it still has the `writeId` read before its entry was removed. Matching on the owner could delete a later run's claim. */
 export async function dropClaim(world: LeaseWorld, identity: Identity, seen: Claim): Promise<void> {
   // mutation-point: claim.drop-condition
   await write(world, claimKey(identityHash(identity)), { delete: true }, all(equal('writeId', seen.writeId)));

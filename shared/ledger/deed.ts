@@ -4,7 +4,6 @@ import type { Entry, LedgerLine } from './entry.ts';
 import { type Identity, identityHash } from './identity.ts';
 import { saveLedgerLine } from './ledger-line.ts';
 
-/** Where and under what a deed is recorded. */
 export interface Recording {
   readonly writer: Writer;
   readonly scope: string;
@@ -13,11 +12,9 @@ export interface Recording {
 }
 
 /**
- * Records what was done once in its line's part of the ledger; a later doing of the same takes the place of the earlier one. No claim is
- * taken: it is this scope's alone. A line that took it over from one the plan no longer has takes it out there afterwards: a death in
- * between leaves it in both, and the new one says whose the other is, so that whoever finds it does the rest.
- *
- * @param from the line it is taken over from.
+ * Records a manual step or one-time action, replacing any earlier record of it. It belongs to one scope, so it needs no claim. After a rename,
+ * the entry is removed from the old line second; `takenFrom` lets a retry finish the move after a crash.
+ * @param from the line that held the entry before a rename.
  */
 export async function recordDeed(at: Recording, line: LedgerLine, deed: Entry, from?: LedgerLine): Promise<LedgerLine> {
   const saved = await saveLedgerLine(at.writer, at.scope, at.tenure, at.run, line, {

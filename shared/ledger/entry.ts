@@ -5,7 +5,7 @@ import type { LeftJob, ToolRecord } from '../stacks/tool-record.ts';
 import type { StackRoot, StateMark, Tool } from '../stacks/tool-work.ts';
 import type { PreviousValue, WrittenCopy } from './previous-value.ts';
 
-/** A request that takes back what an action did, as it is stored in clear: nothing of it may be sensitive. */
+/** An action's undo request. Stored unencrypted, so it must not contain secrets. */
 export interface StoredRequest {
   readonly method: string;
   readonly path: string;
@@ -16,137 +16,137 @@ export interface StoredRequest {
 }
 
 /**
- * One resource as the ledger remembers it: enough to find it, judge it and delete it without the plan (design 4).
- * No value is kept in clear: only fingerprints and ciphertext, under keys that are stored elsewhere.
+ * The ledger's record of one resource, with enough data to find, compare and delete it without the plan file. Values appear only as
+ * fingerprints or ciphertext, with keys stored elsewhere. Property names are part of the stored format.
  */
 export interface Entry {
   readonly adapter: string;
   readonly op: string;
   readonly opVersion: number;
-  /** Provider block as the plan had it, for calls. */
+  /** The provider block from the plan file, used to call the provider. */
   readonly provider: ProviderBlock;
   /** The block resolved to the provider's ids, for identity. */
   readonly account: Readonly<Record<string, string>>;
   readonly key: string;
-  /** Absent while it is an intent, and where a secret value stands in it: then it is found by its key. */
+  /** Absent for an intent, or if the id contains a secret. The resource is then looked up by key. */
   readonly id?: string;
   readonly label: string;
-  /** Of the state the plan controls, when a run last saw it clean. */
+  /** Fingerprint of the plan-controlled state when it was last in sync. */
   readonly fingerprint?: Fingerprint;
-  /** It was seen as a value that is kept, whatever it is: the fingerprint tells nothing of what it holds. */
+  /** Recorded with `keep`, so the fingerprint does not cover the value. */
   readonly kept?: true;
-  /** Its line keeps it now, and wrote it before: the fingerprint is still that of what was written, whatever it holds by now. */
+  /** The line wrote the value and later switched to `keep`. The fingerprint is still that of the written value. */
   readonly nowKept?: true;
-  /** `intent`: written before a create is sent. `adopted`: found as the plan wants it; never deleted by us. */
+  /** `intent`: recorded before a create is sent. `adopted`: existed before, and is never deleted by Lockkeeper. */
   readonly createdBy: 'lockkeeper' | 'adopted' | 'intent';
-  /** What a write that was begun will make of it: a live value equal to this is our own half-done work, not drift. */
+  /** Expected fingerprint after the write in progress. Live state that matches it is our own interrupted write, not drift. */
   readonly foretells?: Fingerprint;
-  /** When the write was begun, epoch ms. */
+  /** When the write in progress started, epoch ms. */
   readonly begunAt?: number;
-  /** The run that created it, or last began to. */
+  /** The run that created the resource, or last tried to. */
   readonly run: string;
-  /** Fence it was made under. */
+  /** The lease fence at creation. */
   readonly fence: number;
-  /** Orders creation, also over lines: sortable. */
+  /** Sortable id that gives the creation order across lines. */
   readonly sequence: string;
-  /** Of each secret it was last written with, by reference: a rotation shows, and a destroy knows what to mask. */
+  /** Fingerprints of the last written secrets, by reference. Used to detect rotation and to tell a destroy what to mask. */
   readonly secretFingerprints?: Readonly<Record<string, Fingerprint>>;
-  /** Of the state that was last written, where the provider does not show it: what is wanted is compared with it. */
+  /** Fingerprint of the last written state, for comparison with the plan when the provider hides the value. */
   readonly wrote?: Fingerprint;
-  /** The run that last wrote over it: a run that fails names what it does not undo (I2). */
+  /** The run that last updated the resource. Lets a failed run list the updates that it did not undo. */
   readonly updatedBy?: string;
-  /** What it held before that run's update. */
+  /** The value before that run's update. */
   readonly previous?: PreviousValue;
-  /** Of a write-only resource: becomes the previous value of its next update. */
+  /** The last value written to a write-only resource. Becomes `previous` on the next update. */
   readonly copy?: WrittenCopy;
-  /** When and by which run it was last seen as recorded (ISO 8601). */
+  /** When the resource was last known to match this entry, ISO 8601. */
   readonly cleanAt?: string;
-  /** What its op finds and removes it by, where key and id do not say it. */
+  /** Data that the op needs, besides key and id, to find and delete the resource. */
   readonly recall?: Recall;
-  /** The object it is a part of: whoever writes it takes that one's lock first. */
+  /** Key of the parent object that must be locked before writing the resource. */
   readonly parent?: string;
   readonly orphan?: true;
-  /** Fingerprints of the outputs that its create alone gave. */
+  /** Fingerprints of the once-only outputs returned when the resource was created. */
   readonly onceFingerprints?: Readonly<Record<string, Fingerprint>>;
-  /** Of such outputs of other lines that it was last written with, by reference. */
+  /** Fingerprints of other lines' once-only outputs used in the last write, by reference. */
   readonly onceInputs?: Readonly<Record<string, Fingerprint>>;
-  /** Of the values it was written with that held such an output: what is found to be one is masked, although nobody knows it any more. */
+  /** Fingerprints of written values that contained a once-only output, so that they can be masked when read back. */
   readonly onceValues?: readonly Fingerprint[];
-  /** It was deleted, or is to be, and made anew by that run: what it replaces is no drift, and a failure does not take the new one away. */
+  /** Set by a run that recreates the resource. The deletion is not drift, and a rollback keeps the replacement. */
   readonly replaces?: { readonly run: string; readonly id: string; readonly before?: Fingerprint };
-  /** It was written, and what is deployed may not have it yet: the op's word for what has to be deployed (P8). Goes with that redeploy. */
+  /** The redeploy group that may not have picked up the last write yet (P8). Cleared by the redeploy. */
   readonly redeployDue?: string;
   /** The provider's time of that write, epoch ms: only a newer build has the value. */
   readonly redeployAfter?: number;
-  /** Of an adopted resource that was written over: what was found there, to be put back by a destroy. The first capture stays. */
+  /** An adopted resource's value before the first overwrite. A destroy restores it. */
   readonly original?: Original;
-  /** The removal that found it edited outside and began to delete it: a death right after the delete must not lose that (R0.17). */
+  /** The run that started deleting the resource despite drift. Stored so that the drift is still reported after a crash. */
   readonly deletedThough?: string;
-  /** Who let the line take it over, where a person had to. */
+  /** The user who allowed the adoption, if an override was needed. */
   readonly lift?: { readonly by: string; readonly at: string };
-  /** The line it is being taken over from (P4): until that has let go of it, whoever finds it here goes on with the hand-over. */
+  /** The line that this entry is being moved from (P4). While that line still has the entry, the next job finishes the move. */
   readonly takenFrom?: string;
-  /** It is a step that a person did: nothing at any provider, and nothing a claim stands for. `undo` is masked. */
+  /** Set for a manual step, which has no provider resource and no claim. `undo` is masked. */
   readonly manual?: {
     readonly title: string;
     readonly undo?: string;
-    /** By a person's word, or by the provider's. */
+    /** Confirmed by a user, or verified at the provider. */
     readonly how: 'confirmed' | 'verified';
-    /** Login of whoever said so. */
+    /** Login of the user who confirmed. */
     readonly by?: string;
     readonly at: string;
   };
-  /** It is a stack of an infrastructure tool, with all that takes it down when the plan is gone. */
+  /** Set for a stack. Holds everything needed to destroy it without the plan file. */
   readonly stack?: StackEntry;
-  /** It is a request that was sent once: `fingerprint` is that of its trigger. No claim stands for it either. */
+  /** Set for a one-time action, which has no claim. `fingerprint` is then that of its trigger. */
   readonly action?: { readonly at: string; readonly run: string; readonly undo?: StoredRequest };
 }
 
-/** What a stack was made of, and what a destroy gives its tool. */
+/** The inputs that a stack was applied with. A destroy uses the same ones. */
 export interface StackMade {
   readonly tool: Tool;
   readonly version?: string;
   readonly root: StackRoot;
-  /** Whose files it was last applied from, or is about to be. */
+  /** The commit of the last or current apply. */
   readonly commit: string;
-  /** Its variables, sealed under the long-lived key with the identity as associated data. */
+  /** The variables, encrypted with the long-lived key and the identity as associated data. */
   readonly sealed: string;
 }
 
-/** A stack as the ledger remembers it. What is in it the tool's own state knows. */
+/** The ledger's record of a stack. Individual resources are tracked in the tool's state. */
 export interface StackEntry extends StackMade {
-  /** Of the state after the last apply that told it. */
+  /** The state's lineage and serial, as last reported by an apply. */
   readonly state?: StateMark;
-  /** SHA-256 of the saved plan that was last applied: a run that goes on after a wait applies none twice. */
+  /** SHA-256 of the last applied saved plan, so that a resumed run does not apply it twice. */
   readonly applied?: string;
-  /** An apply has begun, and nobody has recorded its end. */
+  /** An apply has started and its outcome is not recorded yet. */
   readonly begun?: true;
-  /** Of what it was made until then: again, should that apply turn out to have written nothing. */
+  /** The inputs before that apply. Restored if it turns out to have written nothing. */
   readonly before?: StackMade;
-  /** An apply of it began where there was no state: whatever is in it was made since. */
+  /** An apply started with no state, so Lockkeeper created everything in the stack. */
   readonly fresh?: true;
-  /** Addresses of what applies have made, or half made, that broke off before the first that did not. */
+  /** Addresses fully or partly created by failed applies before the first successful one. */
   readonly made?: readonly string[];
 }
 
-/** The state that somebody else had given a resource before Lockkeeper first wrote over it. */
+/** A resource's state before Lockkeeper first overwrote it. */
 export interface Original {
-  /** The provider's id it was found under: of a resource made again outside it is another one's. */
+  /** The provider's id at that time. A resource recreated outside Lockkeeper has a different one. */
   readonly id: string;
   /** Fingerprint of that state. */
   readonly of: Fingerprint;
-  /** Sealed under the long-lived key, with the identity as associated data. Absent: the provider does not show it. */
+  /** The value, encrypted with the long-lived key and the identity as associated data. Absent if the provider hides it. */
   readonly sealed?: string;
 }
 
-/** What a removal or rollback has to tell of entries that are out of the ledger. Every list holds labels for people. */
+/** What a removal or rollback did, as lists of display labels. */
 export interface Told {
   readonly destroyed: readonly string[];
-  /** Adopted, made again outside, or moved to another place outside: forgotten and left, with what else is to be said of it. */
+  /** Dropped from the ledger but left in place, with the reason: adopted, or recreated or moved outside Lockkeeper. */
   readonly kept: readonly string[];
-  /** Deleted although it was edited outside (R0.15, R0.18). */
+  /** Deleted despite changes made outside Lockkeeper. */
   readonly changedOutside: readonly string[];
-  /** Given their previous value back. These stay in the ledger. */
+  /** Restored to their previous values. These stay in the ledger. */
   readonly restored?: readonly string[];
 }
 
@@ -155,37 +155,37 @@ export interface LedgerLine {
   readonly line: string;
   readonly adapter: string;
   readonly op: string;
-  /** Lines it depended on when it was last prepared: destroy and rollback go the other way round. */
+  /** The line's dependencies when it was last prepared. Destroy and rollback follow them in reverse. */
   readonly needs: readonly string[];
   readonly entries: readonly Entry[];
-  /** The environment its op says it writes. */
+  /** The environment that the line writes to. */
   readonly writes?: string;
-  /** What it said before, of which the line may hold something still: kept until it holds nothing. Absent: the same all along. */
+  /** Other environments that the line wrote to earlier and may still have resources in. Kept until the line is empty. */
   readonly wrote?: readonly string[];
-  /** Whether policy protected what it writes and wrote when it was last prepared: what a destroy goes by while the policy cannot be read. */
+  /** Whether policy protected any of those environments when the line was last prepared. A destroy falls back on this if the policy is unreadable. */
   readonly protected?: boolean;
-  /** What that run took out so far, written together with it: whoever goes on after a death tells all of it. The next run's write drops it. */
+  /** The outcome so far of a run's removal, saved with each entry change so that it survives a crash. The next run's write clears it. */
   readonly told?: Told & { readonly run: string };
-  /** The tool job that works on the line's stack, written down before it is started; whoever has the lease next meets it while sealing (P9). */
+  /** The tool job for the line's stack, recorded before it starts so that the next lease holder finds it while fencing (P9). */
   readonly external?: ToolRecord;
-  /** What became of one that its run did not hear: told, and taken away, by the next job of the line. */
+  /** The outcome of a tool job that outlived its run. The line's next job reports and clears it. */
   readonly left?: LeftJob;
-  /** The writeId it was made with: a line that was cleared away and made again is another one. */
+  /** The `writeId` at creation, which distinguishes a line from a deleted predecessor with the same id. */
   readonly born?: string;
-  /** The writeId of the last content write; sealing leaves it. */
+  /** The `writeId` of the last content write. Fencing does not change it. */
   readonly version: string;
   readonly fence: number;
   /** Run of the last content write. */
   readonly lastRun: string;
 }
 
-/** Every environment that ledger lines name, once each and sorted: what they write now, and what they wrote before. */
+/** All environments that the lines write or have written to, sorted and unique. */
 export const everWritten = (...lines: readonly Pick<LedgerLine, 'writes' | 'wrote'>[]): string[] =>
   [...new Set(lines.flatMap(({ writes, wrote = [] }) => (writes === undefined ? wrote : [writes, ...wrote])))].sort();
 
-/** Something that was done rather than made: it takes no claim, and nothing of it can be looked up at a provider or rolled back (R1.55, R1.56). */
+/** Whether the entry is a manual step or one-time action. These have no claim and cannot be looked up or rolled back. */
 export const isDeed = (entry: Entry): boolean => entry.manual !== undefined || entry.action !== undefined;
 
 export const isIntent = (entry: Entry): boolean => entry.createdBy === 'intent';
-/** Ours, and no line wants it any more. */
+/** Whether the resource is still managed but no line declares it. */
 export const isOrphan = (entry: Entry): boolean => entry.orphan === true;

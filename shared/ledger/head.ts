@@ -6,28 +6,28 @@ import { headKey, type ScopeAddress, scopeKey, scopeText } from '../table/keys.t
 import { type Writer, write } from '../table/write.ts';
 import { LedgerMoved } from './ledger-line.ts';
 
-/** How many applied commits a head remembers. */
+/** Number of applied commits kept in a head. */
 const longestHistory = 50;
 
-/** What a scope remembers beside its ledger: fenced and versioned like a ledger line (P5). */
+/** A scope's metadata. Fenced and versioned like a ledger line (P5). */
 export interface Head {
   /** Applied commits, oldest first. */
   readonly history: readonly { readonly sha: string; readonly at: string }[];
-  /** Written before a destroy's first delete; lifted only by an apply of what is present. */
+  /** Written before a destroy's first delete. Cleared only by an apply of a pull request or branch that currently exists. */
   readonly tombstone?: { readonly run: string; readonly at: string };
-  /** The run that settled last, and its fence. */
+  /** The last finalized run and its fence. */
   readonly settled?: Settled;
-  /** The last settle of any other run before it: a run of several rounds must not undo what that one reported. */
+  /** The last finalized run other than `settled`. A run with several rounds must not roll back what that run reported. */
   readonly settledBefore?: Settled;
-  /** The scope that takes over what this one manages, and the round of a run that last did (P4). `told`: the chain of receipts says so, too. */
+  /** The scope taking over this one's resources, and the run round that last moved some (P4). `told`: a receipt records the transfer. */
   readonly supersededBy?: { readonly scope: string; readonly run: string; readonly round: number; readonly at: string; readonly told?: true };
-  /** A hint: the chain itself lies in the bucket. */
+  /** Key of the latest receipt. Only a hint; the chain in the bucket is authoritative. */
   readonly receipt?: string;
   readonly version: string;
   readonly fence: number;
-  /** Outside events that nobody has looked at. A set: changed without lease, fence or version. */
+  /** Unprocessed external events. A string set, updated without lease, fence or version. */
   readonly notes: readonly string[];
-  /** Runs that wait for an event. A set, likewise. */
+  /** Runs waiting for an event. Updated like `notes`. */
   readonly openRuns: readonly string[];
 }
 
@@ -36,7 +36,7 @@ export interface Settled {
   readonly fence: number;
 }
 
-/** What a head remembers once `run` has settled under `fence`. */
+/** The head fields to store when `run` is finalized under `fence`. */
 export function settledBy(head: Head, run: string, fence: number): Pick<Head, 'settled' | 'settledBefore'> {
   const before = head.settled && head.settled.run !== run ? head.settled : head.settledBefore;
   return { settled: { run, fence }, ...(before ? { settledBefore: before } : {}) };
@@ -48,7 +48,7 @@ export async function readHead(table: Table, scope: string): Promise<Head | unde
   return item && headOf(item);
 }
 
-/** Makes sure the scope has a head, under the lease. It lies in the repository's list of scopes. */
+/** Creates the scope's head if it is missing, which also adds the scope to the repository's index. Requires the lease. */
 export async function ensureHead(writer: Writer, at: ScopeAddress, tenure: Tenure): Promise<Head> {
   const scope = scopeKey(at);
   const found = await readHead(writer.table, scope);
@@ -58,9 +58,7 @@ export async function ensureHead(writer: Writer, at: ScopeAddress, tenure: Tenur
   return (await readHead(writer.table, scope)) as Head;
 }
 
-/**
- * @throws LedgerMoved when the head was written since it was read, or under a newer fence.
- */
+/** @throws LedgerConflict if the head was written since it was read, or has a newer fence. */
 export async function saveHead(
   writer: Writer,
   scope: string,
@@ -77,12 +75,12 @@ export async function saveHead(
   return { ...before, ...next, fence: tenure.fence, version: result.writeId };
 }
 
-/** Notes an outside event before anyone looks for a run that waits for it. Nothing happens where there is no head. */
+/** Records an external event. Call this before looking for waiting runs. Returns false if the scope has no head. */
 export async function noteEvent(writer: Writer, scope: string, note: string): Promise<boolean> {
   return (await write(writer, headKey(scope), { add: { notes: [note] } }, present)).won;
 }
 
-/** Takes out exactly the notes that were read. */
+/** Removes only the given notes, so that newer ones survive. */
 export async function dropNotes(writer: Writer, scope: string, notes: readonly string[]): Promise<void> {
   if (notes.length > 0) await write(writer, headKey(scope), { drop: { notes } }, present);
 }
@@ -95,7 +93,7 @@ export async function dropOpenRuns(writer: Writer, scope: string, runs: readonly
   if (runs.length > 0) await write(writer, headKey(scope), { drop: { openRuns: runs } }, present);
 }
 
-/** The history with one more commit, its oldest forgotten past the limit. */
+/** Appends a commit, dropping the oldest beyond the limit. */
 export function withCommit(history: Head['history'], sha: string, at: string): Head['history'] {
   if (history.at(-1)?.sha === sha) return history;
   return [...history, { sha, at }].slice(-longestHistory);

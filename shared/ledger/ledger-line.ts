@@ -6,10 +6,10 @@ import { ledgerKey, ledgerPrefix, scopePartition, scopeText } from '../table/key
 import { type Writer, write } from '../table/write.ts';
 import type { LedgerLine } from './entry.ts';
 
-/** What a ledger item may take, leaving room below DynamoDB's 400 KB. */
+/** Size limit for a ledger item, with headroom below DynamoDB's 400 KB. */
 export const largestLine = 350 * 1024;
 
-/** Somebody wrote the ledger line since it was read, or our fence is no longer the newest: read everything again. */
+/** The item changed since it was read, or has a newer fence. The caller must read again and retry. */
 export class LedgerMoved extends Error {
   override readonly name = 'LedgerMoved';
 }
@@ -25,7 +25,7 @@ export async function readLedger(table: Table, scope: string): Promise<LedgerLin
   return (await table.query(scopePartition(scope), ledgerPrefix)).map(ledgerLineOf);
 }
 
-/** Creates the line's empty item under the lease, so that sealing reaches whatever a late worker could write (P4). */
+/** Creates an empty item up front, so that the next lease holder can fence everything that a late worker might write (P4). */
 export async function createLedgerLine(
   writer: Writer,
   scope: string,
@@ -37,12 +37,7 @@ export async function createLedgerLine(
   await write(writer, ledgerKey(scope, line.line), put, absent);
 }
 
-/**
- * Writes a line's content: only over the version that was read, and with a fence not below the highest it has seen.
- * Returns the line as it now stands.
- *
- * @throws LedgerMoved when either does not hold.
- */
+/** Updates a line if its version is unchanged and its fence is not newer than ours. Returns the updated line. @throws LedgerConflict otherwise. */
 export async function saveLedgerLine(
   writer: Writer,
   scope: string,
@@ -50,7 +45,7 @@ export async function saveLedgerLine(
   run: string,
   before: LedgerLine,
   next: Partial<Pick<LedgerLine, 'entries' | 'needs' | 'adapter' | 'op' | 'writes' | 'wrote' | 'protected' | 'told' | 'external'>> & {
-    /** null: told, and taken away. */ readonly left?: LedgerLine['left'] | null;
+    /** null removes the attribute. */ readonly left?: LedgerLine['left'] | null;
   },
 ): Promise<LedgerLine> {
   const { left, ...fields } = next;
@@ -67,7 +62,7 @@ export async function saveLedgerLine(
   return { ...kept, ...content, fence: tenure.fence, version: result.writeId };
 }
 
-/** Removes the item of a line that holds nothing any more. Nothing happens when somebody has written it since. */
+/** Deletes an empty line's item, unless it has been written since it was read. */
 export async function removeLedgerLine(writer: Writer, scope: string, tenure: Tenure, line: LedgerLine): Promise<void> {
   await write(writer, ledgerKey(scope, line.line), { delete: true }, all(equal('version', line.version), atMost('fence', tenure.fence)));
 }
@@ -79,7 +74,7 @@ export function ledgerLineOf(item: Item): LedgerLine {
   return line as unknown as LedgerLine;
 }
 
-/** Whether a line has what every line has, in the table and in receipts. */
+/** Checks the required fields of a line from the table or a receipt. */
 export const isWholeLine = ({ line, version, fence, needs, entries }: Readonly<Record<string, unknown>>): boolean =>
   isText(line) && isText(version) && isNumber(fence) && Array.isArray(needs) && Array.isArray(entries) && entries.every(isEntry);
 

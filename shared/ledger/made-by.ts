@@ -2,8 +2,8 @@ import { type Entry, isDeed, isIntent } from './entry.ts';
 import type { Head } from './head.ts';
 
 /**
- * Which entries a run made, in any of its rounds, and may undo (P4): not what was adopted, and not what another run has since
- * settled and thereby reported as managed, nor what stands in the place of something that it deleted because a person said so. What a person did, and a request that was sent, stand in any case (R1.55, R1.56).
+ * Selects the entries that a run created in any round and may roll back (P4). Excludes adopted resources, replacements that a user requested,
+ * manual steps, one-time actions, and anything that another finalized run has since reported as managed.
  */
 export function madeBy(run: string, head: Head | undefined): (entry: Entry) => boolean {
   const reportedUpTo = settledFence(run, head);
@@ -12,7 +12,7 @@ export function madeBy(run: string, head: Head | undefined): (entry: Entry) => b
     entry.run === run && entry.createdBy !== 'adopted' && entry.replaces?.run !== run && !isDeed(entry) && (isIntent(entry) || entry.fence > reportedUpTo);
 }
 
-/** The highest fence under which a run other than `run` has settled; 0 if none has. */
+/** The highest fence under which another run was finalized; 0 if there is none. */
 export function settledFence(run: string, head: Head | undefined): number {
   const others = [head?.settled, head?.settledBefore].filter((settled) => settled !== undefined && settled.run !== run);
   return Math.max(0, ...others.map((settled) => settled?.fence ?? 0));

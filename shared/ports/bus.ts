@@ -1,4 +1,4 @@
-/** The stack's event bus, for whoever listens. Nothing that decides depends on an announcement. */
+/** The installation's event bus for outside subscribers. No decision depends on these events. */
 export interface Bus {
   /**
    * @param detailType what happened, such as `run.settled`.

@@ -1,6 +1,6 @@
-/** Time as the domain sees it. Nothing else in the domain reads a clock or waits. */
+/** The only way for domain code to read the time or wait. */
 export interface Clock {
-  /** Now, in milliseconds since the epoch, by this machine's clock (it may be off by the template's skew). */
+  /** Local time in epoch milliseconds. May be off by up to the configured clock skew. */
   now(): number;
   /** Resolves after `ms` milliseconds. Only the HTTP client waits, two seconds at most. */
   sleep(ms: number): Promise<void>;

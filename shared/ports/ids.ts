@@ -1,5 +1,5 @@
-/** Fresh identifiers: for write ids, log entries and whatever else must never repeat. */
+/** Generates unique ids, such as for writes and log entries. */
 export interface Ids {
-  /** 26 characters, sortable by time of creation, never the same twice. */
+  /** A unique 26-character id that sorts by creation time. */
   fresh(): string;
 }

@@ -1,4 +1,4 @@
-/** One line a call, fields from closed sets in clear, text masked before it is written. */
+/** Writes one line per call. Free text is masked; enumerated fields are not. */
 export interface Log {
   info(message: string, fields?: Record<string, unknown>): void;
   warn(message: string, fields?: Record<string, unknown>): void;

@@ -4,13 +4,12 @@ export interface StoredObject {
   readonly version: string;
 }
 
-/** `refused` says that the precondition did not hold (412). */
+/** `stored: false` means that the precondition failed (HTTP 412). */
 export type PutAnswer = { readonly stored: true; readonly etag: string; readonly version: string } | { readonly stored: false };
 
 /**
- * The versioned bucket. A put whose answer was lost is recognised, or sent again, before it is given up.
- *
- * @throws LockkeeperError STORE_UNREACHABLE; a put may then have been stored.
+ * The versioned bucket. After a lost response, a put checks whether it succeeded and otherwise retries.
+ * @throws LockkeeperError STORE_UNREACHABLE, in which case a put may still have succeeded.
  */
 export interface Objects {
   /** The newest version, or the one named. */

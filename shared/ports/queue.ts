@@ -7,8 +7,8 @@ import type { LineMessage } from '../../events/line-message.ts';
  * @throws LockkeeperError STORE_UNREACHABLE; some or all of the messages may have been sent.
  */
 export interface Queues {
-  /** Wakes the controller for one intake or run, after `delaySeconds` (0 to 900). */
+  /** Wakes the controller for one inbound event or run, after `delaySeconds` (0 to 900). */
   control(message: ControlMessage, delaySeconds?: number): Promise<void>;
-  /** Queues jobs for the line workers, ten to a request. */
+  /** Queues jobs for the line workers, in batches of ten. */
   lines(messages: readonly LineMessage[], delaySeconds?: number): Promise<void>;
 }

@@ -1,11 +1,10 @@
 /**
- * The state machine that stands where a person or the moved world is waited for (P7).
- *
- * @throws LockkeeperError STORE_UNREACHABLE; what was asked for may have been done.
+ * The Step Functions state machine that waits for approvals and replanning (P7).
+ * @throws LockkeeperError STORE_UNREACHABLE, in which case the request may still have succeeded.
  */
 export interface StateMachine {
-  /** Starts an execution under a name that is used once, of at most 80 letters, digits, `-` and `_`. `exists`: it runs, or ran, already. */
+  /** Starts an execution with a unique name of up to 80 letters, digits, `-` and `_`. Returns `exists` if the name was already used. */
   start(name: string, input: Readonly<Record<string, unknown>>): Promise<'started' | 'exists'>;
-  /** Completes a task token. `gone`: somebody completed it, or its state has ended: read the item once more. */
+  /** Completes a task token. Returns `gone` if the task has already completed or ended; the caller should then reread the item. */
   succeed(token: string, output: Readonly<Record<string, unknown>>): Promise<'done' | 'gone'>;
 }

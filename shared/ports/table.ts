@@ -1,12 +1,12 @@
 import type { Condition } from '../table/condition.ts';
 
-/** Where an item lies: partition and sort key. */
+/** Partition key and sort key. */
 export interface Key {
   readonly pk: string;
   readonly sk: string;
 }
 
-/** An item as it is stored. String sets are `Set<string>`; an emptied set is no attribute at all. */
+/** A stored item. String sets are `Set<string>`; emptying a set removes the attribute. */
 export type Item = Key & Record<string, unknown>;
 
 /** The new content of an item, or a change to it. */
@@ -17,15 +17,15 @@ export type Change =
       readonly remove?: readonly string[];
       /** Members to add to string sets, by attribute. */
       readonly add?: Record<string, readonly string[]>;
-      /** Members to take out of string sets, by attribute. */
+      /** Members to remove from string sets, by attribute. */
       readonly drop?: Record<string, readonly string[]>;
     }
   | { readonly delete: true };
 
-/** `applied: false` says that the condition did not hold. `before` is the item the write replaced, where there was one. */
+/** `applied: false` means that the condition failed. `before` is the replaced item, if any. */
 export type WriteAnswer = { readonly applied: true; readonly before?: Item } | { readonly applied: false };
 
-/** Which of the two sparse indexes a list is read from. Nothing that decides is read from an index. */
+/** The two sparse indexes. They are eventually consistent, so decisions must not depend on them. */
 export type IndexName = 'due' | 'repo';
 
 export interface IndexQuery {
@@ -34,16 +34,15 @@ export interface IndexQuery {
   readonly partition: string;
   /** Sort keys up to and including this one. */
   readonly atMost?: string;
-  /** Sort keys that start so. */
+  /** Only sort keys with this prefix. */
   readonly prefix?: string;
   readonly newestFirst?: boolean;
   readonly limit?: number;
 }
 
 /**
- * The one DynamoDB table. Reads by key are strongly consistent; a write is one attempt with a time-out.
- *
- * @throws AnswerLost when nobody can say whether the write took effect (time-out, broken connection).
+ * The DynamoDB table. Reads by key are strongly consistent; a write is a single attempt with a timeout.
+ * @throws ResponseLost if a timeout or broken connection leaves a write's outcome unknown.
  */
 export interface Table {
   get(key: Key): Promise<Item | undefined>;
@@ -53,7 +52,7 @@ export interface Table {
   list(query: IndexQuery): Promise<Item[]>;
 }
 
-/** The write was sent and no answer came. It may have taken effect, now or a little later. */
+/** A write got no response. It may have taken effect, or may still do so. */
 export class AnswerLost extends Error {
   override readonly name = 'AnswerLost';
 }

@@ -1,15 +1,15 @@
-/** What a job may do, and so which role it runs under: a plan can never become an apply. */
+/** Selects the role that a job runs under, so that a plan job can never apply. */
 export type ToolPurpose = 'plan' | 'apply';
 
-/** `unknown`: the runner has never heard of it, or has forgotten it: it has ended. */
+/** `unknown`: the runner has no record of the job, which counts as ended. */
 export type ToolJobState = 'queued' | 'running' | 'succeeded' | 'failed' | 'stopped' | 'timed-out' | 'unknown';
 
-/** One process for one job, told nothing but its token: what it is to do it finds in its mailbox (P9). */
+/** Starts one process that receives only its token and reads its instructions from its mailbox (P9). */
 export interface ToolJobRequest {
-  /** Chosen and recorded before the start; unguessable. A second start with it is the same job. */
+  /** Unguessable idempotency token, recorded before the job starts. */
   readonly token: string;
   readonly purpose: ToolPurpose;
-  /** When the runner ends the job by itself, ms after it began. */
+  /** The runner kills the job this long after it starts. */
   readonly timeoutMs: number;
 }
 
@@ -23,9 +23,8 @@ export interface ToolJobDetails {
 }
 
 /**
- * Where an infrastructure tool runs: a child process beside the embedded stack, a CodeBuild build in AWS.
- *
- * @throws LockkeeperError STORE_UNREACHABLE when the runner cannot be asked; a start may then have happened.
+ * Runs infrastructure tools: as a child process with the local emulator, or in CodeBuild on AWS.
+ * @throws LockkeeperError STORE_UNREACHABLE if the runner is unavailable, in which case a job may still have started.
  */
 export interface ToolRunner {
   /**
@@ -36,6 +35,6 @@ export interface ToolRunner {
   start(request: ToolJobRequest): Promise<string>;
   state(job: string): Promise<ToolJobState>;
   inspect(job: string): Promise<ToolJobDetails>;
-  /** Asks for its end. It has ended only when `state` says so. Stopping what has ended does nothing. */
+  /** Asks the job to stop; poll `state` to confirm. Does nothing if the job has ended. */
   stop(job: string): Promise<void>;
 }

@@ -9,21 +9,16 @@ import type { LatestReceipt, Receipt } from './receipt.ts';
 export const receiptKey = (path: string, run: string, round: number): string => `receipts/${path}/${run}-${round}.json`;
 export const latestKey = (path: string): string => `receipts/${path}/latest.json`;
 
-/** The digest by which the next version names this one. */
+/** The digest that links the next version to this one. */
 export const digestOf = (body: string): string => createHash('sha256').update(body).digest('hex');
 
-/** `lost`: the lease went to another run meanwhile, which links its own receipt. */
+/** `lost`: another run has taken the lease and will link its own receipt. */
 export type Stored = 'stored' | 'lost';
 
 /**
- * Stores a round's receipt: its own object, written once, then the newest link of the chain (P5).
- *
- *     read latest (E1) ─▶ previous = its digest ─▶ put If-Match E1 ──412──▶ our own round on top: done
- *                                                                    └────▶ lease still ours: read, link again; else stop
- *
- * The link lives in `latest.json` alone: a fenced-out run that stored its own object blocks nobody.
- *
- * @param at `overDamaged`: a version that does not parse is linked like any other, by its bytes (a recovery). Otherwise it stops the run.
+ * Stores a round's receipt as a write-once object, then appends it to the chain with a compare-and-swap on `latest.json` (P5). Retries a
+ * conflict while the run still holds the lease. Only `latest.json` holds links, so an object left by a fenced-out run blocks nothing.
+ * @param at `overDamaged` lets a recovery link to an unparsable version, which otherwise fails the run.
  */
 export async function storeReceipt(
   world: LeaseWorld & { objects: Objects },
@@ -36,7 +31,7 @@ export async function storeReceipt(
     const top = await objects.get(latestKey(at.path));
     const newest = top && (at.overDamaged ? receiptIn(top.body) : parseReceipt(top.body));
     if (newest && isRound(newest, own)) return 'stored';
-    // Whoever took the lease over has settled: what a late worker knows of the ledger must not lie on top of that.
+    // A later lease holder has already finalized. Do not overwrite its ledger with our stale copy.
     // mutation-point: receipt.newer-fence
     if (newest && newest.fence > own.fence) return 'lost';
     // mutation-point: receipt.link-previous
@@ -49,7 +44,7 @@ export async function storeReceipt(
   }
 }
 
-/** A settle that was cut off left the round's receipt behind: that one is what is linked, so that both objects say the same. */
+/** Returns the receipt stored by an interrupted attempt, if there is one, so that the object and the chain agree. */
 async function storeOnce(objects: Objects, key: string, receipt: Receipt): Promise<Receipt> {
   const put = await objects.put(key, JSON.stringify(receipt), { ifAbsent: true });
   const there = put.stored ? undefined : await objects.get(key);
@@ -58,7 +53,7 @@ async function storeOnce(objects: Objects, key: string, receipt: Receipt): Promi
 
 const isRound = (top: LatestReceipt, receipt: Receipt): boolean => top.run === receipt.run && top.round === receipt.round;
 
-/** A stored receipt, or undefined where the bytes are none that this version reads. */
+/** Returns undefined if the receipt is damaged or has a newer format. */
 export function receiptIn(body: string): LatestReceipt | undefined {
   try {
     return parseReceipt(body);
@@ -68,9 +63,7 @@ export function receiptIn(body: string): LatestReceipt | undefined {
   }
 }
 
-/**
- * @throws LockkeeperError RECEIPT_CORRUPT, RECEIPT_VERSION: never treated as "nothing managed".
- */
+/** @throws LockkeeperError RECEIPT_CORRUPT or RECEIPT_VERSION. An unreadable receipt must never be treated as an empty ledger. */
 export function parseReceipt(body: string): LatestReceipt {
   let parsed: unknown;
   try {
@@ -87,10 +80,10 @@ export function parseReceipt(body: string): LatestReceipt {
   return receipt as LatestReceipt;
 }
 
-/** Each grant of a lease adds one: no scope gets there, and above 2^53 a number plus one is the number. */
+/** Far above any real fence, and safely below 2^53, where incrementing stops working. */
 const mostFence = 2 ** 50;
 
-/** What the chain and a recovery go by. A ledger that cannot be read is not an empty one (R1.83). */
+/** Checks the fields that chain verification and recovery depend on. */
 function isWhole({ run, fence, ledger, history, previous }: Partial<LatestReceipt>): boolean {
   const isLinked = previous === null || isText(previous);
   return (

@@ -2,19 +2,19 @@ import type { LedgerLine } from '../ledger/entry.ts';
 import type { Head } from '../ledger/head.ts';
 import type { RunReport } from '../run/report.ts';
 
-/** What a run did and what is managed after it. The ledger can be rebuilt from the newest one. */
+/** The audit record of a run, with a snapshot of the ledger. Recovery rebuilds the ledger from the newest receipt. */
 export interface Receipt extends RunReport {
   readonly fence: number;
   readonly ledger: readonly LedgerLine[];
   readonly history: Head['history'];
-  /** The scope was destroyed, and nothing has been applied in it since: what a recovery brings back. */
+  /** Set if the scope was destroyed and has not been applied since. Recovery restores it. */
   readonly tombstone?: NonNullable<Head['tombstone']>;
-  /** The scope that has taken over what this one managed. The run is that scope's. */
+  /** The scope that took over this one's resources. The receipt's run belongs to that scope. */
   readonly supersededBy?: string;
 }
 
-/** `latest.json`: a receipt, linked to the version it replaced by that one's digest (P5). */
+/** The content of `latest.json`: a receipt plus the digest of the version that it replaced (P5). */
 export interface LatestReceipt extends Receipt {
-  /** SHA-256, hex, of the bytes of the version before; null for a scope's first. */
+  /** Hex SHA-256 of the previous version's bytes; null for a scope's first receipt. */
   readonly previous: string | null;
 }

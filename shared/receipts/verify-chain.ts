@@ -3,7 +3,7 @@ import type { Objects } from '../ports/objects.ts';
 import { digestOf, latestKey, parseReceipt, receiptIn } from './chain.ts';
 import type { LatestReceipt } from './receipt.ts';
 
-/** What the versions of a scope's `latest.json` come to. `broken` says what is wrong with the chain; absent: every link holds. */
+/** The result of verifying a scope's receipts. `broken` describes the fault, if any. */
 export interface Chain {
   readonly latest: LatestReceipt;
   readonly links: number;
@@ -11,10 +11,8 @@ export interface Chain {
 }
 
 /**
- * Reads every version of a scope's newest receipt and holds each against the digest that its successor names (P5, I6).
- * Undefined: the scope has no receipt.
- *
- * @throws LockkeeperError RECEIPT_CORRUPT, RECEIPT_VERSION when the newest version does not parse.
+ * Checks every version of `latest.json` against the digest in its successor (P5). Undefined if the scope has no receipt.
+ * @throws LockkeeperError RECEIPT_CORRUPT or RECEIPT_VERSION if the newest version cannot be parsed.
  */
 export async function verifyChain(objects: Objects, path: string): Promise<Chain | undefined> {
   const key = latestKey(path);
@@ -28,8 +26,8 @@ export async function verifyChain(objects: Objects, path: string): Promise<Chain
 }
 
 /**
- * What is wrong with a chain, newest first; undefined: every version parses and names the digest of the one before it. Damaged versions that a
- * recovery went back past are no fault of the chain any more: its receipt names the newest of them by its bytes, and says that it did.
+ * Describes the first fault in a chain given newest first; undefined if it is intact. Damaged versions directly before a recovery receipt are
+ * not faults, because that receipt links to them and reports skipping them.
  */
 export function brokenIn(bodies: readonly (string | undefined)[]): string | undefined {
   let after: { readonly receipt: LatestReceipt | undefined; readonly bridged: boolean } | undefined;

@@ -10,14 +10,13 @@ export interface GoodReceipt {
   readonly receipt: LatestReceipt;
   /** Newer versions that are damaged, newest first. */
   readonly skipped: Recovery['skipped'];
-  /** What is wrong with the chain from that receipt on. */
+  /** A fault in the chain at or before this receipt. */
   readonly broken?: string;
 }
 
 /**
- * The newest version of a scope's `latest.json` that can be read. One of a newer format is never gone back past: whoever wrote it knew more.
- *
- * @throws LockkeeperError NOT_FOUND for a scope without a receipt; RECEIPT_CORRUPT when none can be read; RECEIPT_VERSION.
+ * Finds the newest readable version of a scope's `latest.json`. Never skips a version with a newer format, since its data is valid.
+ * @throws LockkeeperError NOT_FOUND if the scope has no receipt; RECEIPT_CORRUPT if none is readable; RECEIPT_VERSION.
  */
 export async function goodReceipt(objects: Objects, path: string): Promise<GoodReceipt> {
   const key = latestKey(path);

@@ -24,8 +24,8 @@ import { foresee, kept, type Restoring, restoreHead, restoreLine } from './resto
 import { type Survey, survey } from './survey.ts';
 
 /**
- * Rebuilds what the table lost of a scope from its newest good receipt. It shows first what it would do and writes nothing; told to do it, it
- * works under the lease, whose fence goes on above the receipt's and above every fence that is left, and ends with a receipt of its own.
+ * Rebuilds a scope's lost table items from its newest readable receipt. Without confirmation this is a dry run. With it, recovery takes the
+ * lease with a fence above all recorded ones and writes its own receipt.
  */
 export async function recover(world: ControlWorld, run: Run): Promise<void> {
   try {
@@ -61,7 +61,7 @@ async function rebuild(world: ControlWorld, run: Run, good: GoodReceipt): Promis
   await record(world, run, good, grant.tenure, recovery);
 }
 
-/** The receipt of the recovery is linked over whatever lies on top, by its bytes. A ledger that still cannot be read has none. */
+/** Links the recovery's receipt to the newest version, even a damaged one. Throws without a receipt if the ledger is still unreadable. */
 async function record(world: ControlWorld, run: Run, good: GoodReceipt, tenure: Tenure, recovery: Recovery): Promise<void> {
   const [scope, path] = [runScope(run), scopePath(runAddress(run))];
   const ledger = await readLedger(world.table, scope);
@@ -77,12 +77,12 @@ async function record(world: ControlWorld, run: Run, good: GoodReceipt, tenure: 
   await close(world, run, report, key);
 }
 
-/** What only the head knows, so that the next recovery finds it in the receipt of this one. */
+/** Head fields to copy into the receipt, so that a later recovery can restore them. */
 function rememberedOf({ history, tombstone, supersededBy }: Head): Pick<Receipt, 'history' | 'tombstone' | 'supersededBy'> {
   return { history, ...(tombstone ? { tombstone } : {}), ...(supersededBy?.told ? { supersededBy: supersededBy.scope } : {}) };
 }
 
-/** A line that held nothing then and is gone now was cleared away. */
+/** Skips lines that were empty in the receipt and have since been deleted. */
 const dueOf = ({ receipt }: GoodReceipt, { lines }: Survey) => receipt.ledger.filter(({ line, entries }) => entries.length > 0 || lines.has(line));
 
 const recoveryOf = ({ receipt, skipped }: GoodReceipt, { head }: Survey): Pick<Recovery, 'from' | 'skipped' | 'head'> => ({
@@ -91,7 +91,7 @@ const recoveryOf = ({ receipt, skipped }: GoodReceipt, { head }: Survey): Pick<R
   head: head.is === 'there' ? 'keep' : 'restore',
 });
 
-/** Lines that the receipt does not know: newer than it, and left; or damaged, and beyond recovery. */
+/** Lines missing from the receipt are kept if readable, and reported as lost if damaged. */
 function beside({ receipt }: GoodReceipt, { lines }: Survey): Recovery['lines'] {
   const known = new Set(receipt.ledger.map(({ line }) => line));
   return [...lines].flatMap(([line, found]): Recovery['lines'] => {

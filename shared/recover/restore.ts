@@ -15,7 +15,6 @@ import type { Found } from './survey.ts';
 
 type Outcome = Recovery['lines'][number];
 
-/** A scope that is being rebuilt under the lease of a run. */
 export interface Restoring {
   readonly world: ControlWorld;
   readonly run: string;
@@ -25,9 +24,8 @@ export interface Restoring {
 }
 
 /**
- * What a line of the receipt would come to: what another scope or line owns by now is named, and not taken. Writes nothing.
- *
- * @param by the run that has brought the line back already, in an attempt that died afterwards.
+ * Previews the recovery of one line, listing resources that now have another owner. Writes nothing.
+ * @param by the run that may already have restored the line before a crash.
  */
 export async function foresee({ world, at }: Pick<Restoring, 'world' | 'at'>, line: LedgerLine, found: Found<LedgerLine>, by?: string): Promise<Outcome> {
   if (found.is === 'there' && found.value.lastRun !== by) return kept(found.value);
@@ -45,12 +43,9 @@ export async function foresee({ world, at }: Pick<Restoring, 'world' | 'at'>, li
 export const kept = ({ line, entries }: LedgerLine): Outcome => ({ line, does: 'keep', resources: entries.map(({ label }) => label), foreign: [] });
 
 /**
- * Brings one ledger line back (P4): claims first, each of them anew, then the item over nothing or over what is damaged. A line that can be read
- * is never written over: it holds what is true now. A deed has no claim: the same step in another scope is another deed.
- *
- *     claim ─▶ crash here: a claim without an entry, which this run, or whoever wants the thing, takes again ─▶ item
- *
- * @throws LedgerMoved when somebody wrote the item meanwhile.
+ * Restores a missing or damaged ledger line: claims first, then the item (P4). A crash in between leaves claims without entries, which can be
+ * taken again. A readable line is current and is never overwritten. Manual steps and one-time actions need no claim.
+ * @throws LedgerConflict if the item was written concurrently.
  */
 export async function restoreLine(job: Restoring, line: LedgerLine, found: Found<LedgerLine>): Promise<Outcome> {
   if (found.is === 'there') return foresee(job, line, found, job.run);
@@ -74,10 +69,7 @@ export async function restoreLine(job: Restoring, line: LedgerLine, found: Found
   return { line: line.line, does: 'restore', resources: entries.map(({ label }) => label), foreign };
 }
 
-/**
- * Brings the head back: history, tombstone and successor as the receipt tells them, that of an earlier recovery too. Runs that were open and
- * events that were noted are not in it.
- */
+/** Restores the head's history, tombstone and successor from a receipt. Open runs and pending events are not in receipts and cannot be restored. */
 export async function restoreHead(job: Restoring, receipt: LatestReceipt, found: Found<unknown>): Promise<void> {
   const { history, kind, run, finishedAt, supersededBy } = receipt;
   if (found.is === 'there') return;

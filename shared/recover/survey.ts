@@ -5,22 +5,20 @@ import { ledgerLineOf } from '../ledger/ledger-line.ts';
 import type { Item, Table } from '../ports/table.ts';
 import { headKey, ledgerPrefix, scopePartition } from '../table/keys.ts';
 
-/** A stored item that a recovery has to do with: there and readable, damaged, or gone. */
 export type Found<T> = { readonly is: 'there'; readonly value: T } | { readonly is: 'damaged'; readonly item: Item } | { readonly is: 'gone' };
 
-/** What the table still knows of a scope. */
+/** The items of a scope that remain in the table. */
 export interface Survey {
-  /** By line. A damaged item that does not say which line it is, under the end of its key. */
+  /** By line id, taken from the sort key because the content may be damaged. */
   readonly lines: ReadonlyMap<string, Found<LedgerLine>>;
   readonly head: Found<unknown>;
-  /** The highest fence that any of it carries: no lease that ever sealed the scope was above it. */
+  /** The highest fence on any remaining item. */
   readonly fence: number;
 }
 
 /**
- * Reads every item of a scope that can be rebuilt, and says which cannot be read.
- *
- * @throws LockkeeperError RECEIPT_VERSION: what newer code wrote is not ours to replace.
+ * Reads a scope's ledger lines and head, marking the damaged ones.
+ * @throws LockkeeperError RECEIPT_VERSION, because items from a newer version must not be replaced.
  */
 export async function survey(table: Table, scope: string): Promise<Survey> {
   const items = await table.query(scopePartition(scope), ledgerPrefix);

@@ -1,27 +1,26 @@
-/** One line of an apply, as far as redeploys go. */
+/** The parts of a line that matter for scheduling redeploys. */
 export interface Writing {
   readonly id: string;
   readonly needs: readonly string[];
-  /** What its writes are deployed with; absent for a line whose writes need no redeploy. */
+  /** The line's redeploy group; absent if its writes need no redeploy. */
   readonly group?: string;
-  /** Lines with a group whose outputs, which a deployment gives, it needs. */
+  /** Lines whose deployment outputs this line needs. */
   readonly awaits: readonly string[];
 }
 
-/** One redeploy: after these lines, and after the batch of the same group before it. */
+/** One redeploy. It runs after its lines and after the previous batch of the same group. */
 export interface Batch {
   readonly id: string;
   readonly lines: readonly string[];
   readonly after: readonly string[];
 }
 
-/** No line of a plan can be named so. */
+/** Cannot collide with a line id from a plan file. */
 const batchId = (number: number): string => `redeploy:${number}`;
 
 /**
- * Which lines share one redeploy (P8): as many of a group as can be written before something needs what their deployment gives. A line that
- * itself needs it goes into a later batch. Found by going through the plan as a run would, and redeploying only when nothing else can go
- * on: so no line ever waits for a redeploy that waits for it, over any number of groups. The same plan always gives the same batches.
+ * Groups lines into shared redeploys (P8). Simulates the run and redeploys only when no line can proceed, so a line never waits for a redeploy
+ * that waits for it. A line that needs its own group's deployment goes into a later batch. Deterministic.
  */
 export function batchesOf(lines: readonly Writing[]): readonly Batch[] {
   const written = new Set<string>();
@@ -45,7 +44,7 @@ export function batchesOf(lines: readonly Writing[]): readonly Batch[] {
   }
 }
 
-/** Writes every line that can be written without another redeploy. */
+/** Marks as written every line that can proceed without another redeploy. */
 function writeAll(lines: readonly Writing[], written: Set<string>, deployed: ReadonlySet<string>): void {
   for (let before = -1; before < written.size; ) {
     before = written.size;
@@ -56,8 +55,8 @@ function writeAll(lines: readonly Writing[], written: Set<string>, deployed: Rea
 }
 
 /**
- * The groups to redeploy when nothing else can go on: those that nobody writes any more; else those whose further writers cannot go on before;
- * else one that somebody waits for, whose writers then need two redeploys.
+ * Chooses what to redeploy when no line can proceed. Prefers awaited groups with no writers left, then groups whose remaining writers all
+ * depend on the redeploy. Otherwise picks one group, which will be redeployed twice.
  */
 function nextOf(due: readonly string[], lines: readonly Writing[], written: ReadonlySet<string>, deployed: ReadonlySet<string>): readonly string[] {
   const left = lines.filter((line) => !written.has(line.id));
@@ -71,7 +70,7 @@ function nextOf(due: readonly string[], lines: readonly Writing[], written: Read
   return (waitedFor.length > 0 ? waitedFor : due).slice(0, 1);
 }
 
-/** Whether a line needs, over any number of lines, what a deployment of that group gives. */
+/** Whether a line depends, directly or not, on the group's deployment outputs. */
 function standsOn(line: Writing, group: string, byId: ReadonlyMap<string, Writing>, seen: Set<string> = new Set()): boolean {
   if (seen.has(line.id)) return false;
   seen.add(line.id);

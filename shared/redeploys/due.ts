@@ -8,7 +8,7 @@ export interface Due {
   readonly entries: readonly Entry[];
 }
 
-/** What any run wrote into this redeploy's account and group, and no build is known to have taken. */
+/** Entries in this redeploy's account and group, from any run, that no build is known to include. */
 export function dueIn({ adapter, op, redeploy }: LineSpec, call: OpCall, ledger: readonly LedgerLine[]): Due[] {
   const account = accountText(call.identity);
   const isDue = (entry: Entry): boolean =>

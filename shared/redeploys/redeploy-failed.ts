@@ -1,6 +1,6 @@
 import type { LineResult, LineSpec } from '../run/items.ts';
 
-/** A redeploy that did not come about: it stops nothing and undoes nothing; lines that need what it gives are skipped with this. */
+/** Result of a failed redeploy. It does not stop or roll back the run, but lines that need its outputs are skipped. */
 export function redeployFailed({ adapter, redeploy }: Pick<LineSpec, 'adapter' | 'redeploy'>, why: string): LineResult {
   const lines = (redeploy?.lines ?? []).map((line) => `\`${line}\``).join(', ');
   const message = `${lines}: what was written at ${adapter} stands, and no deployment has it: ${why}`;

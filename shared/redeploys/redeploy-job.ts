@@ -19,7 +19,6 @@ import { redeployFailed } from './redeploy-failed.ts';
 
 const nothing = { changes: [], outputs: {} } as const;
 
-/** A redeploy at work. */
 interface Redeploying {
   readonly world: World;
   readonly run: Run;
@@ -32,13 +31,9 @@ interface Redeploying {
 }
 
 /**
- * One redeploy, from its claim to its result (P8): what the ledger says is due is deployed. The marks go once a build has the values.
- *
- *     due in the ledger? ─▶ provider ─▶ marks out of the ledger ─▶ what the deployment gives
- *
- * The op asks the provider whether a deployment is newer than the writes before it starts one. So a death before the marks are gone, and an
- * answer that was lost, end in a second look and in no second deployment. Marks that a run left, died or stopped, are honoured here too.
- * A failure stops nothing and undoes nothing (R1.49): it is said, and the marks stay for the next run.
+ * Deploys the writes that the ledger marks as due, including those from earlier runs, and clears the marks once a build has the values (P8).
+ * The op checks for a newer deployment before starting one, so a crash or lost response never causes a duplicate. A failure is reported
+ * without stopping the run, and the marks stay for the next run.
  */
 export async function redeployLine(world: World, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobAnswer> {
   if (run.stopping) return { result: { ...nothing, status: 'skipped' } };
@@ -85,7 +80,7 @@ async function deploy(job: Redeploying, due: readonly Due[]): Promise<{ started:
   if (due.length === 0) return { started: false };
   const args = [writtenIn(due), line.spec.redeploy?.group as string, call] as const;
   const status = await op.redeploy?.status?.(...args);
-  // A repeated attempt also asks, to report the build that the interrupted one started.
+  // A retry also calls `run`, to report the build that the interrupted attempt started.
   const runs = status === undefined || status === 'outdated' || (job.run.round === 1 && line.attempt > 1);
   const started = runs && (await op.redeploy?.run(...args)) === true;
   if (status === undefined || status === 'deployed') await clearMarks(job, due);
@@ -110,11 +105,10 @@ async function whatItGives({ world, line, op, call }: Redeploying): Promise<Awai
   return awaited;
 }
 
-/** Seconds between two tries of a provider that does not answer, and for how long, ms. */
 const betweenTries = 5;
 const longestTry = 2 * 60_000;
 
-/** The answer to a start may be what was lost: the next try looks before it starts another. */
+/** Retrying after a lost response is safe, because the next attempt checks for a deployment first. */
 async function afterError(world: World, line: RunLine, { problem }: LockkeeperError): Promise<JobAnswer> {
   if (problem.code === 'PROVIDER_AGAIN') {
     const at = problem.details?.['at'];

@@ -1,6 +1,6 @@
 import type { LineResult, RunLine } from '../run/items.ts';
 
-/** A line's result, with what became of the redeploy of its writes: nobody has to know that this was a job of its own. */
+/** Merges a redeploy's outcome into its line's result, because reports do not list redeploy jobs separately. */
 export function toldByLine(line: RunLine, result: LineResult, lines: readonly RunLine[]): LineResult {
   const redeploy = lines.find((one) => one.spec.id === line.spec.redeployedBy && one.round === line.round);
   const of = lines.find((one) => one.result?.redeployed?.includes(line.spec.id));
@@ -14,5 +14,5 @@ export function toldByLine(line: RunLine, result: LineResult, lines: readonly Ru
 
 const stands: ReadonlySet<string> = new Set(['applied', 'unchanged']);
 
-/** Whether it is a line of the plan, and no redeploy. */
+/** False for the redeploy jobs that the engine adds. */
 export const isOfPlan = (line: RunLine): boolean => line.spec.redeploy === undefined;

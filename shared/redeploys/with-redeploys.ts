@@ -6,7 +6,7 @@ import type { PhaseLine } from '../run/phase.ts';
 import type { World } from '../run/world.ts';
 import { type Batch, batchesOf, type Writing } from './batches.ts';
 
-/** What is deployed with a line's writes, in its op's words; undefined where nothing is. */
+/** A line's redeploy group; undefined if it needs no redeploy. */
 export const groupOf = (world: World, run: Run, spec: Pick<LineSpec, 'adapter' | 'op' | 'params'>): string | undefined =>
   opOf(world, spec).redeploy?.group(spec.params, contextOf(run));
 
@@ -19,11 +19,9 @@ export function promotedBy<L extends { readonly spec: LineSpec }>(world: World, 
 }
 
 /**
- * The lines of an apply with the redeploys of what they write, each a job among them (P8). A line that needs what a deployment gives waits
- * for the redeploy of the line it has it from.
- *
- * One block of a provider is one group here, whatever it resolves to: what a step puts and what the next one goes on with must be the same,
- * also when the provider does not answer in between. Two names of one project are two groups, and the second redeploy finds the first.
+ * Adds redeploy jobs to an apply, and makes lines that need deployment outputs wait for them (P8).
+ * Groups use the unresolved provider block, so that retries compute the same jobs even if the provider is unavailable. Two names for one
+ * project give two groups, and the second redeploy finds the first one's deployment.
  */
 export function withRedeploys(world: World, run: Run, lines: readonly PhaseLine[]): readonly PhaseLine[] {
   const writings = lines.map((line) => writingOf(world, run, line, lines));
@@ -57,7 +55,7 @@ function writingOf(world: World, run: Run, { spec }: PhaseLine, lines: readonly 
   return { id: spec.id, needs: spec.needs, awaits: [...new Set(awaits)], ...(group === undefined ? {} : { group: block }) };
 }
 
-/** The job: it needs no line to have succeeded, and goes by what the ledger says is due. */
+/** The job has no `needs`: it deploys whatever the ledger marks as due, even if some lines failed. */
 function redeployOf(world: World, run: Run, batch: Batch, { adapter, op, params, provider, account }: LineSpec, order: number): PhaseLine {
   const redeploy = { group: groupOf(world, run, { adapter, op, params }) as string, lines: batch.lines };
   const spec = { id: batch.id, order, adapter, op, params: {}, provider, needs: [], dependants: [], redeploy, ...(account ? { account } : {}) };

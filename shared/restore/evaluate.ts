@@ -23,7 +23,7 @@ export interface Restorable {
   readonly effect: Effect;
 }
 
-/** `record`: the previous value is live already. `uses`: lines whose outputs the value that stays may contain. */
+/** `record`: the previous value is already live. `uses`: lines whose outputs the unrestored value may contain. */
 export type RestoreVerdict =
   | Restorable
   | { readonly do: 'record'; readonly previous: PreviousValue; readonly live: LiveResource }

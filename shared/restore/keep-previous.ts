@@ -1,4 +1,4 @@
-/** What an apply records for a later restore. It is part of the intent and of the record, so it costs no extra write. */
+/** Captures values for a later restore. They are saved with the intent and the final entry, so they cost no extra write. */
 import type { Applying } from '../engine/applying.ts';
 import type { Inspecting, Inspection, Judged } from '../engine/inspecting.ts';
 import { isForetold } from '../engine/judge.ts';
@@ -48,7 +48,7 @@ function locationOf({ world }: Inspecting, live: LiveResource): Pick<PreviousVal
   return { ...(id !== undefined && { id }), ...(live.recall && { recall: live.recall }) };
 }
 
-/** The live value, from the provider or else from the ledger's copy if nobody has written since. */
+/** The live value, from the provider or else from the ledger's copy if that is still current. */
 function sealedLiveValue({ world, op, params }: Inspecting, reading: Reading<unknown>, { change, identity, live, standing }: Judged): string | undefined {
   if (!op.restore || !live) return undefined;
   const captured = op.capture?.(change.key, reading, params);
@@ -71,7 +71,7 @@ function sourcesOf(params: Params, { fields }: ResourceChange): string[] {
   return [...new Set(fields.flatMap(({ path }) => outputsIn({ value: valueAt(path) ?? params }).map(({ line }) => line)))];
 }
 
-/** What the record of a resource carries over from its intent, and the copy of a write-only value. */
+/** Restore fields for the final entry: the previous value from its intent, and a copy of a write-only value. */
 export function restoreStateOf(job: Inspecting, resource: Judged, made: LiveResource): Pick<Entry, 'previous' | 'copy'> {
   const { world, run, op, params, ledger } = job;
   const { identity, change, verdict, live } = resource;
@@ -84,7 +84,7 @@ export function restoreStateOf(job: Inspecting, resource: Judged, made: LiveReso
   return { previous: previous.run === run.id ? { ...previous, ...locationOf(job, made), after } : previous, ...(copy && { copy }) };
 }
 
-/** Tells whoever reads or approves a plan what `rollback: restore` will do for a line's updates. */
+/** Plan notes that explain what `rollback: restore` will do for a line's updates. */
 export function rollbackNotes(job: Inspecting, { resources, reading, refusal }: Inspection): Readonly<Record<string, string>> {
   if (job.run.rollback !== 'restore' || job.run.kind === 'drift' || refusal) return {};
   const updates = resources.filter(({ verdict }) => verdict.do === 'update');

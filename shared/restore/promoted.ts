@@ -7,7 +7,7 @@ import type { World } from '../run/world.ts';
 import type { EntryFilter } from './selection.ts';
 
 export interface Spared {
-  /** What may still be deleted. */
+  /** Selects the entries that may still be deleted. */
   readonly removes: EntryFilter;
   /** Labels, each with the reason and the next step. */
   readonly kept: readonly string[];

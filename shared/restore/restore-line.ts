@@ -14,7 +14,7 @@ import type { EntryFilter } from './selection.ts';
 
 export interface Restoring extends Holding {
   readonly restores: EntryFilter;
-  /** What the run deletes afterwards, in any line. */
+  /** Selects the entries, in any line, that the run deletes afterwards. */
   readonly removes: EntryFilter;
   /** Whether an effect was approved. Absent if the run needs no approval. */
   readonly mayWrite: ((effect: Effect) => boolean) | undefined;

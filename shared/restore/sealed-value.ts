@@ -6,7 +6,7 @@ import { open, seal } from '../secrets/seal.ts';
 
 const associatedData = (identity: Identity): string => `previous ${identityHash(identity)}`;
 
-/** Encrypts a value so that it opens for this resource only. */
+/** Encrypts a value, bound to one resource. */
 export const sealValue = ({ keys }: Pick<World, 'keys'>, identity: Identity, value: Previous): string =>
   seal(keys.sealing, JSON.stringify(value), associatedData(identity));
 

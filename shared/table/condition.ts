@@ -1,7 +1,4 @@
-/**
- * Conditions of a write, as data: the same tree is turned into a DynamoDB expression by the platform and judged
- * in memory by the tests' table.
- */
+/** A write condition as data. The platform compiles it to a DynamoDB expression, and the in-memory table evaluates it directly. */
 export type Condition =
   | { readonly is: 'always' }
   | { readonly is: 'present' }
@@ -14,11 +11,10 @@ export type Condition =
   | { readonly is: 'all'; readonly of: readonly Condition[] }
   | { readonly is: 'any'; readonly of: readonly Condition[] };
 
-/** Holds whatever is there. */
 export const always: Condition = { is: 'always' };
-/** The item exists. An update under it never creates an item. */
+/** The item exists. Prevents an update from creating it. */
 export const present: Condition = { is: 'present' };
-/** No item is there. */
+/** The item does not exist. */
 export const absent: Condition = { is: 'absent' };
 export const has = (attribute: string): Condition => ({ is: 'attributePresent', attribute });
 export const lacks = (attribute: string): Condition => ({ is: 'attributeAbsent', attribute });

@@ -2,10 +2,10 @@ import { LockkeeperError } from '../errors/error.ts';
 import type { Item } from '../ports/table.ts';
 
 /**
- * Refuses an item that is not what this version can read: never is it taken for nothing (R1.83).
- *
- * @param what the item, for a person. @param newest the newest format this version reads; an item without a format has the first.
- * @throws LockkeeperError RECEIPT_VERSION for a newer format; RECEIPT_CORRUPT for anything else that breaks `isWhole`.
+ * Throws for an unreadable item, so that it is never mistaken for a missing one.
+ * @param what names the item in the error.
+ * @param newest the newest supported format. An item without `format` has format 1.
+ * @throws LockkeeperError RECEIPT_VERSION for a newer format; RECEIPT_CORRUPT for an invalid item.
  */
 export function refuseDamaged(item: Item, what: string, newest: number, isWhole: (item: Item) => boolean): void {
   const format = item['format'] ?? 1;

@@ -1,7 +1,6 @@
-/** How many requests of one step go to the table at once. */
 const atOnce = 16;
 
-/** Does something for each thing, sixteen at a time, so that no burst outlasts the time-outs of its own requests. */
+/** Maps over items with limited concurrency, so that queued requests do not time out. */
 export async function inBatches<T, R>(things: readonly T[], work: (thing: T) => Promise<R>): Promise<R[]> {
   const results: R[] = [];
   for (let start = 0; start < things.length; start += atOnce) {

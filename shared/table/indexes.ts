@@ -1,9 +1,6 @@
 import type { IndexName } from '../ports/table.ts';
 
-/**
- * Which string attributes make the two sparse indexes (design 4). An item lies in an index exactly when it has both
- * attributes; the template, the platform's table and the tests' table all read this.
- */
+/** Key attributes of the two sparse indexes. An item is indexed only if it has both. Shared by the CloudFormation template and both table implementations. */
 export const indexes: Readonly<Record<IndexName, { readonly partition: string; readonly sort: string }>> = {
   due: { partition: 'status', sort: 'since' },
   repo: { partition: 'repo', sort: 'order' },

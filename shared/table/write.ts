@@ -2,7 +2,7 @@ import type { Ids } from '../ports/ids.ts';
 import { AnswerLost, type Change, type Item, type Key, type Table } from '../ports/table.ts';
 import type { Condition } from './condition.ts';
 
-/** `won`: the write took effect, whoever carried the answer. `found` is what lies there instead, read strongly. */
+/** `won`: the write took effect, even if its response was lost. Otherwise `found` is the current item, read with strong consistency. */
 export type WriteResult = { readonly won: true; readonly writeId: string; readonly before?: Item } | { readonly won: false; readonly found: Item | undefined };
 
 export interface Writer {
@@ -11,17 +11,11 @@ export interface Writer {
 }
 
 /**
- * A conditional write that recognises itself (protocol P4, last rule).
- *
- *     we:     write W1 ───▶ applied ──✗ answer lost
- *     we:     write W1 again ─▶ refused: the condition looks at our own write
- *     we:     read: writeId = W1 ─▶ won
- *
- * Every write carries a fresh `writeId`. Refused, or no answer: read strongly; ours there means that it had succeeded.
- * With no answer and nothing of ours there, the very same write is sent once more: should the first still arrive, one of
- * the two is refused by the condition. `change` is given the id, for writes whose id is also the item's version.
- *
- * @throws AnswerLost when two attempts stayed without an answer.
+ * A conditional write that tolerates lost responses (P4). Each write carries a new `writeId`. After a failed condition or a lost response, a
+ * consistent read that finds this id proves success. Otherwise a write whose response was lost is sent once more; if the first still arrives,
+ * the condition rejects one of the two.
+ * @param change may be a function of the id, for items that use it as their version.
+ * @throws ResponseLost if both attempts get no response.
  */
 export async function write({ table, ids }: Writer, key: Key, change: Change | ((writeId: string) => Change), when: Condition): Promise<WriteResult> {
   const writeId = ids.fresh();
@@ -41,7 +35,7 @@ export async function write({ table, ids }: Writer, key: Key, change: Change | (
   }
 }
 
-/** Set changes renew an item's writeId and leave its version: either names the write. A delete leaves no writeId behind: an item that is gone after an attempt of ours counts as deleted. */
+/** Also checks `version`, because a later update of a string set replaces `writeId`. A delete counts as ours if the item is gone. */
 function isOurs(change: Change, found: Item | undefined, writeId: string): boolean {
   if ('delete' in change) return found === undefined;
   return found?.['writeId'] === writeId || found?.['version'] === writeId;
