@@ -36,7 +36,7 @@ function leavesOf(text: string, line: string): Leaf[] {
   const document = parseDocument(text, { logLevel: 'silent', merge: true, uniqueKeys: false });
   const changes = isMap(document.contents) ? document.contents.get('changes', true) : undefined;
   const item = isSeq(changes) ? changes.items.find((one): one is YAMLMap => isMap(one) && one.get('id') === line) : undefined;
-  if (!item) throw cannot(line, 'the plan file does not have it as a map of its own', 'Change the file by hand.');
+  if (!item) throw cannot(line, 'it is not written as its own YAML map in the plan file', 'Edit the plan file by hand.');
   return item.items.flatMap(({ key, value }) => {
     const name = isScalar(key) ? String(key.value) : '';
     return ofTheLine.has(name) ? [] : below(value as Node | null, name, item.anchor !== undefined);
@@ -54,17 +54,17 @@ function below(node: Node | null, path: string, within: boolean): Leaf[] {
 function leafOf(line: string, leaves: readonly Leaf[], { path, label, from, to }: Absorbed): Leaf {
   const same = leaves.filter(({ node }) => node.value === from);
   const [found, ...others] = same.some((leaf) => leaf.path === path) ? same.filter((leaf) => leaf.path === path) : same;
-  const byHand = `Write ${JSON.stringify(to)} there by hand.`;
-  if (!found) throw cannot(line, `${path} of ${label} is made of something else than a value in the file`, byHand);
-  if (others.length > 0) throw cannot(line, `${path} of ${label} may be any of ${same.map((leaf) => leaf.path).join(', ')}`, byHand);
-  if (found.shared) throw cannot(line, `${found.path} is written once for several places of the file`, byHand);
+  const byHand = `Set the value to ${JSON.stringify(to)} in the plan file by hand.`;
+  if (!found) throw cannot(line, `${path} of ${label} is not a literal value in the plan file`, byHand);
+  if (others.length > 0) throw cannot(line, `${path} of ${label} matches several values in the plan file: ${same.map((leaf) => leaf.path).join(', ')}`, byHand);
+  if (found.shared) throw cannot(line, `${found.path} is shared with other parts of the plan file through a YAML anchor`, byHand);
   return found;
 }
 
 /** Formats a value as YAML, keeping the existing quote style where possible. */
 function scalarText(value: Scalar, { type }: YamlScalar, line: string, { path, label }: Absorbed): string {
   if (typeof value !== 'string') return String(value);
-  if (value.includes('${')) throw cannot(line, `what ${path} of ${label} holds now would be read as a placeholder`, 'Change the file by hand.');
+  if (value.includes('${')) throw cannot(line, `the live value of ${path} of ${label} would be parsed as a placeholder`, 'Edit the plan file by hand.');
   if (type === 'PLAIN' && isPlain(value)) return value;
   if (type === 'QUOTE_SINGLE' && !/['\n\r]/.test(value)) return `'${value}'`;
   return `${JSON.stringify(value)}${type === 'BLOCK_LITERAL' || type === 'BLOCK_FOLDED' ? '\n' : ''}`;

@@ -34,7 +34,8 @@ export function absorbable(line: string, found: Pick<LineReport, 'adapter' | 'op
   const drifted = drift.filter((item) => item.line === line && (item.kind === 'changed' || item.kind === 'missing'));
   const gone = drifted.filter(({ kind }) => kind === 'missing').map((item): NotAbsorbed => goneLeft(item));
   const edited = drifted.filter(({ kind }) => kind === 'changed').flatMap(({ resource }) => found.changes.filter(({ key }) => key === resource.key));
-  if (edited.length + gone.length === 0) throw new LockkeeperError({ code: 'NOTHING_TO_ABSORB', message: `Nothing of line ${line} was edited outside.` });
+  if (edited.length + gone.length === 0)
+    throw new LockkeeperError({ code: 'NOTHING_TO_ABSORB', message: `Line ${line} has not been changed outside Lockkeeper, so there is nothing to absorb.` });
   const both = changedInPlan(found);
   const judged = edited.flatMap((change) => change.fields.map((field) => judge(found, change, field, both.has(change.key))));
   const absorbed = judged.filter((one) => 'from' in one);
@@ -46,8 +47,8 @@ export function absorbable(line: string, found: Pick<LineReport, 'adapter' | 'op
 
 const goneLeft = (item: DriftItem): NotAbsorbed => ({
   label: nameOf(item),
-  why: `${nameOf(item)} is gone`,
-  hint: 'Take it out of the plan file, or put it back: `lockkeeper apply` makes it anew.',
+  why: `${nameOf(item)} was deleted`,
+  hint: 'Remove the resource from the plan file, or run `lockkeeper apply` to create it again.',
 });
 
 /** Keys of the resources whose planned state differs from what was last applied. */
@@ -62,25 +63,25 @@ function judge(found: Pick<LineReport, 'adapter' | 'op'>, { label }: Change, fie
   const { path, before, after } = field;
   const where = `${path} of ${label}`;
   const left = (why: string, hint: string): NotAbsorbed => ({ label, path, why, hint });
-  if (after.state === 'absent') return left(`the plan says nothing of ${where}`, byHand(where));
-  if (after.state !== 'literal') return left(`${where} is not written in the plan file: it comes from ${sourceOf(after)}`, atItsSource);
-  if (before.state !== 'literal') return left(`what ${where} holds now may not be shown`, letItBeSeen(found, path));
-  if (isBoth) return left(`the plan has changed ${where} to ${JSON.stringify(after.value)}, which was never applied and would be given up`, giveUp(where));
+  if (after.state === 'absent') return left(`the plan file does not set ${where}`, byHand(where));
+  if (after.state !== 'literal') return left(`${where} comes from ${sourceOf(after)}, not from a literal in the plan file`, atItsSource);
+  if (before.state !== 'literal') return left(`the live value of ${where} is hidden`, letItBeSeen(found, path));
+  if (isBoth) return left(`the plan file changes ${where} to ${JSON.stringify(after.value)}, and absorbing would discard that unapplied change`, giveUp(where));
   return { label, path, from: after.value, to: before.value };
 }
 
 const nameOf = ({ resource }: DriftItem): string => resource.label ?? resource.key;
 
-const sourceOf = (side: { readonly state: string; readonly ref?: string }): string => side.ref ?? `something ${side.state}`;
+const sourceOf = (side: { readonly state: string; readonly ref?: string }): string => side.ref ?? `a ${side.state} value`;
 
-const atItsSource = 'Change it where it comes from, or put the plan back with `lockkeeper reconcile <line>`.';
+const atItsSource = 'Change the value at its source, or run `lockkeeper reconcile <line>` to restore the planned value.';
 const giveUp = (where: string): string =>
-  `Undo the change of ${where} in the plan file first, and absorb then; or apply it over the edit with \`lockkeeper reconcile <line>\`.`;
-const byHand = (where: string): string => `Write ${where} into the plan file by hand, or put the plan back with \`lockkeeper reconcile <line>\`.`;
+  `Revert the change to ${where} in the plan file and absorb again, or run \`lockkeeper reconcile <line>\` to overwrite the live value.`;
+const byHand = (where: string): string => `Add ${where} to the plan file by hand, or run \`lockkeeper reconcile <line>\` to restore the planned state.`;
 
 /** Known secrets and attributes named like secrets stay hidden even when `drift.show` lists them. */
 const letItBeSeen = ({ adapter, op }: Pick<LineReport, 'adapter' | 'op'>, path: string): string =>
-  `If people may see it, list \`${adapter}.${op}#${path}\` under \`drift.show\` of the environment in lockkeeper.yaml; or put the plan back with \`lockkeeper reconcile <line>\`.`;
+  `If the value is not secret, add \`${adapter}.${op}#${path}\` to the environment's \`drift.show\` in lockkeeper.yaml. Otherwise run \`lockkeeper reconcile <line>\` to restore the planned value.`;
 
 export const cannot = (line: string, why: string, hint: string): LockkeeperError =>
-  new LockkeeperError({ code: 'CANNOT_ABSORB', message: `Line ${line} stays as it is: ${why}.`, hint: hint.replaceAll('<line>', line) });
+  new LockkeeperError({ code: 'CANNOT_ABSORB', message: `Cannot absorb changes into line ${line}: ${why}.`, hint: hint.replaceAll('<line>', line) });

@@ -106,6 +106,6 @@ function refuseSecretUndo({ world }: Applying, undo: StoredRequest | undefined):
   if (!undo || !world.redactor.contains(JSON.stringify(undo))) return;
   throw new LockkeeperError({
     code: 'PARAM_INVALID',
-    message: 'The `undo` of a one-off action would carry a secret value: it is stored, so nothing of it may be secret.',
+    message: 'The `undo` request of a one-time action contains a secret. Remove the secret: this request is stored unencrypted.',
   });
 }

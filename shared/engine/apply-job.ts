@@ -54,7 +54,11 @@ export async function applyPhaseLine(world: World, run: Run, line: RunLine, secr
   const entry = await enterLease(world, scope, run.id);
   if (!entry.ours)
     return {
-      result: { ...nothing, status: 'skipped', problem: { code: 'LOCK_LOST', message: `Run ${entry.lease?.holder ?? 'unknown'} has taken the lease.` } },
+      result: {
+        ...nothing,
+        status: 'skipped',
+        problem: { code: 'LOCK_LOST', message: `Run ${entry.lease?.holder ?? 'unknown'} took over the lease on this scope.` },
+      },
     };
   const params = resolveLine(world, run, line, needs.lines, secrets);
   const refused = unreadyInput(params, secrets.failures, needs.lines);
@@ -185,7 +189,7 @@ function keptOnce({ world, run, line, op }: Applying, secrets: RunSecrets, resou
 /** Skips a line whose changes no longer match the approval, and marks the run for replanning (P7). */
 async function moved({ world, run, line }: Applying): Promise<JobAnswer> {
   await recordStale(world, run, line.spec.id, 'drift');
-  const message = `What line ${line.spec.id} would do is not what was approved any more.`;
+  const message = `The changes to line ${line.spec.id} no longer match what was approved.`;
   return { result: { ...nothing, status: 'skipped', moved: true, problem: { code: 'PLAN_STALE', message } } };
 }
 
@@ -204,7 +208,7 @@ async function putOff(job: Applying, outcome: Extract<ApplyOutcome, { outcome: '
       result: {
         ...nothing,
         status: 'failed',
-        problem: { code: 'WAIT_TIMEOUT', message: `${outcome.why}, for longer than ${longestPoll / 60_000} minutes.` },
+        problem: { code: 'WAIT_TIMEOUT', message: `Timed out after ${longestPoll / 60_000} minutes: ${outcome.why}.` },
         ...(outcome.notes ? { notes: outcome.notes } : {}),
       },
     };

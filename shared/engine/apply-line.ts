@@ -93,7 +93,8 @@ async function applyAnew(job: Applying, inspection: Inspection, relied: Readonly
   }
   const again = await inspect(removed);
   if (again.refusal) return refusedBy(removed, again, again.refusal);
-  if (again.resources.some(isReplaced)) return { outcome: 'later', cause: 'provisioning', seconds: 2, why: 'what is to be made anew is still being deleted' };
+  if (again.resources.some(isReplaced))
+    return { outcome: 'later', cause: 'provisioning', seconds: 2, why: 'the resource being replaced is still being deleted' };
   return writeAndRecord(removed, again, again.resources.filter(isWrite), relied);
 }
 
@@ -112,8 +113,8 @@ export function acceptedNote({ accepted, resources }: Inspection): Readonly<Reco
   if (!accepted) return {};
   const { until, by, reason } = accepted;
   const others = resources.filter(({ verdict }) => verdict.do === 'leave' && !verdict.drift?.accepted && !verdict.ignored).map(({ change }) => change.label);
-  const unwritten = others.length === 0 ? '' : `; until then this is not written either: ${others.join(', ')}`;
-  return { accepted: `left as it is until ${utc(until ?? '')}, as ${by.name} accepted it: ${reason}${unwritten}` };
+  const unwritten = others.length === 0 ? '' : `; also not applied until then: ${others.join(', ')}`;
+  return { accepted: `left unchanged until ${utc(until ?? '')}, accepted by ${by.name}: ${reason}${unwritten}` };
 }
 
 export const driftOf = (resources: readonly Judged[]): DriftItem[] =>
@@ -214,7 +215,7 @@ function recordPart(job: Applying, inspection: Inspection, { written }: PartlyAp
 
 /** Warns the user that a failed replacement left resources deleted. */
 const deletedNote = (labels: readonly string[]): Record<string, string> => ({
-  deleted: `${labels.join(', ')}, and not made anew; the next \`lockkeeper apply\` makes ${labels.length === 1 ? 'it' : 'them'}`,
+  deleted: `${labels.join(', ')} (not recreated); run \`lockkeeper apply\` to create ${labels.length === 1 ? 'it' : 'them'}`,
 });
 
 function notesOf(job: Applying, writes: readonly Judged[], applied: Extract<Applied, { done: true }>): Record<string, string> {

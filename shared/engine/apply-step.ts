@@ -48,7 +48,7 @@ function waitsForPerson(job: Applying, judged: JudgedStep): LineResult {
 /** Explains that a confirmation of different instructions does not count. */
 function unused({ confirmation }: JudgedStep): Pick<LineResult, 'notes'> {
   if (!confirmation) return {};
-  return { notes: { unused: `${confirmation.by.name} confirmed at ${confirmation.at}, but other instructions than these` } };
+  return { notes: { unused: `${confirmation.by.name} confirmed different instructions at ${confirmation.at}` } };
 }
 
 interface Kept {
@@ -64,7 +64,7 @@ async function record(job: Applying, judged: JudgedStep, how: 'confirmed' | 'ver
   const at = told?.at ?? new Date(world.clock.now()).toISOString();
   await save(job, judged, { how, at, ...(told ? { by: told.by.name } : {}) });
   if (told) await useUp(world, scope, run.id, told);
-  return { kind: 'create', notes: { done: told ? `confirmed by ${told.by.name}` : 'seen to be done' } };
+  return { kind: 'create', notes: { done: told ? `confirmed by ${told.by.name}` : 'verified at the provider' } };
 }
 
 /** Rewrites a completed step's entry only if its undo instructions, owning line or fingerprint key changed. */

@@ -65,6 +65,6 @@ function refuseTooLarge({ line, ledger }: Applying, intents: readonly Entry[]): 
   const entries = [...ledger.entries, ...intents].map(withoutRestoreState);
   const size = Buffer.byteLength(JSON.stringify(entries)) + entries.length * recordRoom;
   if (size <= largestLine) return;
-  const message = `Line ${line.spec.id} would manage ${entries.length} resources in ${Math.ceil(size / 1024)} KB; a line holds ${largestLine / 1024} KB.`;
+  const message = `Line ${line.spec.id} needs ${Math.ceil(size / 1024)} KB to record ${entries.length} resources. The limit is ${largestLine / 1024} KB per line.`;
   throw new LockkeeperError({ code: 'LINE_TOO_LARGE', message });
 }

@@ -25,7 +25,7 @@ export function editedOutside(line: string, ways: WaysOn, edits: readonly Edit[]
   const message =
     others.length === 0
       ? `${editText(first)}; line ${line} would overwrite it.${first.wantsOther ? ` ${bothText}` : ''}`
-      : `${edits.length} resources were edited outside, and line ${line} would overwrite them: ${severalText(edits)}.${edits.some(({ wantsOther }) => wantsOther) ? ` ${bothText}` : ''}`;
+      : `${edits.length} resources were changed outside Lockkeeper, and line ${line} would overwrite them: ${severalText(edits)}.${edits.some(({ wantsOther }) => wantsOther) ? ` ${bothText}` : ''}`;
   const { reconcile, absorb, accept } = ways;
   const absorbs = edits.some((edit) => edit.absorbs);
   const details = { line, ...first, ways: { reconcile, accept, ...(absorbs ? { absorb } : {}) }, ...(others.length === 0 ? {} : { edits }) };
@@ -40,10 +40,13 @@ export function allEdited(line: string, ways: WaysOn, problems: readonly Problem
   );
 }
 
-const editText = ({ resource, replaced, paths, run, cleanAt, wantsOther }: Edit, what = ` was ${replaced ? 'replaced' : 'edited'} outside`): string => {
+const editText = (
+  { resource, replaced, paths, run, cleanAt, wantsOther }: Edit,
+  what = ` was ${replaced ? 'replaced' : 'changed'} outside Lockkeeper`,
+): string => {
   const where = paths.length === 0 ? '' : ` (${listed(paths)})`;
-  const when = cleanAt === undefined ? '' : `, last clean at ${cleanAt}`;
-  return `${resource}${what}${where} since run ${run} wrote it${when}${wantsOther ? ', and the plan has changed there, too' : ''}`;
+  const when = cleanAt === undefined ? '' : `, last in sync at ${cleanAt}`;
+  return `${resource}${what}${where} since run ${run} wrote it${when}${wantsOther ? ', and the plan file has changed it too' : ''}`;
 };
 
 const mostNamed = 10;
@@ -53,4 +56,4 @@ const severalText = (edits: readonly Edit[]): string => {
   return [...named, ...(edits.length > mostNamed ? [`and ${edits.length - mostNamed} more`] : [])].join('; ');
 };
 
-const bothText = 'What was written last is not recorded in clear: the difference that is shown is to what the plan says now.';
+const bothText = 'The diff compares live state with the current plan file, because the last applied value is not stored in plain text.';

@@ -16,10 +16,10 @@ export async function giveBack(holding: Holding, entry: Entry, mayWrite: (effect
   const judged = await judgeGiveBack(holding, entry);
   if ('says' in judged) return judged.says;
   if (!mayWrite(givingBack(entry, judged.found))) return 'moved';
-  return (await putBack(holding, entry, judged)) ? 'its first value is back' : unread;
+  return (await putBack(holding, entry, judged)) ? 'original value restored' : unread;
 }
 
-const unread = 'its first value could not be read, so what was written stays';
+const unread = 'original value could not be read, left unchanged';
 
 /** Reads live state and returns either the reason not to restore (`says`) or the data needed to restore. */
 export async function judgeGiveBack(
@@ -27,15 +27,16 @@ export async function judgeGiveBack(
   entry: Entry,
 ): Promise<{ readonly says: string } | (Call & { readonly live: Live; readonly found: Fingerprint; readonly original: Original })> {
   const { original } = entry;
-  if (!original) return { says: 'it was there before' };
+  if (!original) return { says: 'existed before Lockkeeper managed it' };
   const { op, call } = await callOf(entry);
   const live = await op.lookup(remembered(entry), call);
   if (!live) return { says: 'gone' };
-  if (live.moved) return { says: 'moved outside, left as it is' };
+  if (live.moved) return { says: 'moved outside Lockkeeper, left unchanged' };
   const found = fingerprint(world.keys.fingerprint, live.hash);
-  if (compare(original.of, found) === 'same') return { says: original.id === live.id ? 'as it was before' : 'made again outside, left as it is' };
+  if (compare(original.of, found) === 'same')
+    return { says: original.id === live.id ? 'already has its original value' : 'recreated outside Lockkeeper, left unchanged' };
   // mutation-point: original.restore-if-unchanged
-  if (original.id !== live.id || !isOurs(entry, found)) return { says: 'edited outside, left as it is' };
+  if (original.id !== live.id || !isOurs(entry, found)) return { says: 'changed outside Lockkeeper, left unchanged' };
   return original.sealed === undefined || !op.restore ? { says: unread } : { op, call, live, found, original };
 }
 

@@ -31,7 +31,7 @@ export async function inheritIdentity(job: Applying, identity: Identity, inherit
     ...whereWritten(job.ledger, from),
   });
   const ours = claim.line === line.spec.id || (await moveClaim(world, identity, claim, line.spec.id));
-  if (!ours) throw new LedgerMoved(`the claim on ${identity.key} moved`);
+  if (!ours) throw new LedgerMoved(`the claim on ${identity.key} was changed concurrently`);
   await saveLedgerLine(world, scope, tenure, run.id, from, { entries: others(from.entries) });
   return copied;
 }

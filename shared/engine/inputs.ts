@@ -42,14 +42,18 @@ export async function readNeeds(world: World, run: Run, line: RunLine, good = do
       event: waiting.result?.waitingFor ?? 'deploy',
     };
   const early = found.find((needed) => !needed.result);
-  if (early) throw new Again(`line ${early.spec.id} is not finished: this message came before its time`, 5);
+  if (early) throw new Again(`dependency ${early.spec.id} has not finished yet`, 5);
   // mutation-point: line.failed-dependency
   const dead = found.find((needed) => !good.has(needed.result?.status ?? ''));
   if (dead || found.length < lines.length) {
     const id = dead?.spec.id ?? 'unknown';
     return {
       state: 'dead',
-      problem: { code: 'DEPENDENCY_BLOCKED', message: `Line ${id}, which this line needs, ended ${dead?.result?.status ?? 'nowhere'}.`, details: { line: id } },
+      problem: {
+        code: 'DEPENDENCY_BLOCKED',
+        message: `This line depends on line ${id}, which ended with status ${dead?.result?.status ?? 'unknown'}.`,
+        details: { line: id },
+      },
     };
   }
   const redeploys = new Map(found.map((one) => [one.spec.id, one]));

@@ -42,7 +42,7 @@ function judgeLifted({ run, call }: Inspecting, evidence: Evidence, lift: Ruling
   if (lets(lift, run, identity, found)) return judge({ ...evidence, mayAdopt: true });
   const verdict = judge(evidence);
   if (verdict.do !== 'refuse' || !isRefusedFor('ADOPT_REQUIRED')(verdict)) return verdict;
-  const message = `${verdict.problem.message} It is not what was shown before ${lift.by.name} let the line take something over.`;
+  const message = `${verdict.problem.message} It differs from what was shown when ${lift.by.name} allowed the adoption.`;
   return { ...verdict, problem: { ...verdict.problem, message } };
 }
 
@@ -57,7 +57,7 @@ function judgeAccepted(job: Inspecting, evidence: readonly Evidence[], verdicts:
 
 function notAccepted(verdict: Verdict, { by, usedBy }: Ruling): Verdict {
   if (verdict.do !== 'refuse' || usedBy !== undefined) return verdict;
-  const message = `${verdict.problem.message} It is not what ${by.name} was shown and has accepted.`;
+  const message = `${verdict.problem.message} This differs from the drift that ${by.name} accepted.`;
   return { ...verdict, problem: { ...verdict.problem, message } };
 }
 
@@ -66,11 +66,11 @@ function leftAs(verdict: Verdict, { until = '', by, reason = '' }: Ruling): Verd
   const drift = 'drift' in verdict && verdict.drift ? { drift: { ...verdict.drift, message: leftMessage[verdict.drift.kind] ?? verdict.drift.message } } : {};
   if (verdict.do === 'create' || verdict.do === 'update' || isRefusedFor('ADOPT_REQUIRED')(verdict)) return { do: 'leave', ...drift };
   if (verdict.do !== 'refuse' || !isEdited(verdict) || !verdict.drift) return verdict;
-  const message = `${verdict.drift.message} It is left as it is until ${utc(until)}, as ${by.name} has accepted: ${reason}`;
+  const message = `${verdict.drift.message} Accepted by ${by.name} until ${utc(until)}: ${reason}`;
   return { do: 'leave', drift: { ...verdict.drift, message, accepted: { until, by: by.name, reason } } };
 }
 
-const leftMessage: Partial<Record<DriftKind, string>> = { missing: 'It is gone, and its line is left as it is.' };
+const leftMessage: Partial<Record<DriftKind, string>> = { missing: 'The resource was deleted. It will not be recreated while drift on this line is accepted.' };
 
 const isRefusedFor =
   (code: string) =>

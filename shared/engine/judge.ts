@@ -73,14 +73,14 @@ function judgeUnknown(evidence: Evidence): Verdict {
   if (op.promotes !== undefined) return { do: 'update', pointer: true };
   // mutation-point: adopt.needs-permission
   if (mayAdopt) return { do: 'update', adopts: true };
-  const whose = entry?.kept ? 'was found there and kept as it is' : 'no ledger knows it';
+  const whose = entry?.kept ? 'has never been written by Lockkeeper' : 'is not managed by Lockkeeper';
   const first = restorable ? '' : ` ${unrestorable(op.adapter)}`;
-  const message = `${change.label} exists at ${op.adapter}, ${whose}, and line ${line} would change it.${first}`;
+  const message = `${change.label} already exists at ${op.adapter} and ${whose}, but line ${line} would change it.${first}`;
   const details = { key: change.key, line, paths: change.fields.map(({ path }) => path), restorable };
   return { do: 'refuse', problem: { code: 'ADOPT_REQUIRED', message, hint: waysFromUnknown(ways), details } };
 }
 
-export const unrestorable = (adapter: string): string => `What it holds now cannot be read at ${adapter}: once it is written over, nothing can put it back.`;
+export const unrestorable = (adapter: string): string => `Its current value cannot be read from ${adapter}, so it cannot be restored once overwritten.`;
 
 function judgeKnown(evidence: Evidence, entry: Entry, live: LiveResource): Verdict {
   const { change } = evidence;
@@ -139,11 +139,11 @@ export const isForetold = (entry: Entry, found: Fingerprint | undefined): boolea
 function driftOf({ op, line, change, live, entry, reconcile }: Evidence, kind: 'changed' | 'missing', replaced = false): DriftItem {
   const id = live?.id ?? entry?.id;
   const resource = { key: change.key, label: change.label, ...(id === undefined ? {} : { id }) };
-  const lost = entry?.original ? ', and what it held before Lockkeeper wrote it is given up' : '';
+  const lost = entry?.original ? ', and its value from before Lockkeeper adopted it is discarded' : '';
   const message =
     kind === 'missing'
-      ? `${change.label} is gone; it is created again${lost}.`
-      : `${change.label} was ${replaced ? 'deleted and made again' : 'edited'} outside${reconcile ? '; what the plan says is put back' : ''}.`;
+      ? `${change.label} was deleted outside Lockkeeper. Applying creates it again${lost}.`
+      : `${change.label} was ${replaced ? 'deleted and recreated' : 'changed'} outside Lockkeeper${reconcile ? '; reconciling restores the planned state' : ''}.`;
   return { kind, adapter: op.adapter, op: op.name, line, resource, message, ...(replaced ? { replaced: true as const } : {}) };
 }
 

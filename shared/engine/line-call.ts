@@ -18,7 +18,7 @@ export const contextOf = (run: Pick<Run, 'environment' | 'scope' | 'branch' | 'c
 export function opOf(world: World, at: { adapter: string; op: string }): Op {
   const op = world.registry.find(at.adapter, at.op);
   if (op) return op;
-  throw new LockkeeperError({ code: 'OP_UNKNOWN', message: `There is no op ${at.adapter}.${at.op} in this version.` });
+  throw new LockkeeperError({ code: 'OP_UNKNOWN', message: `This version of Lockkeeper has no op ${at.adapter}.${at.op}.` });
 }
 
 /** Whether a line is a Terraform, OpenTofu or Pulumi stack. */

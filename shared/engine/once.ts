@@ -73,7 +73,7 @@ export function registerOnce(
   const sides = changes.flatMap(({ fields }) => fields.flatMap(({ before }) => (before.state === 'literal' ? [before.value] : [])));
   for (const found of [...Object.values(outputs), ...sides]) {
     const of = fingerprint(world.keys.fingerprint, hashOfValue(found));
-    if (values.some((one) => compare(one, of) === 'same')) world.redactor.register(String(found), `a value given once, in line ${line.spec.id}`);
+    if (values.some((one) => compare(one, of) === 'same')) world.redactor.register(String(found), `once-only value in line ${line.spec.id}`);
   }
 }
 
@@ -107,7 +107,7 @@ export function onceRefusal({ world, params, line }: Inspecting, resources: read
   const spent = onceLeaves(params).filter(({ value }) => value.kind === 'keep');
   for (const { ref, parts } of spent) {
     const input = inputOf(world.keys.fingerprint, parts);
-    if (!input) return unavailable(line.spec.id, ref, parts, 'nobody knows any more what that was');
+    if (!input) return unavailable(line.spec.id, ref, parts, 'there is no usable record of that value');
     for (const resource of resources) {
       const why = unlike(resource, { [ref]: input }, world.keys.fingerprint);
       if (why !== undefined) return unavailable(line.spec.id, ref, parts, `${resource.change.label} ${why}`);
@@ -121,14 +121,14 @@ function unlike({ live, verdict, standing: { entry } }: Judged, inputs: Readonly
   if (!live || verdict.do === 'replace') return 'would be created';
   if (!entry || entry.createdBy === 'intent') return 'was not written by this line';
   const same = entry.fingerprint && entry.kept === live.kept && compare(entry.fingerprint, fingerprint(key, live.hash)) === 'same';
-  if (entry.id !== live.id || !same) return 'was edited outside';
+  if (entry.id !== live.id || !same) return 'was changed outside Lockkeeper';
   return carries(entry, inputs) ? undefined : 'was written with another value';
 }
 
 /** Builds the OUTPUT_UNAVAILABLE problem, naming the lines that would have to be recreated. */
 export function unavailable(line: string, ref: string, parts: readonly OncePart[], why: string): Problem {
   const producers = [...new Set(parts.flatMap((part) => (typeof part === 'string' ? [] : [splitReference(part.ref).line])))];
-  const message = `Line ${line} needs ${ref}, which was given once, when ${listed(producers, 'and')} was made: ${why.replace(/\.$/, '')}.`;
-  const hint = `\`lockkeeper recreate ${producers[0] ?? ''}\` makes it anew and gives a new value; or keep the value in a secret store and name it by { secret }.`;
+  const message = `Line ${line} needs ${ref}, which was only available when ${listed(producers, 'and')} was created: ${why.replace(/\.$/, '')}.`;
+  const hint = `Run \`lockkeeper recreate ${producers[0] ?? ''}\` to get a new value, or keep the value in a secret store and reference it with { secret }.`;
   return { code: 'OUTPUT_UNAVAILABLE', message, hint, details: { line, reference: ref, producers } };
 }

@@ -30,7 +30,7 @@ export function originalToKeep(
   // mutation-point: original.keep-first
   if (standing.entry?.original?.id === live.id) return standing.entry.original;
   const found = job.op.capture?.(change.key, reading, job.params);
-  if (found) job.world.redactor.register(found.secret, `what ${change.label} held before`);
+  if (found) job.world.redactor.register(found.secret, `original value of ${change.label}`);
   const of = fingerprint(job.world.keys.fingerprint, live.hash);
   return { id: live.id, of, ...(found ? { sealed: seal(job.world.keys.sealing, JSON.stringify(found), placeOf(identity)) } : {}) };
 }
@@ -42,8 +42,12 @@ const takesOver = (verdict: Extract<Judged['verdict'], { do: 'update' }>, entry:
 export function openOriginal({ keys, redactor }: Pick<World, 'keys' | 'redactor'>, entry: Entry, { sealed }: Original): Previous | undefined {
   if (sealed === undefined) return undefined;
   const { data } = previous.safeParse(JSON.parse(open(keys.sealing, sealed, placeOf(entry))));
-  if (!data) throw new LockkeeperError({ code: 'SEAL_UNREADABLE', message: `What ${entry.label} held before was sealed by another version.` });
-  redactor.register(data.secret, `what ${entry.label} held before`);
+  if (!data)
+    throw new LockkeeperError({
+      code: 'SEAL_UNREADABLE',
+      message: `Cannot read the original value of ${entry.label}: it was encrypted by another version of Lockkeeper.`,
+    });
+  redactor.register(data.secret, `original value of ${entry.label}`);
   const { secret, form } = data;
   return { secret, ...(form ? { form } : {}) };
 }

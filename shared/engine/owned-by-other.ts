@@ -17,8 +17,8 @@ export interface Owner {
 /** Builds the refusal for a resource that two lines of one plan both declare. */
 export const sharedName = (adapter: string, label: string, [first, second]: readonly [string, string]): Problem => ({
   code: 'OWNED_BY_OTHER_SCOPE',
-  message: `Lines ${first} and ${second} name the same ${label} at ${adapter}.`,
-  hint: 'Take it out of one of them.',
+  message: `Lines ${first} and ${second} both declare ${label} at ${adapter}.`,
+  hint: 'Remove the resource from one of the two lines.',
 });
 
 export const ownerText = ({ scope, line }: { readonly scope: string; readonly line: string }): string => `line ${line} of scope ${scopeText(scope)}`;

@@ -18,7 +18,7 @@ export interface Attempt {
 export function parentOf({ redactor }: Pick<World, 'redactor'>, op: Op, params: ResolvedParams, call: OpCall): string | undefined {
   const parent = op.lockOn?.(params, call);
   if (parent === undefined || !redactor.contains(parent)) return parent;
-  throw new LockkeeperError({ code: 'SECRET_IN_IDENTITY', message: `The name of the object to write would carry a secret value: ${redactor.mask(parent)}.` });
+  throw new LockkeeperError({ code: 'SECRET_IN_IDENTITY', message: `The name of the parent object contains a secret: ${redactor.mask(parent)}.` });
 }
 
 /** Runs `work` under the parent's lock, or directly if there is no parent. @throws ParentBusy if another line holds the lock. */

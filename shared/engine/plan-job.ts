@@ -41,7 +41,7 @@ const nothing = { changes: [], outputs: {} } as const;
 /** Planning must not write to a provider. An attempt to do so is a bug in the op. */
 export const writesNothing: WriteGuard = {
   beforeWrite() {
-    throw new Error('a plan tried to write to a provider');
+    throw new Error('An op tried to write to its provider during planning');
   },
 };
 
@@ -119,7 +119,7 @@ const withoutLook = (run: Run, result: LineResult, waits?: string): LineResult =
 function fitting({ spec }: Pick<RunLine, 'spec'>, result: LineResult): LineResult {
   const size = Buffer.byteLength(JSON.stringify([spec.params, result.changes, result.effects, result.seen, result.scanned]));
   if (size <= largestLine) return result;
-  const message = `What line ${spec.id} would do takes ${Math.ceil(size / 1024)} KB; a line holds ${largestLine / 1024} KB.`;
+  const message = `The planned changes for line ${spec.id} take ${Math.ceil(size / 1024)} KB. The limit is ${largestLine / 1024} KB per line.`;
   return { ...nothing, status: 'blocked', problem: { code: 'LINE_TOO_LARGE', message } };
 }
 
@@ -204,13 +204,13 @@ function adoptedNote({ op, params }: Inspecting, { resources, reading, refusal }
   const lost = taken.filter(({ change }) => op.capture?.(change.key, reading, params) === undefined);
   const labels = (some: typeof taken) => some.map(({ change }) => change.label).join(', ');
   const warning = lost.length === 0 ? '' : `. ${labels(lost)}: ${unrestorable(op.adapter)}`;
-  return { adopts: `${labels(taken)}, made by somebody else${warning}` };
+  return { adopts: `${labels(taken)}, not created by Lockkeeper${warning}` };
 }
 
 /** Flags updates that overwrite outside changes, since they look like ordinary updates in the diff. */
 function reconciledNote({ resources }: Inspection): Readonly<Record<string, string>> {
   const back = resources.filter(({ verdict }) => verdict.do === 'update' && verdict.drift?.kind === 'changed').map(({ change }) => change.label);
-  return back.length === 0 ? {} : { reconciles: `${back.join(', ')}: edited outside, and would be put back` };
+  return back.length === 0 ? {} : { reconciles: `${back.join(', ')}: changed outside Lockkeeper and would be overwritten` };
 }
 
 /** Blocked takes precedence over pending, and pending over any write. */

@@ -62,7 +62,7 @@ async function fateOfOwn({ world, callOf }: Looking, entry: Entry): Promise<Fate
   const { op, call } = await callOf(entry);
   const live = await op.lookup(remembered(isIntent(entry) ? { ...entry, id: undefined } : entry), call);
   if (!live) return {};
-  if (live.moved) return { left: `${entry.label} (moved outside)` };
+  if (live.moved) return { left: `${entry.label} (moved outside Lockkeeper)` };
   const found = fingerprint(world.keys.fingerprint, live.hash);
   if (isIntent(entry) && !carriesOurMark(entry, live, found)) return {};
   return { effect: deletion(entry, found), change: changeOf(entry, 'delete'), ...(isEdited(entry, found) ? { edited: entry.label } : {}) };

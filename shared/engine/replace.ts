@@ -46,8 +46,8 @@ function mayReplace(job: Inspecting, { standing: { entry, owner } }: Judged, liv
 
 const notOurs = ({ line, op }: Inspecting, change: ResourceChange) => ({
   code: 'USAGE' as const,
-  message: `${change.label} was not made by Lockkeeper in this scope: line ${line.spec.id} cannot be recreated.`,
-  hint: `Delete it at ${op.adapter} yourself, if it has to go; the next run makes it then.`,
+  message: `Cannot recreate line ${line.spec.id}: ${change.label} was not created by Lockkeeper in this scope.`,
+  hint: `To replace the resource, delete it at ${op.adapter} yourself, then run \`lockkeeper apply\`.`,
 });
 
 /** Deletes the resources being replaced. Returns the context with the updated ledger line. */

@@ -27,7 +27,7 @@ async function quietnessBefore(world: World, run: Run, line: RunLine): Promise<Q
   if (line.quiet) return line.quiet;
   const now = await quietness(world, run, line);
   const noted = await write(world, lineKey(run.id, line.spec.id), { set: { quiet: now } }, all(equal('round', line.round), lacks('quiet'), lacks('result')));
-  if (!noted.won) throw new Again(`line ${line.spec.id} is being looked at already`, 1);
+  if (!noted.won) throw new Again(`line ${line.spec.id} is already being scanned`, 1);
   return now;
 }
 

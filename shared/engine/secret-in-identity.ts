@@ -11,7 +11,7 @@ type Redacting = Pick<World, 'redactor'>;
 export function secretInIdentity({ redactor }: Redacting, what: string, texts: readonly string[]): Problem | undefined {
   const carrying = texts.find((text) => redactor.contains(text));
   if (carrying === undefined) return undefined;
-  return { code: 'SECRET_IN_IDENTITY', message: `${what} would carry a secret value: ${redactor.mask(carrying)}.` };
+  return { code: 'SECRET_IN_IDENTITY', message: `${what} would contain a secret: ${redactor.mask(carrying)}.` };
 }
 
 /** Masks the label, and omits a provider-assigned id that contains a secret. Such a resource is later looked up by key. */
@@ -19,7 +19,7 @@ export function storable({ redactor }: Redacting, { id, label }: Pick<LiveResour
   return redactor.contains(id) ? { label: redactor.mask(label) } : { id, label: redactor.mask(label) };
 }
 
-const because = 'a secret value stands there, so it is kept nowhere in clear';
+const because = 'contains a secret, so it is not stored in plain text';
 
 /** Note listing the ids that were not stored. */
 export function withheldIds({ redactor }: Redacting, resources: readonly Pick<LiveResource, 'id' | 'key'>[]): Record<string, string> {

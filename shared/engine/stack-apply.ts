@@ -77,7 +77,7 @@ export async function applyStackLine(world: World, run: Run, line: RunLine, secr
   return begun ? goOn(job) : begin(job);
 }
 
-const lostLease = (holder = 'unknown') => ({ code: 'LOCK_LOST', message: `Run ${holder} has taken the lease.` }) as const;
+const lostLease = (holder = 'unknown') => ({ code: 'LOCK_LOST', message: `Run ${holder} took over the lease on this scope.` }) as const;
 
 /** Checks the approval and claims the stack before the tool may write. */
 async function begin(job: ApplyingStack): Promise<JobAnswer> {
@@ -95,7 +95,7 @@ async function begin(job: ApplyingStack): Promise<JobAnswer> {
   // An unchanged stack that is not yet in the ledger still runs the tool, so that it gets recorded.
   if (isDone && !gives && entryOf(job.ledger, identity)) return { result: { ...nothing, status: 'unchanged', ...named(job, false) } };
   if (approved && !isDone && savedIn(approved) && !(await savedIsThere(job)))
-    return moved(job, 'state', `The saved plan of line ${line.spec.id} is not there any more.`);
+    return moved(job, 'state', `The saved plan for line ${line.spec.id} is no longer available.`);
 
   const known = await standing(world, { scope, run: run.id, line: line.spec.id, ledger: job.ledger, predecessor: run.predecessor }, identity);
   const owned = known.inherited ? { ...job, ledger: await inheritIdentity(job, identity, known.inherited) } : job;
@@ -164,7 +164,7 @@ async function endOf(job: ApplyingStack, ran: Exclude<Ran, { later: number }>, l
     return { result: { ...nothing, status: skipped ? 'skipped' : 'failed', ...(skipped ? {} : { problem: lostProblem(ran) }), ...named(job, true) } };
   }
   const { outcome } = ran;
-  if (outcome.did === 'planned') throw new Error(`the job of line ${line.spec.id} planned, and was to apply`);
+  if (outcome.did === 'planned') throw new Error(`The tool job for line ${line.spec.id} returned a plan instead of applying`);
   const told = await stackResult(world, { run: run.id, line: line.spec.id }, hand, outcome);
   return outcome.did === 'failed' ? failed(job, record, outcome, told, ran) : appliedAnswer(job, record, outcome, told);
 }
@@ -191,7 +191,7 @@ async function appliedAnswer(job: ApplyingStack, record: ToolRecord | undefined,
     ...(ledger.left ? leftNotes(ledger.left, line.spec.id) : {}),
   };
   if (outcome.differs.length > 0)
-    world.log.error('a stack was applied otherwise than it was approved', { run: job.run.id, line: line.spec.id, differs: outcome.differs.length });
+    world.log.error('the applied stack changes differ from the approved ones', { run: job.run.id, line: line.spec.id, differs: outcome.differs.length });
   const result: LineResult = {
     status: missing ? 'failed' : writes ? 'applied' : 'unchanged',
     changes: stackChanges(key, outcome),
@@ -227,7 +227,7 @@ const writesOf = (changes: Applied['changes']): boolean =>
 
 /** Notes about a tool job that outlived its run. */
 function leftNotes({ run, did, done, notDone, unsavedState }: NonNullable<LedgerLine['left']>, line: string): Record<string, string> {
-  const what = did === 'applied' ? 'had applied it' : did === 'failed' ? 'had failed' : `had been ended (${did})`;
+  const what = did === 'applied' ? 'applied this stack' : did === 'failed' ? 'failed' : `ended without a result (${did})`;
   const more = brokenOffNotes({ ...(done ? { done } : {}), ...(notDone ? { notDone } : {}) });
   const told = Object.entries(more).map(([name, text]) => `; ${name}: ${text}`);
   return {
@@ -254,7 +254,7 @@ async function failed(job: ApplyingStack, record: ToolRecord | undefined, failur
   const stopped = failure.cause === 'stopped' && run.stopping !== undefined && (failure.done ?? []).length === 0 && failure.unsavedState === undefined;
   if (stopped) return { result: { ...nothing, status: 'skipped', ...named(job, true), ...told } };
   const notes = brokenOffNotes(failure);
-  world.log.warn('a stack could not be applied', { run: run.id, line: line.spec.id, cause: failure.cause });
+  world.log.warn('stack apply failed', { run: run.id, line: line.spec.id, cause: failure.cause });
   return {
     result: {
       ...nothing,
@@ -275,7 +275,7 @@ function wasEmpty({ hand, line: { spec } }: ApplyingStack, { cause, planned, don
   return saved !== undefined && saved.lineage === undefined;
 }
 
-const movedMessage = (line: string): string => `What line ${line} would do is not what was approved any more: nothing of it was done.`;
+const movedMessage = (line: string): string => `The changes to line ${line} no longer match what was approved, so they were not applied.`;
 
 /** Skips a line whose approved plan can no longer be applied, and marks the run for replanning (P7). */
 async function moved({ world, run, line }: ApplyingStack, cause: 'state' | 'drift', message: string): Promise<JobAnswer> {

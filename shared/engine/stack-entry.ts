@@ -142,7 +142,11 @@ export function wasThere(
 export function stackOfEntry({ keys, redactor }: Pick<World, 'keys' | 'redactor'>, entry: Entry): StackLine & Pick<StackEntry, 'commit'> {
   const { tool, version, root, commit, sealed } = entry.stack as StackEntry;
   const { data } = variables.safeParse(JSON.parse(open(keys.sealing, sealed, placeOf(entry))));
-  if (!data) throw new LockkeeperError({ code: 'SEAL_UNREADABLE', message: `The variables of ${entry.label} were sealed by another version.` });
+  if (!data)
+    throw new LockkeeperError({
+      code: 'SEAL_UNREADABLE',
+      message: `Cannot read the variables of ${entry.label}: they were encrypted by another version of Lockkeeper.`,
+    });
   for (const name of data.secretVariables) redactor.register(String(data.variables[name]), `variable ${name} of ${entry.label}`);
   for (const secret of nestedSecrets(data)) redactor.register(secret, `a secret of ${entry.label}`);
   return { tool, ...(version === undefined ? {} : { version }), root, commit, ...data };

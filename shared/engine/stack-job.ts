@@ -55,19 +55,21 @@ export const stackIdentity = (adapter: string, account: Readonly<Record<string, 
 
 export function stackOfOther(op: Parameters<typeof ownedByOther>[0], stack: StackLine, { key }: Identity, owner: Owner, own: Owner): Problem {
   const problem = ownedByOther(op, { key, kind: 'update', label: stackLabel(stack), fields: [] }, owner, own);
-  return problem.hint === undefined ? { ...problem, hint: 'Give this line a `workspace` of its own, as `shop-${ctx.slug}`; or release it there.' } : problem;
+  return problem.hint === undefined
+    ? { ...problem, hint: 'Give this line its own `workspace`, such as `shop-${ctx.slug}`, or release the stack in the other scope.' }
+    : problem;
 }
 
 /** @throws LockkeeperError if this process cannot run infrastructure tools. */
 export function whereToolsRun({ tools, objects, ...world }: World): ToolJobWorld & Pick<World, 'roles'> {
   if (tools && objects) return { ...world, tools, objects };
-  throw new LockkeeperError({ code: 'INTERNAL', message: 'This program has nothing that runs infrastructure tools.' });
+  throw new LockkeeperError({ code: 'INTERNAL', message: 'No runner for infrastructure tools is configured.' });
 }
 
 /** @throws LockkeeperError if the line was prepared by a version without stack support. */
 export function givenTo({ id, stack }: LineSpec): StackSpec {
   if (stack) return stack;
-  throw new LockkeeperError({ code: 'INTERNAL', message: `Nobody prepared what the tool of line ${id} is given.` });
+  throw new LockkeeperError({ code: 'INTERNAL', message: `Line ${id} was prepared without stack settings.` });
 }
 
 /** Reports that a commit's source files are unavailable to the tool. */
@@ -75,7 +77,7 @@ export function sourceProblem({ sources }: StackWork['run'], commit: string): Pr
   const source = sources?.[commit];
   if (source && !('problem' in source)) return undefined;
   const why = source === undefined ? 'they were not stored' : source.problem.message.replace(/\.$/, '');
-  return { code: 'SOURCE_UNUSABLE', message: `The files of commit ${commit.slice(0, 7)} cannot be had: ${why}.` };
+  return { code: 'SOURCE_UNUSABLE', message: `The files of commit ${commit.slice(0, 7)} are unavailable: ${why}.` };
 }
 
 export const unready = (job: StackWork, { given, commit }: Pick<StackInHand, 'given' | 'commit'>): Problem | undefined =>
@@ -83,7 +85,7 @@ export const unready = (job: StackWork, { given, commit }: Pick<StackInHand, 'gi
 
 const notSimulated = {
   code: 'STACK_NOT_SIMULATED',
-  message: 'Nothing of a stack is simulated: its tool would work on the real state, with invented secrets.',
+  message: 'Stacks cannot be simulated: the tool would run against real state with fake secrets.',
 } as const;
 
 /** Reports the first secret in the tool's environment that could not be resolved. */
@@ -116,7 +118,8 @@ function timeLimitOf({ planRole, applyRole, timeLimitMs }: StackSpec, purpose: T
 async function workOf(job: StackWork, { stack, identity, given, commit, masks }: StackInHand, asked: Asked, purpose: ToolPurpose): Promise<ToolWork> {
   const { world, run } = job;
   const source = run.sources?.[commit];
-  if (!source || 'problem' in source) throw new LockkeeperError(sourceProblem(run, commit) ?? { code: 'INTERNAL', message: 'There is no source.' });
+  if (!source || 'problem' in source)
+    throw new LockkeeperError(sourceProblem(run, commit) ?? { code: 'INTERNAL', message: 'The source files for the stack are missing.' });
   const secret = { ...secretVariables(job, given), ...(await roleVariables(job, given, purpose)) };
   const texts = stack.secretVariables.map((name) => String(stack.variables[name]));
   return {
@@ -157,7 +160,7 @@ function secretVariables({ secrets }: StackWork, given: StackSpec): Record<strin
 async function roleVariables({ world, run }: StackWork, { planRole, applyRole }: StackSpec, purpose: ToolPurpose): Promise<Record<string, string>> {
   const role = purpose === 'plan' ? planRole : applyRole;
   if (role === undefined) return {};
-  if (!world.roles) throw new LockkeeperError({ code: 'PROVIDER_AUTH', message: `Nobody here can assume the role ${role}.` });
+  if (!world.roles) throw new LockkeeperError({ code: 'PROVIDER_AUTH', message: `Cannot assume role ${role}: roles are not supported here.` });
   const credentials = await world.roles.assume(role, `lockkeeper-${run.id.slice(0, 12)}`);
   for (const [name, value] of Object.entries(credentials)) if (name !== 'AWS_ACCESS_KEY_ID') world.redactor.register(value, name);
   return { ...credentials };

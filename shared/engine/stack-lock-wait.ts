@@ -38,7 +38,7 @@ async function save({ world, run }: StackWork, { round, phase, spec }: Waiting, 
 /** Describes the holder of the state lock, as reported by the tool. */
 export function lockText(lock: ToolFailure['lock']): string {
   const { who, since, operation, id } = lock ?? {};
-  const by = who === undefined ? 'somebody else' : who;
+  const by = who === undefined ? 'another process' : who;
   const more = [since === undefined ? '' : ` since ${since}`, operation === undefined ? '' : `, for ${operation}`, id === undefined ? '' : ` (${id})`];
-  return `the tool’s lock is held by ${by}${more.join('')}`;
+  return `the state lock is held by ${by}${more.join('')}`;
 }

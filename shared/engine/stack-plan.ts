@@ -93,7 +93,7 @@ function leftAnswer(job: StackPlanning, hand: StackInHand, plan: StackPlan, told
 
 const notSeen = { looked: 'busy', resources: [] } as const;
 
-const applied = { code: 'INTERNAL', message: 'A job that was to plan says that it has applied.' } as const;
+const applied = { code: 'INTERNAL', message: 'A tool job reported an apply, but only a plan was requested.' } as const;
 
 async function plannedAnswer(job: StackPlanning, hand: StackInHand, plan: StackPlan, told: Pick<LineResult, 'stack'>): Promise<JobAnswer> {
   const { world, run, line, op } = job;
@@ -162,6 +162,6 @@ function withRoom({ line: { spec } }: StackPlanning, result: LineResult): LineRe
 function fitting({ line: { spec } }: StackPlanning, result: LineResult): LineResult {
   const size = Buffer.byteLength(JSON.stringify([spec.params, result.changes, result.effects, result.seen, result.scanned, result.drift]));
   if (size <= largestLine) return result;
-  const message = `What the stack of line ${spec.id} would do takes ${Math.ceil(size / 1024)} KB; a line holds ${largestLine / 1024} KB.`;
+  const message = `The stack plan for line ${spec.id} takes ${Math.ceil(size / 1024)} KB. The limit is ${largestLine / 1024} KB per line.`;
   return { ...nothing, status: 'blocked', problem: { code: 'LINE_TOO_LARGE', message }, ...(result.stack ? { stack: result.stack } : {}) };
 }

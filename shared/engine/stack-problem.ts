@@ -68,7 +68,7 @@ export function lostProblem({ lost, ...runner }: { readonly lost: Lost } & Runne
   return { code: 'TOOL_FAILED', message: `${lost === 'stopped' ? 'The tool was stopped' : 'The tool exited without a result'}.${summary} ${unknown}`, details };
 }
 
-const unknown = 'Nobody knows what it had done by then: the next run reads that from the state.';
+const unknown = 'It may have made some changes; the next run reads them from the state.';
 
 const before: ReadonlySet<ToolFailureCause> = new Set<ToolFailureCause>([
   'busy',

@@ -43,7 +43,7 @@ export function stackDrift(
   return found.flatMap(({ address, status }): DriftItem[] => {
     const kind = status === 'drifted' ? 'changed' : status === 'missing' ? 'missing' : undefined;
     if (kind === undefined) return [];
-    const message = kind === 'changed' ? `${address} was edited outside.` : `${address} is gone.`;
+    const message = kind === 'changed' ? `${address} was changed outside Lockkeeper.` : `${address} was deleted outside Lockkeeper.`;
     return [{ kind, adapter: line.adapter, op: line.op, line: line.id, resource: { key: inStack(stack, address), label: address }, message }];
   });
 }

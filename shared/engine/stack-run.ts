@@ -63,7 +63,7 @@ export function runForPlan(job: StackWork, line: RunLine, request: StackRequest)
       const tries = line.again === undefined ? lacks('tries') : equal('tries', line.again.times);
       const mine = all(equal('round', line.round), equal('phase', line.phase), lacks('result'), has('tool'), tries);
       const change = { set: { again: retried, tries: retried.times }, remove: ['tool'] };
-      if (!(await write(job.world, lineKey(line.run, line.spec.id), change, mine)).won) throw new Again(`line ${line.spec.id} is being planned already`, 1);
+      if (!(await write(job.world, lineKey(line.run, line.spec.id), change, mine)).won) throw new Again(`line ${line.spec.id} is already being planned`, 1);
     },
   });
 }

@@ -32,7 +32,7 @@ export const isStackEntry = ({ stack }: Entry): boolean => stack !== undefined;
 
 /** Notes for stacks that a rollback leaves applied. The tools cannot roll back, and a destroy would also delete resources from earlier runs. */
 export const keptStacks = ({ entries }: LedgerLine, only: (entry: Entry) => boolean): string[] =>
-  entries.filter((entry) => isStackEntry(entry) && only(entry)).map(({ label }) => `${label} (a stack is not rolled back: what was applied of it stays)`);
+  entries.filter((entry) => isStackEntry(entry) && only(entry)).map(({ label }) => `${label} (stacks are not rolled back; applied changes remain)`);
 
 /**
  * Destroys a line's stacks in tool jobs, newest first. An adopted stack, or one whose claim belongs elsewhere, is only dropped from the ledger
@@ -101,8 +101,8 @@ async function passOn(job: UndoingStack, entry: Entry, heir: Heir): Promise<Undo
 }
 
 const sameState = ({ entry }: Heir): string => `${entry.label} has the same state`;
-const wasThereBefore = 'there was something in it before it was first applied here';
-const mayHaveBeen = 'it was never applied to its end here, and there is something in it of which nobody knows who made it';
+const wasThereBefore = 'had resources before Lockkeeper first applied it';
+const mayHaveBeen = 'was never fully applied, and has resources that Lockkeeper may not have created';
 
 /** Whether the job refused to destroy because its plan included resources not known to be ours. */
 const holdsMore = ({ world }: UndoingStack, only: readonly string[], outcome: ToolOutcome): boolean =>
@@ -149,12 +149,12 @@ async function notGone(job: UndoingStack, entry: Entry, hand: StackInHand, ran: 
     const skipped = ran.lost === 'not-begun' && run.stopping !== undefined;
     return { result: skipped ? { ...nothing, status: 'skipped' } : { ...nothing, status: 'destroy_failed', problem: lostProblem(ran) } };
   }
-  if (ran.outcome.did !== 'failed') throw new Error(`the job of line ${line.spec.id} planned, and was to destroy`);
+  if (ran.outcome.did !== 'failed') throw new Error(`The tool job for line ${line.spec.id} returned a plan instead of destroying`);
   const failure: ToolFailure = ran.outcome;
   if (line.spec.approved && (failure.cause === 'state-moved' || failure.cause === 'not-approved')) {
     await recordStale(world, run, line.spec.id, failure.cause === 'state-moved' ? 'state' : 'drift');
     await endRecord(job, ran.record, undefined);
-    const message = `What removing line ${line.spec.id} would delete is not what was approved any more: nothing of the stack was deleted.`;
+    const message = `The removal of line ${line.spec.id} no longer matches what was approved, so the stack was not destroyed.`;
     return { result: { ...nothing, status: 'skipped', moved: true, problem: { code: 'PLAN_STALE', message } } };
   }
   await endRecord(job, ran.record, failure.state ? settledEntry(world, entry, { state: failure.state }) : undefined);
@@ -215,7 +215,7 @@ export async function planStackRemoval(
   const { outcome } = ran;
   const told = await stackResult(world, { run: run.id, line: line.spec.id }, hand, outcome);
   if (outcome.did === 'failed') return { result: { ...nothing, status: 'error', problem: failureProblem(outcome, ran, line), ...told } };
-  if (outcome.did === 'applied') throw new Error(`the job of line ${line.spec.id} applied, and was to plan`);
+  if (outcome.did === 'applied') throw new Error(`The tool job for line ${line.spec.id} reported an apply instead of a plan`);
   const { plan } = outcome;
   const ours = onlyOurs(withLeft(world, entry, job.ledger.left));
   if (ours && besideOwn(ours, plan.changes, world.redactor.mask).length > 0) return { ...none, left: [`${entry.label} (${mayHaveBeen})`] };

@@ -82,7 +82,7 @@ function refuseSecrets({ redactor }: Pick<World, 'redactor'>, { title, instructi
   if (![title, instructions, undo].some((text) => redactor.contains(text))) return;
   throw new LockkeeperError({
     code: 'PARAM_INVALID',
-    message: 'Title, instructions or `undo` of a manual step carry a secret value: people are shown all of them.',
+    message: 'The title, instructions or `undo` of a manual step contain a secret. Remove the secret: this text is shown to users.',
   });
 }
 
@@ -104,7 +104,7 @@ export async function findDeed({ world, run, scope, ledger }: Inspecting, identi
 }
 
 function missing({ op, line }: Inspecting, { key, label }: ResourceChange): DriftItem {
-  const message = `${label} was seen to be done, and is not any more; a person has to do it again.`;
+  const message = `${label} no longer passes its check and must be done again.`;
   return { kind: 'missing', adapter: op.adapter, op: op.name, line: line.spec.id, resource: { key, label }, message };
 }
 
@@ -123,7 +123,7 @@ export const pendingStep = (line: string, { title, action, confirm = `lockkeeper
   code: 'MANUAL_STEP_PENDING' as const,
   message:
     action === 'undo'
-      ? `Somebody has to undo "${title}" before line ${line} is forgotten.`
-      : `Somebody has to do "${title}" before line ${line} counts as done.`,
-  hint: `Do what the instructions say, then type \`${confirm}\`; the run goes on by itself.`,
+      ? `The manual step "${title}" must be undone before line ${line} can be removed.`
+      : `Line ${line} is waiting for the manual step "${title}".`,
+  hint: `Follow the instructions, then run \`${confirm}\`. The run continues automatically.`,
 });

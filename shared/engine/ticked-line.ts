@@ -36,5 +36,5 @@ export function leftNote({ run }: Pick<Inspecting, 'run'>, resources: readonly J
     run.options.ticked === undefined
       ? []
       : resources.filter(({ verdict, change }) => verdict.do === 'leave' && !verdict.ignored && change.kind !== 'unchanged');
-  return left.length === 0 ? {} : { left: `not ticked: ${left.map(({ change }) => change.label).join(', ')}` };
+  return left.length === 0 ? {} : { left: `not selected on the dashboard: ${left.map(({ change }) => change.label).join(', ')}` };
 }

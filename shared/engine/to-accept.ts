@@ -46,8 +46,8 @@ export function nothingToAccept({ run, line }: Pick<Inspecting, 'run' | 'line'>)
   if (line.spec.stack)
     return {
       code: 'NOTHING_TO_ACCEPT',
-      message: `Line ${line.spec.id} is a stack, whose tool puts back what was edited whatever anybody accepts.`,
-      hint: 'List what may differ under `drift.ignore` in lockkeeper.yaml: it is not told any more then.',
+      message: `Cannot accept drift on line ${line.spec.id}: it is a stack, and its tool reverts outside changes regardless.`,
+      hint: 'To stop reporting this drift, list it under `drift.ignore` in lockkeeper.yaml.',
     };
-  return { code: 'NOTHING_TO_ACCEPT', message: `Nothing of line ${line.spec.id} was edited outside.` };
+  return { code: 'NOTHING_TO_ACCEPT', message: `Line ${line.spec.id} has not been changed outside Lockkeeper, so there is nothing to accept.` };
 }

@@ -29,5 +29,5 @@ export function nothingToAdopt({ run, line, ledger }: Inspecting, resources: rea
   if (!isMadeFor(run, line.spec.id)) return undefined;
   if (resources.some(({ verdict }) => takesOver(verdict) || verdict.do === 'adopt')) return undefined;
   const taken = ledger?.entries.some((entry) => entry.createdBy === 'adopted' && (entry.run === run.id || entry.updatedBy === run.id));
-  return taken ? undefined : { code: 'NOTHING_TO_ADOPT', message: `There is nothing that line ${line.spec.id} would have to take over.` };
+  return taken ? undefined : { code: 'NOTHING_TO_ADOPT', message: `Line ${line.spec.id} has nothing to adopt.` };
 }

@@ -33,7 +33,7 @@ export async function takeBack(
 async function undoStep({ world, scope, run, ledger }: Holding, entry: Entry, title: string, instructions: string): Promise<TakenBack> {
   const todo = undoTodo(world, run, ledger.line, title, instructions);
   const word = await readConfirmation(world, scope, run.id, ledger.line);
-  return word && isAbout(word, todo.shown) ? { undone: `${entry.label}, as ${word.by.name} confirmed` } : { waitsFor: todo };
+  return word && isAbout(word, todo.shown) ? { undone: `${entry.label}, confirmed by ${word.by.name}` } : { waitsFor: todo };
 }
 
 /** The undo instructions to show before a manual step is removed. */

@@ -45,7 +45,11 @@ export async function undoPhaseLine(world: World, run: Run, line: RunLine, secre
   const entry = await enterLease(world, scope, run.id);
   if (!entry.ours)
     return {
-      result: { ...nothing, status: 'skipped', problem: { code: 'LOCK_LOST', message: `Run ${entry.lease?.holder ?? 'unknown'} has taken the lease.` } },
+      result: {
+        ...nothing,
+        status: 'skipped',
+        problem: { code: 'LOCK_LOST', message: `Run ${entry.lease?.holder ?? 'unknown'} took over the lease on this scope.` },
+      },
     };
   const found = await readLedgerLine(world.table, scope, line.spec.id);
   if (!found) return { result: { ...nothing, status: rollingBack ? 'rolled_back' : 'destroyed' } };
@@ -110,7 +114,7 @@ const noOutputs: GivenOutputs = new Map();
 /** Stops a removal that no longer matches the approval, and marks the run for replanning (P7). */
 async function moved(world: World, run: Run, line: RunLine): Promise<JobAnswer> {
   await recordStale(world, run, line.spec.id, 'drift');
-  const message = `What removing line ${line.spec.id} would delete is not what was approved any more.`;
+  const message = `The removal of line ${line.spec.id} no longer matches what was approved.`;
   return { result: { ...nothing, status: 'skipped', moved: true, problem: { code: 'PLAN_STALE', message } } };
 }
 

@@ -41,7 +41,7 @@ export async function undoLine(base: Holding, only: (entry: Entry) => boolean, m
   } catch (error) {
     if (!(error instanceof LockkeeperError) || comesBack(error)) throw error;
     const code = holding.ledger.entries.some(isIntent) ? 'INTENT_UNRESOLVED' : error.code;
-    return { ...undone, problem: { ...error.problem, code, message: `An interrupted create could not be looked for: ${error.message}` } };
+    return { ...undone, problem: { ...error.problem, code, message: `Could not check whether an interrupted create succeeded: ${error.message}` } };
   }
 }
 
@@ -60,7 +60,7 @@ async function undoEntries(holding: Undoing, only: (entry: Entry) => boolean, st
       if (undone.waitsFor || undone.moved) return undone;
     } catch (error) {
       if (!(error instanceof LockkeeperError) || comesBack(error)) throw error;
-      const what = entry.createdBy === 'adopted' ? 'could not be given its first value back' : 'could not be deleted';
+      const what = entry.createdBy === 'adopted' ? 'could not be restored to its original value' : 'could not be deleted';
       return { ...undone, problem: { ...error.problem, message: `${entry.label} ${what}: ${error.message}` } };
     }
   }
@@ -91,8 +91,8 @@ async function undoEntry(holding: Undoing, entry: Entry, undone: Undone): Promis
   const live = await op.lookup(remembered(entry), call);
   const isGone = live === undefined && entry.id !== undefined;
   if (isGone && (await op.lookup(remembered({ ...entry, id: undefined }), call)))
-    return forget(holding, entry, claim, { ...undone, kept: [...undone.kept, `${entry.label} (made again outside)`] });
-  if (live?.moved) return forget(holding, entry, claim, { ...undone, kept: [...undone.kept, `${entry.label} (moved outside)`] });
+    return forget(holding, entry, claim, { ...undone, kept: [...undone.kept, `${entry.label} (recreated outside Lockkeeper)`] });
+  if (live?.moved) return forget(holding, entry, claim, { ...undone, kept: [...undone.kept, `${entry.label} (moved outside Lockkeeper)`] });
   const found = live && fingerprint(world.keys.fingerprint, live.hash);
   // mutation-point: undo.check-delete-effect
   if (found && !holding.mayWrite(deletion(entry, found))) return { ...undone, moved: true };

@@ -37,13 +37,13 @@ export function placeOf({ environment, pullRequest, branch, plan }: Where): stri
 
 /** Lists the three ways to resolve drift. @param absorbs whether `lockkeeper absorb` can copy any of the live values. */
 export const waysFromDrift = ({ reconcile, absorb, accept, plan }: WaysOn, absorbs: boolean): string => {
-  const makeIt = absorbs ? `\`${absorb}\`` : `edit the line to what is live, and look with \`${plan}\``;
-  return `Put the plan back: \`${reconcile}\`. Make it the plan: ${makeIt}. Leave it for now: \`${accept}\`.`;
+  const makeIt = absorbs ? `\`${absorb}\`` : `edit the line to match, then run \`${plan}\``;
+  return `To overwrite the change: \`${reconcile}\`. To keep it in the plan file: ${makeIt}. To allow it for now: \`${accept}\`.`;
 };
 
 /** Lists the options for an existing resource that Lockkeeper does not manage. */
 export const waysFromUnknown = ({ adopt }: WaysOn): string =>
-  `Let the line take it over: \`${adopt}\`. Keep it as it is: write \`{ keep: true }\` for its value. Or give the line a resource of its own.`;
+  `To adopt and overwrite the resource: \`${adopt}\`. To leave it unchanged, set its value to \`{ keep: true }\`. Or point the line at a different resource.`;
 
 /** Quotes an argument for a POSIX shell if necessary. */
 export const typedWord = (text: string): string => (/^[\w./@:-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);

@@ -71,7 +71,7 @@ export async function saveHead(
   const unmoved = all(equal('version', before.version), atMost('fence', tenure.fence));
   // mutation-point: head.write
   const result = await write(writer, headKey(scope), (writeId) => ({ set: { ...next, fence: tenure.fence, version: writeId }, remove }), unmoved);
-  if (!result.won) throw new LedgerMoved('head moved');
+  if (!result.won) throw new LedgerMoved('the scope head was changed concurrently');
   return { ...before, ...next, fence: tenure.fence, version: result.writeId };
 }
 

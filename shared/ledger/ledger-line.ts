@@ -57,7 +57,7 @@ export async function saveLedgerLine(
   const remove = [...(isOver ? ['told'] : []), ...(left === null ? ['left'] : [])];
   const change = (version: string) => ({ set: { ...content, fence: tenure.fence, version }, ...(remove.length > 0 ? { remove } : {}) });
   const result = await write(writer, ledgerKey(scope, before.line), change, unmoved);
-  if (!result.won) throw new LedgerMoved(`ledger line ${before.line} moved`);
+  if (!result.won) throw new LedgerMoved(`ledger line ${before.line} was changed concurrently`);
   const kept = Object.fromEntries(Object.entries(before).filter(([name]) => !remove.includes(name))) as unknown as LedgerLine;
   return { ...kept, ...content, fence: tenure.fence, version: result.writeId };
 }

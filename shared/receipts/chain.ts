@@ -75,7 +75,7 @@ export function parseReceipt(body: string): LatestReceipt {
   if (typeof receipt?.format === 'number' && receipt.format > 1)
     throw new LockkeeperError({ code: 'RECEIPT_VERSION', message: `A stored receipt has format ${String(receipt.format)}; this version reads format 1.` });
   if (receipt?.format !== 1 || !isWhole(receipt)) {
-    throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: 'A stored receipt lacks what every receipt has.' });
+    throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: 'A stored receipt is missing required fields.' });
   }
   return receipt as LatestReceipt;
 }

@@ -32,16 +32,16 @@ export async function verifyChain(objects: Objects, path: string): Promise<Chain
 export function brokenIn(bodies: readonly (string | undefined)[]): string | undefined {
   let after: { readonly receipt: LatestReceipt | undefined; readonly bridged: boolean } | undefined;
   for (const body of bodies) {
-    if (body === undefined) return 'a version vanished while the chain was read';
+    if (body === undefined) return 'a version was deleted while the chain was being read';
     const receipt = receiptIn(body);
     const named = after?.receipt === undefined || after.receipt.previous === digestOf(body);
-    if (!named) return `the receipt of run ${after?.receipt?.run} does not follow the one before it`;
+    if (!named) return `the receipt of run ${after?.receipt?.run} does not match the digest of the previous receipt`;
     const bridged = receipt === undefined && (after?.bridged === true || after?.receipt?.kind === 'recover');
     if (receipt === undefined && !bridged) return problemOf(thrownBy(body)).message;
     after = { receipt, bridged };
   }
   const first = after?.receipt;
-  return first && first.previous !== null ? `the receipt of run ${first.run} follows one that is gone` : undefined;
+  return first && first.previous !== null ? `the receipt of run ${first.run} links to a missing receipt` : undefined;
 }
 
 function thrownBy(body: string): unknown {

@@ -25,7 +25,7 @@ export async function goodReceipt(objects: Objects, path: string): Promise<GoodR
   const skipped: { version: string; at: string; why: string }[] = [];
   for (const [index, { version, at }] of versions.entries()) {
     const body = (await objects.get(key, version))?.body;
-    const read = body === undefined ? { why: 'It vanished while it was read.' } : readOrWhy(body);
+    const read = body === undefined ? { why: 'The version was deleted while it was being read.' } : readOrWhy(body);
     if ('receipt' in read) {
       const older = await Promise.all(versions.slice(index).map(async (one) => (await objects.get(key, one.version))?.body));
       const broken = brokenIn(older);
@@ -36,7 +36,7 @@ export async function goodReceipt(objects: Objects, path: string): Promise<GoodR
   throw new LockkeeperError({
     code: 'RECEIPT_CORRUPT',
     message: `None of the ${versions.length} versions of this scope’s receipt can be read.`,
-    hint: 'Restore the table to a point in time before the damage: DynamoDB keeps the last days of it.',
+    hint: 'Use DynamoDB point-in-time recovery to restore the table to a time before the damage.',
   });
 }
 

@@ -50,7 +50,7 @@ async function rebuild(world: ControlWorld, run: Run, good: GoodReceipt): Promis
   const scope = runScope(run);
   const { fence } = await survey(world.table, scope);
   const grant = await grantLease(world, scope, run.id, { floor: Math.max(good.receipt.fence, fence) });
-  if (!grant.granted) return closeEarly(world, run, 'failed', 'The lease is held.', leaseHeld(grant.lease));
+  if (!grant.granted) return closeEarly(world, run, 'failed', 'Another run holds the lease on this scope.', leaseHeld(grant.lease));
   const left = await survey(world.table, scope);
   const guard = deadline(world.clock, run.step?.until ?? 0, grant.tenure.deadline);
   const job: Restoring = { world, run: run.id, at: runAddress(run), tenure: grant.tenure, guard };
@@ -66,11 +66,11 @@ async function record(world: ControlWorld, run: Run, good: GoodReceipt, tenure: 
   const [scope, path] = [runScope(run), scopePath(runAddress(run))];
   const ledger = await readLedger(world.table, scope);
   const head = await readHead(world.table, scope);
-  if (!head) throw new Again('the head that was just written is not there', 1);
+  if (!head) throw new Again('the restored scope head is missing', 1);
   const managed = ledger.reduce((count, line) => count + line.entries.length, 0);
   const report = world.redactor.maskJson(reportOf(withChain(run, good), { status: 'complete', lines: [], managed, finishedAt: iso(world), recovery }));
   const stored = await storeReceipt(world, { path, scope, overDamaged: true }, { ...report, fence: tenure.fence, ledger, ...rememberedOf(head) });
-  if (stored === 'lost') throw new Again('the lease ran out', 1);
+  if (stored === 'lost') throw new Again('the lease expired', 1);
   const key = receiptKey(path, run.id, run.round);
   await saveHead(world, scope, tenure, head, { ...settledBy(head, run.id, tenure.fence), receipt: key });
   await logEvent(world, run, 'settled', { detail: `recovered from the receipt of run ${good.receipt.run}` });
@@ -101,7 +101,7 @@ function beside({ receipt }: GoodReceipt, { lines }: Survey): Recovery['lines'] 
 }
 
 function withChain(run: Run, { broken }: GoodReceipt): Run {
-  const warning: Problem[] = broken === undefined ? [] : [{ code: 'RECEIPT_CORRUPT', message: `The chain of receipts has a fault: ${broken}.` }];
+  const warning: Problem[] = broken === undefined ? [] : [{ code: 'RECEIPT_CORRUPT', message: `The receipt chain is broken: ${broken}.` }];
   return { ...run, kind: 'recover', warnings: [...(run.warnings ?? []), ...warning] };
 }
 

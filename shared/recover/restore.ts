@@ -85,7 +85,7 @@ export async function restoreHead(job: Restoring, receipt: LatestReceipt, found:
 async function put({ world }: Restoring, key: Key, content: Record<string, unknown>, found: Found<unknown>): Promise<void> {
   const when: Condition = found.is === 'damaged' ? all(present, asItIs(found.item)) : absent;
   const { won } = await write(world, key, (writeId) => ({ put: { ...content, version: writeId } }), when);
-  if (!won) throw new LedgerMoved(`${key.sk} moved`);
+  if (!won) throw new LedgerMoved(`${key.sk} was changed concurrently`);
 }
 
 const asItIs = ({ writeId }: Item): Condition => (typeof writeId === 'string' ? equal('writeId', writeId) : lacks('writeId'));

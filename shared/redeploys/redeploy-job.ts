@@ -40,7 +40,7 @@ export async function redeployLine(world: World, run: Run, line: RunLine, secret
   const scope = runScope(run);
   const entry = await enterLease(world, scope, run.id);
   if (!entry.ours) {
-    const message = `Run ${entry.lease?.holder ?? 'unknown'} has taken the lease.`;
+    const message = `Run ${entry.lease?.holder ?? 'unknown'} took over the lease on this scope.`;
     return { result: { ...nothing, status: 'skipped', problem: { code: 'LOCK_LOST', message } } };
   }
   const paused = await pausedUntil(world, line.spec);

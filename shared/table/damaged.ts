@@ -13,7 +13,7 @@ export function refuseDamaged(item: Item, what: string, newest: number, isWhole:
     throw new LockkeeperError({ code: 'RECEIPT_VERSION', message: `${what} has format ${format}; this version reads format ${newest}.` });
   }
   if (typeof format !== 'number' || format < 1 || !isWhole(item)) {
-    throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: `${what} is damaged: it lacks what every such item has.` });
+    throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: `${what} is damaged: required fields are missing or invalid.` });
   }
 }
 

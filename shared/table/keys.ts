@@ -15,7 +15,8 @@ export interface ScopeAddress {
  * @throws LockkeeperError INTERNAL for a lone surrogate, because replacing it could give two names the same key.
  */
 function part(text: string): string {
-  if (!text.isWellFormed()) throw new LockkeeperError({ code: 'INTERNAL', message: 'A name holds half of a character, and names nothing.' });
+  if (!text.isWellFormed())
+    throw new LockkeeperError({ code: 'INTERNAL', message: 'A name contains invalid Unicode (a lone surrogate) and cannot be used as a key.' });
   return encodeURIComponent(text);
 }
 
