@@ -1,7 +1,7 @@
-/** What a comment answers a question with, on its first line. Nothing else of its text is kept. */
+/** `/lockkeeper approve|reject <digest>` on a comment's first line. The rest of the comment is not stored. */
 export interface AnswerIn {
   readonly verdict: 'approve' | 'reject';
-  /** What is written where the digest belongs; `(none)` where nothing is. */
+  /** The digest as typed, or `(none)` if omitted. */
   readonly digest: string;
 }
 

@@ -5,7 +5,7 @@ const name = z.string().min(1).max(512);
 const commitSha = z.string().regex(/^[0-9a-f]{40}([0-9a-f]{24})?$/);
 const instant = z.iso.datetime();
 
-/** What the controller made of a command that cannot be run: as `Problem`, with its code as text. */
+/** Stored form of the `Problem` that prevented a command from running. */
 const problem = z.strictObject({
   code: z.string().min(1),
   message: z.string(),
@@ -15,12 +15,11 @@ const problem = z.strictObject({
 });
 
 /**
- * What a person's command leaves behind for a deployed stack: the item `COMMAND#<id>` / `COMMAND` of the table (without its keys), written
- * once by the CLI API function (or an older CLI) and answered by the controller's intake step (P6). It says what was asked for, not what is true: the
- * repository's id, its policy, the commit and the person are looked up by the controller.
+ * A CLI command sent to an installation, stored as `COMMAND#<id>` / `COMMAND` (keys omitted). The CLI API (or an older CLI) writes it once and
+ * the controller adds the result (P6). The controller looks up the repository id, policy, commit and user itself.
  */
 export const commandIntake = z.strictObject({
-  /** 2: with a `said`, or an intent, that code which knows format 1 alone must not take for an ordinary apply. */
+  /** Format 2 marks a line command or intent that a format 1 reader would mistake for an apply. */
   format: z.literal([1, 2]),
   kind: z.literal('command'),
   id: z.string().regex(/^command:[0-9A-Za-z]{20,64}$/),
@@ -29,37 +28,37 @@ export const commandIntake = z.strictObject({
   again: name.optional(),
   /** With `undo`: also restore the values that run updated. */
   restore: z.literal(true).optional(),
-  /** By name, as the remote's address has it; `id` is `owner/name` in lower case, until the host has told the number. */
+  /** Taken from the git remote. The CLI does not know the numeric id, so `id` is `owner/name` in lower case. */
   repository: z.strictObject({ id: name, owner: name, name }),
-  /** The plan file, from the root of the repository: policy says which plan that is. */
+  /** Path of the plan file, relative to the repository root. */
   path: name,
   environment: name,
   branch: name,
   commit: commitSha,
   pullRequest: z.int().min(1).optional(),
   reconcile: z.boolean(),
-  /** Lines whose resources are deleted and made anew. */
+  /** Lines whose resources are deleted and created again. */
   recreate: z.array(name).min(1).optional(),
-  /** The one line that a prune or a scan is about. */
+  /** Restricts a prune or scan to one line. */
   only: name.optional(),
-  /** A prune or recovery that is to do what it would otherwise show. */
+  /** Performs the prune or recovery instead of previewing it. */
   confirmed: z.literal(true).optional(),
-  /** What is said about one line; the run that `intent` asks for shows what comes of it. */
+  /** A line command, recorded before the run starts. */
   said: said.optional(),
-  /** Until when nothing new is applied in the environment, as it was typed, and why. Of `freeze`. */
+  /** For `freeze`: the end time as typed, and the reason. */
   freeze: z.strictObject({ until: z.string().min(1).max(64), reason: z.string().min(1).max(1000) }).optional(),
-  /** Who asks: the AWS principal. An older CLI also writes the GitHub user that policy maps it to. */
+  /** The caller's AWS principal. An older CLI also writes the GitHub login that the policy maps it to. */
   person: z.strictObject({ principal: name, name: name.optional() }),
   receivedAt: instant,
-  /** Partition of the `due` index: the sweep finds what was recorded and never queued. */
+  /** Partition key of the `due` index, where the sweep finds unprocessed commands. `died` means dead-lettered. */
   status: z.enum(['recorded', 'done', 'died']),
-  /** Sort key of the `due` index; removed with the answer. */
+  /** Sort key of the `due` index. Removed when the result is written. */
   since: instant.optional(),
-  /** The answer: the run it started, or why there is none. One of the two, once it is `done` or `died`; a freeze that is done starts none. */
+  /** A processed command has either `run` or `problem`. A successful freeze has neither. */
   run: name.optional(),
   problem: problem.optional(),
   writeId: name,
-  /** When the table may forget it, epoch seconds. */
+  /** DynamoDB expiry time, in epoch seconds. */
   ttl: z.int().positive(),
 });
 export type CommandIntake = z.infer<typeof commandIntake>;

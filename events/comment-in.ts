@@ -1,13 +1,13 @@
 import type { Said } from './said.ts';
 
-/** What a comment asks for on its first line, beside answers and what is wanted of a run. Nothing else of its text is kept. */
+/** Commands are read from a comment's first line. The rest of the comment is not stored. */
 const retry = /^[ \t]*\/lockkeeper[ \t]+retry[ \t]*(?:\r?\n|$)/;
 const prune = /^[ \t]*\/lockkeeper[ \t]+prune(?:[ \t]+(\S{1,512}))?[ \t]*(?:\r?\n|$)/;
 const aboutLine = /^[ \t]*\/lockkeeper[ \t]+(adopt|accept|reconcile|recreate|confirm)[ \t]+([^\r\n]+)/;
 
 export const isRetry = (body: string): boolean => retry.test(body);
 
-/** What of its orphans a scope is to lose: those of one line, all, or, with neither, none: then it shows them. */
+/** Prunes the orphans of one line or of all lines. With neither field, only lists them. */
 export interface PruneIn {
   readonly line?: string;
   readonly all?: true;
@@ -20,7 +20,7 @@ export function pruneIn(body: string): PruneIn | undefined {
   return word === undefined ? {} : word === '--all' ? { all: true } : { line: word };
 }
 
-/** `adopt <line>`, `reconcile <line>`, `recreate <line>`, `confirm <line>`, `accept <line> until <date> <reason>`. What is missing of the last the controller tells its author. */
+/** Parses `adopt|reconcile|recreate|confirm <line>` and `accept <line> until <date> <reason>`. The controller reports a missing date or reason. */
 export function saidIn(body: string): Said | undefined {
   const [, verb, rest] = aboutLine.exec(body) ?? [];
   const [line = '', ...words] = (rest ?? '').trim().split(/[ \t]+/);

@@ -6,32 +6,32 @@ const wake = {
   group: z.string().min(1),
 };
 
-/** Wakes the controller for one intake or run. What is due is read from the item, never from the message. */
+/** Wakes the controller for an inbound event or run. The stored item determines the work, never the message. */
 // mutation-point: step.message-schema
 const wakeMessage = z.strictObject({ format: z.literal(1), ...wake });
 
-/** A state of the machine that waits for a run's question, guard or re-plan, with the token that lets it go on (P7). */
+/** Sent by a state machine state that waits for an approval request, approval check or re-plan. The task token resumes it (P7). */
 const stateMessage = z.strictObject({
   format: z.literal(2),
   ...wake,
   step: z.enum(['ask', 'guard', 'replan', 'expired']),
-  /** Absent for `expired`: nobody waits for an answer. */
+  /** Absent for `expired`, which does not wait for a response. */
   token: z.string().min(1).optional(),
-  /** When the state was entered, ISO 8601: of two tokens the later one counts. */
+  /** When the state was entered (ISO 8601). The most recent token wins. */
   entered: z.string().min(1).optional(),
-  /** The name of the execution that waits. A run that began another one meanwhile has left it behind. */
+  /** Name of the waiting execution. It is obsolete if the run has since started another one. */
   execution: z.string().min(1).optional(),
 });
 
 /**
- * The schedule asks the controller, which alone holds the host's credentials, to look there for what never arrived. It names no
- * run, and code that knows the older formats alone hands it back.
+ * Asks the controller to poll GitHub for missed events, because the schedule function has no GitHub credentials. Older versions return this
+ * message to the queue.
  */
 const lookMessage = z.strictObject({ format: z.literal(3), look: z.literal('lost'), group: z.literal('schedule') });
 
 /**
- * The nightly schedule asks the controller to remove what closed pull requests and deleted branches left. `after`: the last scope that was
- * looked at, where an earlier message's time was up; scopes go by repository id and then by their order in the repository's list.
+ * Nightly request to clean up after closed pull requests and deleted branches. `after` is the last scope checked by a previous message that
+ * ran out of time. Scopes are ordered by repository id, then by sort key.
  */
 const cleanUpMessage = z.strictObject({
   format: z.literal(4),
@@ -40,13 +40,10 @@ const cleanUpMessage = z.strictObject({
   group: z.literal('schedule'),
 });
 
-/**
- * The dashboard issue of a repository has to be looked at, or written anew. `tick`: one tick of it, by the sort key of its item, has to be
- * judged, or looked after.
- */
+/** Requests a refresh of a repository's dashboard issue. `tick` is the sort key of a dashboard request to process. */
 const dashboardMessage = z.strictObject({ format: z.literal(5), look: z.literal('dashboard'), tick: z.string().min(1).optional(), group: z.string().min(1) });
 
-/** The scans of an environment are due: at which scheduled time, ISO 8601, of which repository (`group`). */
+/** Starts the scheduled scans of an environment. `slot` is the scheduled time and `group` is the repository id. */
 const scanMessage = z.strictObject({
   format: z.literal(6),
   look: z.literal('scan'),
@@ -55,10 +52,7 @@ const scanMessage = z.strictObject({
   group: z.string().min(1),
 });
 
-/**
- * A tool job has ended, in the words of its runner: a rule of EventBridge makes it of CodeBuild's event. Among the variables that the job was
- * started with is its token, which names run and line.
- */
+/** Sent by an EventBridge rule when a tool job ends in CodeBuild. `variables` includes the job token, which identifies the run and line. */
 const toolEndedMessage = z.strictObject({
   format: z.literal(7),
   look: z.literal('tool-job'),

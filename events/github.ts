@@ -1,8 +1,6 @@
 /**
- * The parts of GitHub's webhook payloads that we read; everything else in them is ignored.
- * Shapes: https://docs.github.com/en/webhooks/webhook-events-and-payloads.
- *
- * zod's small variant, because the webhook function's start-up time is a budget and this is all it validates with.
+ * The fields we read from GitHub's webhook payloads: https://docs.github.com/en/webhooks/webhook-events-and-payloads.
+ * Uses zod/mini to keep the webhook function's cold start short.
  */
 import * as z from 'zod/mini';
 
@@ -10,7 +8,6 @@ const name = z.string().check(z.minLength(1), z.maxLength(512));
 const sha = z.string().check(z.regex(/^[0-9a-f]{40}([0-9a-f]{24})?$/));
 const id = z.int().check(z.positive());
 
-/** What stands in the payload of every event of a repository. */
 const around = {
   repository: z.object({ id, name, owner: z.object({ login: name }), default_branch: name }),
   sender: z.object({ login: name, type: name }),
@@ -24,7 +21,7 @@ export const pullRequestPayload = z.object({
     head: z.object({ sha, ref: name, repo: z.nullable(z.object({ id })) }),
     base: z.object({ repo: z.object({ id }) }),
   }),
-  /** With `edited`: what was edited. `base`: the branch it goes to. */
+  /** For `edited`: `base` is present if the base branch changed. */
   changes: z.optional(z.object({ base: z.optional(z.unknown()) })),
   ...around,
 });
@@ -36,13 +33,10 @@ export const deploymentStatusPayload = z.object({
   ...around,
 });
 
-/** It has no action. `ref` is `refs/heads/<branch>` or `refs/tags/<tag>`; `after` is all zeros for one that was deleted. */
+/** `ref` is `refs/heads/<branch>` or `refs/tags/<tag>`. `after` is all zeros if the ref was deleted. */
 export const pushPayload = z.object({ ref: name, after: sha, deleted: z.boolean(), ...around });
 
-/**
- * Sent to the app that made the check. An external id is free text of that app's, and empty where it gave none. `requested_action`: somebody
- * pressed a button that the app put there, by its identifier.
- */
+/** Sent to the app that created the check. `external_id` is empty if the app set none. `requested_action` identifies the clicked button. */
 export const checkRunPayload = z.object({
   action: z.enum(['rerequested', 'requested_action']),
   check_run: z.object({ id, head_sha: sha, external_id: z.nullish(z.string().check(z.maxLength(512))) }),
@@ -63,14 +57,13 @@ export const issueCommentPayload = z.object({
   ...around,
 });
 
-/** An issue: whose it is and how its body begins tell whether it is the dashboard. `body` is null where it has none. */
+/** The author and the start of the body identify the dashboard issue. An empty body is null. */
 export const issuesPayload = z.object({
   action: z.enum(['edited', 'closed', 'deleted', 'transferred', 'unlabeled']),
   issue: z.object({ number: id, body: z.nullish(z.string()), user: z.nullish(z.object({ login: name, type: name })) }),
-  /** Of an edit of its body: what the body was before. */
+  /** The previous body, if the body was edited. */
   changes: z.optional(z.object({ body: z.optional(z.object({ from: z.string() })) })),
   ...around,
 });
 
-/** Who and where, as every payload has it. */
 export type Around = Pick<z.infer<typeof pushPayload>, 'repository' | 'sender'>;

@@ -12,10 +12,9 @@ const commitSha = z.string().regex(/^[0-9a-f]{40}([0-9a-f]{24})?$/);
 const instant = z.iso.datetime();
 const number = z.int().min(1);
 
-/** The name an intake has everywhere: the first 32 hex digits of a SHA-256 over its source and delivery id. */
+/** First 32 hex digits of the SHA-256 of the source and delivery id. */
 const intakeId = z.string().regex(/^[0-9a-f]{32}$/);
 
-/** What every intake holds, whatever happened. */
 const common = {
   kind: z.literal('intake'),
   id: intakeId,
@@ -24,16 +23,16 @@ const common = {
   receivedAt: instant,
   repository: z.strictObject({ id: z.string().regex(/^\d+$/), owner: names, name: names, defaultBranch: names }),
   sender: z.strictObject({ login: names, type: names }),
-  /** Partition of the `due` index: the sweep finds what was recorded and never queued. */
+  /** Partition key of the `due` index, where the sweep finds unprocessed events. `died` means dead-lettered. */
   status: z.enum(['recorded', 'done', 'died']),
-  /** Sort key of the `due` index; removed together with the change to `done`, which takes the item out of the index. */
+  /** Sort key of the `due` index. Removed once the event is processed, which drops it from the index. */
   since: instant.optional(),
   writeId: names,
-  /** When the table may forget it, epoch seconds. */
+  /** DynamoDB expiry time, in epoch seconds. */
   ttl: z.int().positive(),
 };
 
-/** `edited` (format 6): it goes to another branch than before. */
+/** `edited` (format 6) means the base branch changed. */
 const pullRequestIntake = z.strictObject({
   ...common,
   format: z.literal([1, 6]),
@@ -50,7 +49,6 @@ const deploymentIntake = z.strictObject({
   deployment: z.strictObject({ sha: commitSha, environment: z.string().max(512), state: z.string().max(64), targetUrl: z.string().max(2048).optional() }),
 });
 
-/** A branch that points to another commit now. */
 const pushIntake = z.strictObject({
   ...common,
   format: z.literal(2),
@@ -58,7 +56,7 @@ const pushIntake = z.strictObject({
   push: z.strictObject({ branch: names, sha: commitSha }),
 });
 
-/** "Re-run" on one check, or one of its buttons (format 4): what the check carries as its external id says which. */
+/** A click on "Re-run" or on one of a check's buttons (`pressed`, format 4). The external id identifies the check. */
 const checkRunIntake = z.strictObject({
   ...common,
   format: z.literal([2, 4]),
@@ -76,19 +74,19 @@ const checkSuiteIntake = z.strictObject({
   suite: z.strictObject({ sha: commitSha }),
 });
 
-/** What of its orphans a scope is to lose: those of one line, all, or, with neither, none: then it shows them. */
+/** Prunes the orphans of one line or of all lines. With neither field, only lists them. */
 const prune = z.strictObject({ line: names.optional(), all: z.literal(true).optional() });
 
-/** Somebody's answer to the question whose digest begins so. */
+/** A decision on the approval request with this digest prefix. */
 const answered = z.strictObject({ verdict: z.enum(['approve', 'reject']), digest: names });
 
-/** What somebody wants of one run, by the beginning of its id; or, to take their answer back, by that of a plan's digest. */
+/** `of` is a run id prefix or, for `withdraw`, a plan digest prefix. */
 const wished = z.strictObject({ verb: z.enum(['withdraw', 'cancel', 'undo']), of: names, restore: z.literal(true).optional() });
 
 /**
- * Somebody wrote `/lockkeeper retry` on a pull request, or said something about a line or asked for a prune (format 3), or answered a question
- * (format 4), or wants to take an answer back, to stop a run, or to undo one (format 5). Whether they may is asked of the host, and so is whether they
- * wrote it: `id` is the comment's, which only earlier versions left out of formats 2 and 3.
+ * A `/lockkeeper` comment on a pull request: a line command (`said`), a prune, a decision (`answered`), a withdraw, cancel or undo (`wished`),
+ * or otherwise a retry. The controller verifies the text and the author's permission with GitHub. `id` is the comment id, which older versions
+ * omitted in formats 2 and 3.
  */
 const commentIntake = z.strictObject({
   ...common,
@@ -105,7 +103,7 @@ const commentIntake = z.strictObject({
   }),
 });
 
-/** Something happened to the dashboard issue (format 7). What stands in it, and whose doing that is, the host tells. */
+/** A change to the dashboard issue. The controller reads the content and the editor from GitHub. */
 const issueIntake = z.strictObject({
   ...common,
   format: z.literal(7),
@@ -124,15 +122,11 @@ const mergeGroupIntake = z.strictObject({
 });
 
 /**
- * What a webhook leaves behind: the item `RUN#<id>` / `META` of the table (without its keys), written once by the
- * webhook handler and read by the controller's intake step (P6). It holds what that step needs and no free text but names.
- *
- * It says that something happened, not what is true: the controller asks the host before it acts.
- *
- * Events that format 1 knew are written as it wrote them, so that older code still reads them. Format 2 added the others: code
- * that knows format 1 alone refuses such an item, and its message comes back until newer code takes it. Format 3 is a comment that says
- * something about a line, or asks for a prune: older code would take it for a retry. Format 4 is an answer to a question, format 5 a comment that takes one back, or stops or
- * undoes a run, format 6 a pull request that goes to another branch, format 7 something that happened to the dashboard issue, format 8 a merge group.
+ * A webhook event, stored once as `RUN#<id>` / `META` (keys omitted) and processed by the controller (P6). It holds only the fields the
+ * controller needs. The controller confirms the current state with GitHub before acting.
+ * Each event uses the oldest format that can express it. Older code rejects a newer format, so the message is retried until newer code handles
+ * it. Formats: 1 pull request, deployment; 2 push, re-run, retry comment; 3 line command, prune; 4 decision; 5 withdraw, cancel, undo; 6 base
+ * branch change; 7 dashboard issue; 8 merge group.
  */
 export const intake = z.discriminatedUnion('event', [
   pullRequestIntake,
@@ -145,5 +139,4 @@ export const intake = z.discriminatedUnion('event', [
   mergeGroupIntake,
 ]);
 export type Intake = z.infer<typeof intake>;
-/** The intakes of one kind of event. */
 export type IntakeOf<Event extends Intake['event']> = Extract<Intake, { event: Event }>;

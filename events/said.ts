@@ -2,14 +2,11 @@ import { z } from 'zod';
 
 const name = z.string().min(1).max(512);
 
-/**
- * What a person says about one line, as they typed it: `until` and `reason` belong to `accept`. Whether it makes sense, and whether they
- * may say it, is judged by the controller.
- */
+/** A user's command for one line, as typed. `until` and `reason` apply to `accept`. The controller validates and authorizes it. */
 export const said = z.strictObject({
   verb: z.enum(['adopt', 'accept', 'reconcile', 'recreate', 'confirm']),
   line: name,
-  /** A date, a moment, or a duration from when it was said. */
+  /** A date, a timestamp, or a duration counted from when the command was given. */
   until: z.string().max(64).optional(),
   reason: z.string().max(1000).optional(),
 });

@@ -3,32 +3,31 @@ import { z } from 'zod';
 const slackId = z.string().regex(/^[A-Z0-9]{1,32}$/);
 
 /**
- * What a click in Slack leaves behind: the item `DELIVERY#slack#<hash>` / `DELIVERY` of the table (without its keys), written once by the
- * function that took it and read by the controller's intake step (P6). It says who pressed what below which message, not whether they may:
- * that is looked up by the controller. It holds no name, no text, and nothing that lets anybody answer in Slack.
+ * A Slack button click, stored once as `DELIVERY#slack#<hash>` / `DELIVERY` (keys omitted). The controller authorizes and processes it (P6).
+ * It holds no user name, message text or response URL.
  */
 export const slackClick = z.strictObject({
   format: z.literal(1),
   kind: z.literal('slack'),
-  /** Hash of the body: a click that is told twice has the same. */
+  /** Hash of the request body, so duplicate deliveries have the same id. */
   id: z.string().regex(/^slack:[0-9a-f]{32}$/),
-  /** The workspace that the person belongs to. */
+  /** The user's Slack workspace. */
   team: slackId,
   user: slackId,
   channel: slackId,
   /** Time stamp of the message with the button. */
   message: z.string().regex(/^\d{1,16}\.\d{1,9}$/),
   verdict: z.enum(['approve', 'reject']),
-  /** The id alone, for the queue's fairness. */
+  /** Used as the message group for SQS fair queues. */
   repository: z.strictObject({ id: z.string().regex(/^\d{1,20}$/) }),
   question: z.strictObject({ run: z.string().min(1).max(64), q: z.int().min(1), digest: z.string().regex(/^[0-9a-f]{64}$/) }),
   receivedAt: z.iso.datetime(),
-  /** Partition of the `due` index: the sweep finds what was recorded and never handled. */
+  /** Partition key of the `due` index, where the sweep finds unprocessed clicks. `died` means dead-lettered. */
   status: z.enum(['recorded', 'done', 'died']),
   /** Sort key of the `due` index; removed when it is handled. */
   since: z.iso.datetime().optional(),
   writeId: z.string().min(1),
-  /** When the table may forget it, epoch seconds. */
+  /** DynamoDB expiry time, in epoch seconds. */
   ttl: z.int().positive(),
 });
 export type SlackClick = z.infer<typeof slackClick>;

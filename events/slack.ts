@@ -1,8 +1,7 @@
 /**
- * The parts of Slack's interaction payloads that we read; everything else in them, the response URL above all, is ignored.
- * Shapes: https://docs.slack.dev/reference/interaction-payloads/block_actions-payload.
- *
- * zod's small variant, because the function that reads it has three seconds for its answer, start-up included.
+ * The fields we read from Slack's interaction payloads, deliberately excluding the response URL:
+ * https://docs.slack.dev/reference/interaction-payloads/block_actions-payload.
+ * Uses zod/mini because Slack allows three seconds for a response, including the cold start.
  */
 import * as z from 'zod/mini';
 
@@ -17,7 +16,7 @@ export const blockActions = z.object({
   actions: z.array(z.object({ action_id: z.string(), value: z.optional(z.string().check(z.maxLength(2000))) })).check(z.minLength(1)),
 });
 
-/** What our buttons hold: the question, and the digest that was seen with it. */
+/** Identifies the approval request and the plan digest shown with the button. */
 export const buttonValue = z.object({
   repository: z.string().check(z.regex(/^\d{1,20}$/)),
   run: z.string().check(z.regex(/^[\w-]{1,64}$/)),

@@ -1,7 +1,7 @@
-/** What a comment wants of a run, or of its author's own answer, on its first line. Nothing else of its text is kept. */
+/** `/lockkeeper withdraw|cancel|undo` on a comment's first line. The rest of the comment is not stored. */
 export interface WishIn {
   readonly verb: 'withdraw' | 'cancel' | 'undo';
-  /** The beginning of a run's id; with `withdraw`, of a plan's digest. */
+  /** A run id prefix or, for `withdraw`, a plan digest prefix. */
   readonly of: string;
   readonly restore?: true;
 }

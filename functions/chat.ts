@@ -7,11 +7,11 @@ import { type SlackSecret, slackSecretOf } from '../shared/platform/slack/secret
 import type { Chat } from '../shared/ports/chat.ts';
 import type { World } from '../shared/run/world.ts';
 
-/** Secrets by the process, believed for so long: a person may change one. One that is not there is looked for again. */
+/** Per-process cache. Entries expire so that a rotated secret takes effect. A missing secret is not cached. */
 const secrets = new Map<string, { readonly secret: SlackSecret; readonly until: number }>();
 const BELIEVED_MS = 300_000;
 
-/** Slack through the app whose secret the template names; read when the chat is first asked for something. Undefined: there is none. */
+/** Creates a Slack client that reads its secret on first use. Returns undefined if Slack is not configured. */
 export function chatOf(environment: Environment, { redactor, timing }: Pick<World, 'redactor' | 'timing'>): Chat | undefined {
   const secretId = environment['SLACK_SECRET_ID'];
   if (!secretId) return undefined;
@@ -29,7 +29,7 @@ export function chatOf(environment: Environment, { redactor, timing }: Pick<Worl
   };
 }
 
-/** A step has other things to do than to wait for Slack. */
+/** Short enough that a slow Slack request leaves time for the rest of the control step. */
 const timeoutOf = ({ functionTimeout }: World['timing']): number => Math.min(8_000, functionTimeout / 4);
 
 async function connect(environment: Environment, secretId: string, { redactor, timing }: Pick<World, 'redactor' | 'timing'>): Promise<Chat> {

@@ -7,7 +7,7 @@ import { GITHUB_API_URL, githubCodeHost } from '../shared/platform/github/code-h
 import { readSecret } from '../shared/platform/secrets-manager.ts';
 import type { CodeHost } from '../shared/ports/code-host.ts';
 
-/** Hosts by the process: tokens and installations are kept with them. */
+/** Per-process cache of GitHub clients and their installation tokens. */
 const hosts = new Map<string, { readonly connection: Promise<Connection>; readonly until: number }>();
 /** A rotated private key takes effect after this long at most. */
 const SECRET_TTL_MS = 300_000;
@@ -17,7 +17,7 @@ interface Connection {
   readonly host: CodeHost;
 }
 
-/** GitHub through the App whose secret the template names. The secret is read when the host is first asked something. */
+/** A GitHub App client that reads its secret on first use. */
 function deployedCodeHost(environment: Environment): CodeHost {
   const host = () => connected(environment);
   return {
@@ -59,7 +59,7 @@ function deployedCodeHost(environment: Environment): CodeHost {
   };
 }
 
-// An app has them all.
+// A GitHub App client implements all the optional interfaces.
 const issuesOf = (host: CodeHost) => host.issues as NonNullable<CodeHost['issues']>;
 const surfacesOf = (host: CodeHost) => host.surfaces as NonNullable<CodeHost['surfaces']>;
 const deliveriesOf = (host: CodeHost) => host.deliveries as NonNullable<CodeHost['deliveries']>;
@@ -91,12 +91,12 @@ function appOf(secretId: string, text: string): { appId: string; privateKey: str
     const { appId, privateKey } = JSON.parse(text) as Record<string, unknown>;
     if ((typeof appId === 'string' || typeof appId === 'number') && typeof privateKey === 'string') return { appId: String(appId), privateKey };
   } catch {
-    // Said below: whatever it is, it is not the App's secret.
+    // Falls through to the error below.
   }
   throw new LockkeeperError({ code: 'CODE_HOST', message: `The secret ${secretId} must be JSON: {"appId": "…", "privateKey": "-----BEGIN…"}.` });
 }
 
-/** The host a stack's runs ask: GitHub, or git in the folder of the person at the terminal. */
+/** Uses the local git checkout if `GIT_FOLDER` is set, and GitHub otherwise. */
 export const codeHostOf = (environment: Environment): CodeHost => {
   const folder = environment['GIT_FOLDER'];
   // `--sim` works on any branch.

@@ -3,7 +3,7 @@ import { sqs } from '../shared/platform/clients.ts';
 import { handBack } from '../shared/platform/visibility.ts';
 import type { HandBack } from './queue-job.ts';
 
-/** Hands messages back to SQS. @param queueUrl the queue a record came from. */
+/** Returns a message to SQS for later delivery. `queueUrl` gives the record's source queue. */
 export const toSqs =
   (queueUrl: (record: SQSRecord) => string): HandBack =>
   (record, seconds) =>

@@ -1,15 +1,9 @@
 import type { z } from 'zod';
 import { LockkeeperError } from '../shared/errors/error.ts';
 
-/** How many mistakes are told. */
 const most = 5;
 
-/**
- * The message in a record's body.
- *
- * @throws LockkeeperError MESSAGE_UNREADABLE, which says where it is not as it should be, and nothing of what stands there: whoever sent it
- * may have put anything into it.
- */
+/** Parses an SQS message body. @throws LockkeeperError MESSAGE_UNREADABLE, naming the invalid fields but not their values, which may be secret. */
 export function messageIn<M>(body: string, shape: z.ZodType<M>): M {
   const read = shape.safeParse(json(body));
   if (read.success) return read.data;

@@ -8,27 +8,27 @@ import type { World } from '../shared/run/world.ts';
 import { messageIn } from './message-in.ts';
 import { redeliverySeconds } from './redelivery.ts';
 
-/** Makes a record's message visible again after so many seconds, in the queue it came from. */
+/** Makes the message visible in its source queue again after `seconds`. */
 export type HandBack = (record: SQSRecord, seconds: number) => Promise<void>;
 
 type Speaking = Pick<World, 'log' | 'redactor' | 'timing'>;
 
 export interface QueueJob<M extends object, W extends Speaking> {
   readonly message: z.ZodType<M>;
-  /** Opens the world of one record. */
+  /** Creates the ports for one record. */
   readonly open: () => W | Promise<W>;
-  /** Says what befalls a record that has no world: else it would die, and nobody knew of what. */
+  /** Fallback logger for failures that occur before the ports exist. */
   readonly log: () => Log;
   readonly handBack: HandBack;
   readonly work: (world: W, message: M) => Promise<void>;
-  /** How long a message that met somebody else's claim stays away, seconds: until the claim's end where absent. */
+  /** Retry delay in seconds when another worker holds the claim. Defaults to the claim's remaining time. */
   readonly away?: (claimEnds: number, receives: number) => number;
 }
 
 /**
- * An SQS handler whose records stand or fall alone. A job that cannot go on now hands its message back, with back-off after a failed
- * AWS request; anything else that is thrown lets the message come back when its visibility ends, until it is a dead letter. A body that does not parse is
- * never acknowledged either: it dies loudly. Why it was not acknowledged is logged each time, but of one that only waits.
+ * Creates an SQS handler that reports failures per record. A job that must wait is requeued, with backoff after a failed AWS request. Any
+ * other error, including an unreadable body, is retried after the visibility timeout until the message is dead-lettered. Every failure is
+ * logged, but ordinary waits are not.
  */
 export function queueJob<M extends object, W extends Speaking>({ message, open, log, handBack, work, away = (claimEnds) => claimEnds }: QueueJob<M, W>) {
   const one = async (record: SQSRecord): Promise<void> => {
@@ -51,7 +51,7 @@ export function queueJob<M extends object, W extends Speaking>({ message, open, 
       throw error;
     }
   };
-  // One processor an invocation: it keeps the batch's failures in itself, and the embedded stack runs many at once in a process.
+  // BatchProcessor holds a batch's failures, and the local emulator runs invocations concurrently, so each invocation needs its own.
   return (event: SQSEvent, context: Context): Promise<SQSBatchResponse> =>
     processPartialResponse(event, one, new BatchProcessor(EventType.SQS), { context, throwOnFullBatchFailure: false }) as Promise<SQSBatchResponse>;
 }
@@ -59,7 +59,7 @@ export function queueJob<M extends object, W extends Speaking>({ message, open, 
 /** The queue's visibility time-out, which a lease outlasts: six function time-outs. */
 const visibilitySeconds = (world: Speaking | undefined): number => (6 * (world?.timing.functionTimeout ?? 30_000)) / 1000;
 
-/** Which message of which queue, and what it is about. Nothing else of it is told. */
+/** Log fields that identify the message. The rest of the body is never logged. */
 function whose({ messageId, eventSourceARN, attributes }: SQSRecord, read: object | undefined): Record<string, unknown> {
   const about = Object.entries(read ?? {}).filter(([field]) => ['run', 'line', 'phase', 'look', 'group'].includes(field));
   return { messageId, queue: eventSourceARN?.split(':').at(-1), receives: Number(attributes.ApproximateReceiveCount), ...Object.fromEntries(about) };
@@ -70,5 +70,5 @@ function why(error: unknown, world: Speaking | undefined): Record<string, unknow
   return { code, why: world?.redactor.mask(message) ?? message, hint };
 }
 
-/** A control step is short and its queue allows many receives: look again soon, then less often, and not at the end of a claim. */
+/** Control steps are short and their queue allows many receives, so back off exponentially instead of waiting for the claim to expire. */
 export const soonThenLessOften = (claimEnds: number, receives: number): number => Math.min(claimEnds, 2 ** (receives - 1));

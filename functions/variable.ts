@@ -1,6 +1,6 @@
 import type { Environment } from '../shared/platform/clients.ts';
 
-/** A variable that the template sets. @throws Error where it is missing: then the function is not the template's. */
+/** Reads an environment variable set by the CloudFormation template. @throws Error if it is missing or empty. */
 export function variable(environment: Environment, name: string): string {
   const value = environment[name];
   if (value !== undefined && value !== '') return value;

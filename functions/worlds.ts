@@ -40,9 +40,8 @@ import { codeHostOf } from './code-hosts.ts';
 import { allowList } from './github-webhook/allow-list.ts';
 import { variable } from './variable.ts';
 
-/** The composition root: what each function's variables make of the ports. Made per invocation; clients and keys are kept per process. */
+/** Composition root: builds the ports from environment variables on each invocation. Clients and keys are cached per process. */
 
-/** The world of any job. */
 export function jobWorld(environment: Environment, { log, redactor }: Logging = loggingOf(environment)): JobWorld & Pick<World, 'redactor'> {
   const timing = timingOf(environment);
   const queues = sqsQueues({
@@ -67,7 +66,6 @@ export function jobWorld(environment: Environment, { log, redactor }: Logging = 
   };
 }
 
-/** The world of a line's job. */
 export async function lineWorld(environment: Environment, logging?: Logging): Promise<World> {
   const base = jobWorld(environment, logging);
   const http = {
@@ -82,7 +80,7 @@ export async function lineWorld(environment: Environment, logging?: Logging): Pr
   return { ...base, ...toolsOf(environment), registry, bindOp: opBinder(http), keys: await keysOf(environment) };
 }
 
-/** Where tools run, and what their jobs are given. A template from before there were stacks has none of it. */
+/** Returns no ports for templates that predate Terraform and Pulumi support. */
 function toolsOf(environment: Environment): Pick<World, 'objects' | 'tools' | 'roles' | 'simulated'> {
   const { BUCKET_NAME: bucket, TOOL_PLAN_PROJECT: plan, TOOL_APPLY_PROJECT: apply } = environment;
   if (!bucket || !plan || !apply) return {};
@@ -94,13 +92,12 @@ function toolsOf(environment: Environment): Pick<World, 'objects' | 'tools' | 'r
   };
 }
 
-/** Beside the fake cloud alone, addresses that a plan names are simulated: a variable without the simulated secrets changes nothing. */
+/** Redirects the plan's URLs to the simulator, but only if secrets are simulated too. */
 function simulatedApis(environment: Environment): { simulatedApis?: string } {
   const address = environment['SIMULATED_APIS_URL'];
   return address !== undefined && environment['SECRETS_SOURCE'] === 'simulated' ? { simulatedApis: address } : {};
 }
 
-/** The world of a control step. `codeHost` is GitHub in a deployed stack, git where a person's machine is the host. */
 export async function controlWorld(environment: Environment, logging?: Logging): Promise<ControlWorld> {
   const world = await lineWorld(environment, logging);
   const chat = chatOf(environment, world);
@@ -112,21 +109,21 @@ export async function controlWorld(environment: Environment, logging?: Logging):
     secrets: secretSourceOf(environment, world),
     bus: eventBus(eventBridge(environment), variable(environment, 'EVENT_BUS_NAME')),
     machine: stepFunctions(sfn(environment), variable(environment, 'STATE_MACHINE_ARN')),
-    // Set by the embedded stack for its functions; the template knows nothing of it.
+    // Only the local emulator sets this variable.
     stack: environment['EMBEDDED_STACK'] === 'yes' ? 'embedded' : 'deployed',
-    // Beside the embedded stack commands are typed with its flag, not with a name.
+    // Commands suggested for the local emulator use its flag instead of `--stack <name>`.
     ...(environment['STACK_NAME'] && environment['EMBEDDED_STACK'] !== 'yes' ? { stackName: environment['STACK_NAME'] } : {}),
     serves: allowList(environment['REPOSITORIES'] ?? ''),
     variable: (name) => environment[name],
   };
 }
 
-/** Where each scheme is read: in AWS for a deployed stack, by variables and commands on a person's machine; beside the fake cloud nothing is real. */
+/** An installation reads secrets from AWS. Local runs use environment variables and CLI tools. Simulations use fake values. */
 function secretSourceOf(environment: Environment, { redactor, timing }: Pick<World, 'redactor' | 'timing'>): SecretSource {
   const where = environment['SECRETS_SOURCE'];
   if (where === 'simulated') return simulatedSource;
   const prefix = where === 'environment' ? environment['SECRETS_PREFIX'] || 'lockkeeper' : variable(environment, 'SECRETS_PREFIX');
-  // On a machine the clients reach the embedded stack, which serves both from its file.
+  // In local runs these clients call the emulator, which serves both schemes from its state file.
   const aws = { 'aws-sm': anySecretSource(secretsManager(environment), prefix), ssm: parameterSource(parameterStore(environment), prefix) };
   if (where !== 'environment') {
     const refused = { doppler: terminalOnly('doppler', prefix), op: terminalOnly('op', prefix) };
@@ -136,17 +133,14 @@ function secretSourceOf(environment: Environment, { redactor, timing }: Pick<Wor
   return byScheme({ env: environmentSource(environment), ...aws, doppler: commandSource('doppler', commands), op: commandSource('op', commands) });
 }
 
-/**
- * Times in milliseconds. A provider request and a table request each get a share of the line's time-out, so that several fit
- * into it; 30 s and 5 s at most.
- */
+/** All values are in milliseconds. Provider and DynamoDB timeouts are a fraction of the function timeout, capped at 30 s and 5 s. */
 function timingOf(environment: Environment): Timing {
   const seconds = (name: string, fallback: number) => Number(environment[name] ?? fallback) * 1000;
   const leaseTtl = seconds('LEASE_TTL_SECONDS', 900);
   const functionTimeout = seconds('FUNCTION_TIMEOUT_SECONDS', 60);
   return {
     leaseTtl,
-    // P3: nine attempts at a line, and five minutes but where the stack's own times are shorter.
+    // P3: a lease must cover nine line attempts, and five minutes unless the installation's own lease duration is shorter.
     leastLeaseTtl: Math.max(Math.min(300_000, leaseTtl), 9 * seconds('LINE_TIMEOUT_SECONDS', 0)),
     skew: seconds('CLOCK_SKEW_SECONDS', 30),
     functionTimeout,
@@ -157,7 +151,7 @@ function timingOf(environment: Environment): Timing {
 
 const keys = new Map<string, Promise<Keys>>();
 
-/** The two keys, read once per process. A read that failed is not kept. */
+/** Loads the fingerprint and encryption keys once per process. Failures are not cached. */
 function keysOf(environment: Environment): Promise<Keys> {
   const ids = { fingerprint: variable(environment, 'FINGERPRINT_KEY_SECRET_ID'), sealing: variable(environment, 'SEALING_KEY_SECRET_ID') };
   const place = JSON.stringify([ids, environment['AWS_ENDPOINT_URL_SECRETS_MANAGER']]);

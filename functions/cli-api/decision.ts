@@ -15,10 +15,9 @@ import { policyOfRun } from './policy.ts';
 import type { CliApiWorld } from './world.ts';
 
 /**
- * Writes or withdraws the decision of the person whom the policy maps the caller to. The write happens before the response, so a
- * rejection or withdrawal never waits in a queue behind the run it is meant to stop. The guard decides whether a decision counts.
- *
- * @returns for `approve` and `reject`, the decision of that person that now stands.
+ * Records or withdraws the decision of the user the policy maps the caller to. The write happens before the response, so a rejection or
+ * withdrawal never waits in a queue behind the run it should stop. The approval check decides whether it counts.
+ * @returns for `approve` and `reject`, the user's current decision.
  * @throws LockkeeperError QUESTION_UNKNOWN, APPROVER_NOT_A_PERSON, NOT_AN_APPROVER, ALREADY_DECIDED, NOT_FOUND, TOO_LATE.
  */
 export async function handleDecision(world: CliApiWorld, request: DecideRequest, principal: string): Promise<{ decision?: Decision }> {

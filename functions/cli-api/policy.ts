@@ -10,10 +10,9 @@ import type { CliApiWorld } from './world.ts';
 export const githubDeadlineMs = 10_000;
 
 /**
- * The policy that maps a caller to a person: the default branch's, or the copy stored with the run if GitHub fails. Break-glass
- * approval needs that fallback. The guard checks the mapping again before a decision counts.
- *
- * @throws LockkeeperError POLICY_INVALID; GitHub's failure if the run has no stored copy.
+ * Loads the policy that maps a caller to a user: the default branch's, or the copy stored with the run if GitHub fails. Break-glass approval
+ * needs that fallback. The approval check verifies the mapping again.
+ * @throws LockkeeperError POLICY_INVALID, or GitHub's error if the run has no stored copy.
  */
 export async function policyOfRun(world: CliApiWorld, run: Run): Promise<Policy> {
   const text = await withinDeadline(policyText(world, run.repository)).catch(async (error: unknown) => {
@@ -22,7 +21,7 @@ export async function policyOfRun(world: CliApiWorld, run: Run): Promise<Policy>
     world.log.warn('cannot read the policy from GitHub; using the copy stored with the run', { run: run.id });
     return stored.policy;
   });
-  // Lease times are the controller's to check.
+  // The controller validates lease durations.
   return policyFrom(text, { leastLeaseMs: 0 });
 }
 

@@ -4,13 +4,13 @@ import { toSqs } from '../hand-back.ts';
 import { jobWorld } from '../worlds.ts';
 import { deadJob } from './job.ts';
 
-/** The URL of a record's queue, told by its ARN: `arn:aws:sqs:<region>:<account>:<name>`. */
+/** Derives the queue URL from the record's ARN: `arn:aws:sqs:<region>:<account>:<name>`. */
 function queueUrlOf({ eventSourceARN }: SQSRecord): string {
   const [, , , region, account, name] = eventSourceARN.split(':');
   return `https://sqs.${region}.amazonaws.com/${account}/${name}`;
 }
 
-/** Both dead-letter queues in: a line whose job died, or a control step that did. */
+/** Consumes the dead-letter queues for line jobs and control steps. */
 export const handler = lambdaHandler((event: SQSEvent, context) =>
   deadJob(
     () => jobWorld(process.env, context),

@@ -3,10 +3,7 @@ import type { AllowList } from './allow-list.ts';
 import { type Happening, readEvent } from './intake-of.ts';
 import { isSignedBy } from './signature.ts';
 
-/**
- * Largest body that is looked at, in bytes. GitHub sends up to 25 MB and Lambda takes 6 MB, but the events handled here
- * stay well below 512 KiB with the longest text a pull request can have; more is only work for whoever floods the address.
- */
+/** GitHub sends up to 25 MB and Lambda accepts 6 MB, but the events we handle stay well below 512 KiB. The limit reduces the cost of a request flood. */
 export const MAX_BODY_BYTES = 1024 * 1024;
 
 export interface AdmissionRules {
@@ -14,14 +11,14 @@ export interface AdmissionRules {
   readonly allows: AllowList;
 }
 
-/** `reason` is a sentence from a closed set, for the log line and the sender. */
+/** `reason` is fixed text, so it is safe to log and return. */
 export type Verdict =
   | { readonly admitted: true; readonly delivery: string; readonly happening: Happening }
   | { readonly admitted: false; readonly status: 200 | 204 | 400 | 401 | 403 | 413; readonly reason: string };
 
 const refused = (status: Exclude<Verdict, { admitted: true }>['status'], reason: string): Verdict => ({ admitted: false, status, reason });
 
-/** The checks of a delivery, in their order: nothing is parsed before it is signed, nothing is stored before all have passed. */
+/** Validates a delivery. The signature is verified before the body is parsed. */
 export async function admit(event: APIGatewayProxyEventV2, rules: AdmissionRules): Promise<Verdict> {
   if (bodyBytes(event) > MAX_BODY_BYTES) return refused(413, 'the body is too large');
 

@@ -1,4 +1,4 @@
-/** Says whether a repository may start anything. */
+/** Whether a repository may use this installation. */
 export type AllowList = (repository: { readonly id: string; readonly owner: string; readonly name: string }) => boolean;
 
 /**

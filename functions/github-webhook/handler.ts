@@ -9,7 +9,7 @@ import { variable } from '../variable.ts';
 import { allowList } from './allow-list.ts';
 import { type WebhookWorld, webhook } from './webhook.ts';
 
-/** Twice this, and GitHub's ten seconds for an answer are not over. */
+/** Two attempts fit within GitHub's ten-second webhook timeout. */
 const WRITE_TIMEOUT_MS = 3_000;
 /** Lambda reuses a process for hours. A rotated secret takes effect after this long at most. */
 const SECRET_TTL_MS = 300_000;

@@ -20,15 +20,15 @@ import { versionOf } from '../../shared/dashboard/marker.ts';
 
 type Recorded = 'kind' | 'id' | 'source' | 'deliveryId' | 'receivedAt' | 'status' | 'since' | 'writeId' | 'ttl';
 type Happened<One> = One extends Intake ? Omit<One, Recorded> : never;
-/** What happened, as the payload tells it: an intake without the fields that the moment of recording adds. */
+/** An inbound event without the fields added when it is stored. */
 export type Happening = Happened<Intake>;
 type HappeningOf<Event extends Intake['event']> = Happened<IntakeOf<Event>>;
 
-/** `nothing`: well formed, and no reason to do anything. Undefined: not of the documented shape. */
+/** `nothing` means the event requires no action. Undefined means the payload is malformed. */
 export type Reading = Happening | 'nothing' | undefined;
 
 interface Handled {
-  /** Those that start something; absent for an event without actions. */
+  /** Actions to handle. Absent for events that have no action. */
   readonly actions?: readonly string[];
   readonly read: (payload: unknown) => Reading;
 }
@@ -40,7 +40,7 @@ const reads =
     return read.success ? happening(read.data) : undefined;
   };
 
-/** Every event that is looked at; any other, and any other action of these, is acknowledged and forgotten. */
+/** All other events and actions are acknowledged and ignored. */
 const handled: ReadonlyMap<string, Handled> = new Map<string, Handled>([
   ['pull_request', { actions: ['opened', 'reopened', 'synchronize', 'closed', 'edited'], read: reads(pullRequestPayload, ofPullRequest) }],
   ['deployment_status', { actions: ['created'], read: reads(deploymentStatusPayload, ofDeployment) }],
@@ -52,17 +52,15 @@ const handled: ReadonlyMap<string, Handled> = new Map<string, Handled>([
   ['merge_group', { actions: ['checks_requested'], read: reads(mergeGroupPayload, ofMergeGroup) }],
 ]);
 
-/** Names of the events that may start something. */
 export const startingEvents: readonly string[] = [...handled.keys()];
 
-/** Reads an event: what happened, or that it starts nothing; undefined when the payload is not of the documented shape. */
 export function readEvent(event: string, payload: Readonly<Record<string, unknown>>): Reading {
   const known = handled.get(event);
   if (!known || (known.actions && !known.actions.some((one) => one === payload['action']))) return 'nothing';
   return known.read(payload);
 }
 
-/** The first 32 hex digits of SHA-256 over source and delivery id: a redelivery has the same (P6). */
+/** Derived from the delivery id, so a redelivery gets the same event id (P6). */
 export const intakeIdOf = (deliveryId: string): string => createHash('sha256').update(`github:${deliveryId}`).digest('hex').slice(0, 32);
 
 function ofPullRequest(payload: z.infer<typeof pullRequestPayload>): HappeningOf<'pull_request'> | 'nothing' {
@@ -71,7 +69,7 @@ function ofPullRequest(payload: z.infer<typeof pullRequestPayload>): HappeningOf
   const fork = head.repo === null || head.repo.id !== base.repo.id;
   const what = { event: 'pull_request', ...whereAndWho(around), pullRequest: { number, headSha: head.sha, headBranch: head.ref, fork } } as const;
   if (action !== 'edited') return { format: 1, ...what, action };
-  // Of what people edit on a pull request, where it goes alone changes what its merge would do.
+  // A change of base branch is the only edit that affects what a merge would do.
   return changes?.base === undefined ? 'nothing' : { format: 6, ...what, action };
 }
 
@@ -83,8 +81,8 @@ function ofDeployment(payload: z.infer<typeof deploymentStatusPayload>): Happeni
 }
 
 /**
- * A branch's new tip. Tags and deleted branches start nothing, and neither does a branch that GitHub itself says is not the default
- * one: believing that can only make us do less. That a branch *is* the default one, the controller asks.
+ * Ignores tags, deleted branches and non-default branches. Trusting the payload to skip an event is safe. The controller confirms the default
+ * branch with GitHub before acting.
  */
 function ofPush({ ref, after, deleted, ...around }: z.infer<typeof pushPayload>): HappeningOf<'push'> | 'nothing' {
   const branch = /^refs\/heads\/(.+)$/.exec(ref)?.[1];
@@ -119,19 +117,19 @@ function ofComment({ action, issue, comment, ...around }: z.infer<typeof issueCo
   if (isRetry(comment.body)) return !open ? 'nothing' : { format: 2, ...where, comment: at };
   const prune = pruneIn(comment.body);
   if (prune) return !open ? 'nothing' : { format: 3, ...where, comment: { ...at, prune } };
-  // What is asked of a merged pull request's commit is answered there, and that is closed. Without a digest its author is told to name one.
+  // Closed pull requests accept decisions, because a merge commit is approved on its merged pull request.
   const answered = answerIn(comment.body);
   if (answered) return { format: 4, ...where, comment: { ...at, answered } };
   const wished = wishIn(comment.body);
   if (wished) return { format: 5, ...where, comment: { ...at, wished } };
   const said = saidIn(comment.body);
-  // What a removal waits for is said when the pull request is closed.
+  // Cleanup after closing may wait for a manual step, so `confirm` also works on a closed pull request.
   return said && (open || said.verb === 'confirm') ? { format: 3, ...where, comment: { ...at, said } } : 'nothing';
 }
 
 /**
- * The dashboard: an issue that an app opened, which begins, or began before this edit, with the root marker. That app's own edits are none of
- * its news. Nothing of the body is kept: who ticked what the host's own history tells.
+ * Recognizes the dashboard: an issue opened by an app whose current or previous body starts with the root marker. Ignores that app's own
+ * edits. The body is not stored, because GitHub's edit history shows who selected each checkbox.
  */
 function ofIssue({ action, issue, changes, ...around }: z.infer<typeof issuesPayload>): HappeningOf<'issues'> | 'nothing' {
   const bodies = [issue.body, changes?.body?.from];
@@ -147,7 +145,7 @@ function whereAndWho({ repository, sender }: Around): Pick<Happening, 'repositor
   };
 }
 
-/** Origin and path of a web address: query, fragment and user part can carry tokens, and what is stored carries none. */
+/** Keeps only the origin and path, because the query, fragment and user info can contain tokens. */
 function addressOf(url: string | null | undefined): string | undefined {
   const parsed = url ? URL.parse(url) : null;
   if (parsed?.protocol !== 'https:' && parsed?.protocol !== 'http:') return undefined;

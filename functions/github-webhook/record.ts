@@ -6,16 +6,10 @@ import { type Happening, intakeIdOf } from './intake-of.ts';
 const NINETY_DAYS_S = 90 * 24 * 3600;
 
 /**
- * Records one intake and queues it: two calls, in this order (P6).
- *
- *     put if absent ──▶ crash here: the sweep finds a recorded intake that was never queued
- *     send          ──▶ crash here: GitHub shows a failed delivery; sent again, it is only queued again
- *
- * An intake that exists already is queued without a look: the controller drops what has started. So it does not matter
- * whether a refused put met our own write or another's, and nothing is read here.
- *
- * @returns the intake's id.
- * @throws AnswerLost when the table stayed silent twice; whatever the queue throws.
+ * Stores the event, then queues it (P6). After a crash between the two steps, the sweep or a redelivery queues it.
+ * A duplicate is also queued, because the controller skips processed events. No read is needed after a rejected put.
+ * @returns the event id.
+ * @throws AnswerLost if two DynamoDB responses are lost. Queue errors propagate.
  */
 export async function recordAndQueue(ports: RecordPorts, deliveryId: string, happening: Happening): Promise<string> {
   // mutation-point: webhook.event-id

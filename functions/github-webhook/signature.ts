@@ -1,10 +1,8 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 
 /**
- * Whether `header` (`x-hub-signature-256`) signs exactly these bytes with `secret`, compared in constant time.
- * https://docs.github.com/en/webhooks/using-webhooks/validating-webhook-deliveries
- *
- * @throws Error for an empty secret: with one, anybody could sign.
+ * Verifies `x-hub-signature-256` in constant time: https://docs.github.com/en/webhooks/using-webhooks/validating-webhook-deliveries
+ * @throws Error if the secret is empty, since anyone could then sign.
  */
 export function isSignedBy(secret: string, bytes: Uint8Array, header: string | undefined): boolean {
   if (secret === '') throw new Error('the webhook secret is empty');

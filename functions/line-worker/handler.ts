@@ -5,7 +5,7 @@ import { variable } from '../variable.ts';
 import { lineWorld } from '../worlds.ts';
 import { lineJob } from './job.ts';
 
-/** SQS in: one line of one run. */
+/** Consumes the lines queue. Each message is one line of one run. */
 export const handler = lambdaHandler((event: SQSEvent, context) =>
   lineJob(
     () => lineWorld(process.env, context),

@@ -4,7 +4,7 @@ import type { Queues } from '../../shared/ports/queue.ts';
 import { AnswerLost, type Key, type Table } from '../../shared/ports/table.ts';
 import { absent } from '../../shared/table/condition.ts';
 
-/** What a function has that records what it is sent, queues it, and does nothing else. */
+/** Ports of the HTTP functions that only store and queue an event. */
 export interface RecordPorts {
   readonly table: Pick<Table, 'write'>;
   readonly queues: Pick<Queues, 'control'>;
@@ -13,10 +13,9 @@ export interface RecordPorts {
 }
 
 /**
- * Puts an item that is made once. Sent a second time when no answer came: a create-only put of the same item cannot do harm twice.
- *
- * @returns false: it was there before. Where an answer was lost nobody knows, and it counts as ours.
- * @throws AnswerLost when the table stayed silent twice.
+ * Creates an item if it is absent, and retries once after a lost response.
+ * @returns false if the item already existed. After a lost response this is unknown, so the result is true.
+ * @throws AnswerLost if both responses are lost.
  */
 export async function putOnce(table: Pick<Table, 'write'>, key: Key, item: object): Promise<boolean> {
   const put = () => table.write(key, { put: { ...item } }, absent);

@@ -11,9 +11,9 @@ import type { RecordPorts } from './put-once.ts';
 const ids = ulids();
 
 /**
- * The deployed ports of a function that records what it is sent, queues it, and does nothing else. Variables are read at every invocation: the embedded stack runs functions of several stacks in one process.
- *
- * @param writeTimeout how long a write may take, ms: whoever sends waits for an answer.
+ * Creates the ports for storing and queuing an event. Reads the environment on every invocation, because the local emulator runs several
+ * installations in one process.
+ * @param writeTimeout in milliseconds. It must fit within the sender's timeout.
  */
 export function recordingWorld(environment: Environment, log: Log, writeTimeout: number): RecordPorts & { readonly clock: Clock; readonly log: Log } {
   return {
@@ -23,7 +23,7 @@ export function recordingWorld(environment: Environment, log: Log, writeTimeout:
       reads: dynamoReads(environment),
       writeTimeout,
     }),
-    // The lines queue is none of this function's business, and its role may not use it.
+    // These functions have no access to the lines queue.
     queues: sqsQueues({ client: sqs(environment), control: variable(environment, 'CONTROL_QUEUE_URL'), lines: '', clock: systemClock }),
     clock: systemClock,
     ids,

@@ -5,7 +5,7 @@ import { variable } from '../variable.ts';
 import { controlWorld } from '../worlds.ts';
 import { controlJob } from './job.ts';
 
-/** SQS in: one control step of a run (intake, prepare, phase done, settle). */
+/** Consumes the control queue. Each message triggers one control step, such as preparing or finalizing a run. */
 export const handler = lambdaHandler((event: SQSEvent, context) =>
   controlJob(
     () => controlWorld(process.env, context),

@@ -4,6 +4,6 @@ import { controlStep } from '../../shared/run/control-step.ts';
 import type { ControlWorld } from '../../shared/run/world.ts';
 import { type HandBack, queueJob, soonThenLessOften } from '../queue-job.ts';
 
-/** One control step of a run a record, each in a world of its own. */
+/** Processes each control message with its own set of ports. */
 export const controlJob = (open: () => Promise<ControlWorld>, handBack: HandBack, log: () => Log) =>
   queueJob({ message: controlMessage, open, log, handBack, work: controlStep, away: soonThenLessOften });

@@ -3,26 +3,25 @@ import { blockActions, buttonValue } from '../../events/slack.ts';
 import type { SlackClick } from '../../events/slack-click.ts';
 import { isSignedBySlack } from './signature.ts';
 
-/** Largest body that is looked at, bytes: a payload holds the whole card, which Slack itself keeps below a quarter of this. */
+/** A payload includes the whole Slack message, which Slack limits to less than a quarter of this. */
 export const MAX_BODY_BYTES = 256 * 1024;
 
 export interface AdmissionRules {
-  /** Undefined: nobody has set up Slack for this stack. */
+  /** Resolves to undefined if Slack is not configured. */
   readonly signingSecret: () => Promise<string | undefined>;
   readonly clock: { readonly now: () => number };
 }
 
-/** What was pressed, as the payload tells it. */
 export type Click = Pick<SlackClick, 'team' | 'user' | 'channel' | 'message' | 'verdict' | 'repository' | 'question'>;
 
-/** `reason` is a sentence from a closed set, for the log line. */
+/** `reason` is fixed text, so it is safe to log. */
 export type Verdict =
   | { readonly admitted: true; readonly body: Uint8Array; readonly click: Click }
   | { readonly admitted: false; readonly status: 200 | 400 | 401 | 404 | 413; readonly reason: string };
 
 const refused = (status: Exclude<Verdict, { admitted: true }>['status'], reason: string): Verdict => ({ admitted: false, status, reason });
 
-/** The checks of a request, in their order: nothing is parsed before it is signed, nothing is stored before all have passed. */
+/** Validates a request. The signature is verified before the body is parsed. */
 export async function admit(event: APIGatewayProxyEventV2, { signingSecret, clock }: AdmissionRules): Promise<Verdict> {
   const body = Buffer.from(event.body ?? '', event.isBase64Encoded ? 'base64' : 'utf8');
   if (body.byteLength > MAX_BODY_BYTES) return refused(413, 'the body is too large');

@@ -9,12 +9,9 @@ import { recordingWorld } from '../recording/world.ts';
 import { variable } from '../variable.ts';
 import { type InteractionWorld, interaction } from './interaction.ts';
 
-/** Slack waits three seconds for an answer. */
+/** Slack waits three seconds for a response. */
 const WRITE_TIMEOUT_MS = 1_000;
-/**
- * How long what was read is believed, ms: a secret that a person changes is seen within minutes, and a flood of unsigned requests does not
- * become one of reads where there is none.
- */
+/** A rotated secret takes effect within minutes. A missing secret is cached too, so unsigned requests cannot flood Secrets Manager. */
 const BELIEVED_MS = { there: 300_000, absent: 60_000 } as const;
 
 const secrets = new Map<string, { readonly value: ReturnType<typeof slackSecretOf> | undefined; readonly until: number }>();

@@ -12,8 +12,8 @@ export interface InteractionWorld extends RecordPorts, AdmissionRules {
 type Answer = APIGatewayProxyStructuredResultV2;
 
 /**
- * One interaction: verified, recorded, queued, answered. Slack waits three seconds, and a function is frozen after its answer, so nothing
- * else happens here. A body that was seen before is answered as the first time: Slack shows whoever clicked any other status as an error.
+ * Verifies, stores and queues a click. The controller does the rest, because Slack waits only three seconds and Lambda freezes after
+ * responding. Duplicates also get 200, since Slack shows any other status as an error.
  */
 export async function interaction(world: InteractionWorld, event: APIGatewayProxyEventV2): Promise<Answer> {
   try {

@@ -1,19 +1,18 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 
-/** How far a request's time stamp may be from now, either way: beyond that it may be an old one, sent again by somebody else. */
+/** Maximum difference between the request timestamp and now. Limits replay attacks. */
 export const WINDOW_MS = 5 * 60_000;
 
-/** What Slack puts beside a body: when it was sent, seconds since the epoch, and the signature over both. */
+/** The timestamp is in epoch seconds. The signature covers the timestamp and the body. */
 export interface SignedHeaders {
   readonly 'x-slack-request-timestamp'?: string | undefined;
   readonly 'x-slack-signature'?: string | undefined;
 }
 
 /**
- * Whether the headers sign exactly these bytes, sent within five minutes of now; compared in constant time.
- * https://docs.slack.dev/authentication/verifying-requests-from-slack
- *
- * @param now epoch ms. @throws Error for an empty secret: with one, anybody could sign.
+ * Checks the timestamp and verifies the signature in constant time: https://docs.slack.dev/authentication/verifying-requests-from-slack
+ * @param now epoch ms.
+ * @throws Error if the secret is empty, since anyone could then sign.
  */
 export function isSignedBySlack(secret: string, bytes: Uint8Array, headers: SignedHeaders, now: number): boolean {
   if (secret === '') throw new Error('the signing secret is empty');

@@ -18,9 +18,8 @@ type AnswerIntake = IntakeOf<'issue_comment'>;
 type Answered = NonNullable<AnswerIntake['comment']['answered']>;
 
 /**
- * `/lockkeeper approve <digest>`, `reject <digest>`: the answer to a question that is asked on this pull request, or about the commit it was
- * merged as. It is found by its digest as at a terminal. What does not stand is told its author in a comment, if they may push here or
- * decide: a stranger is not answered, and nothing of theirs is recorded.
+ * Handles `/lockkeeper approve|reject <digest>` for this pull request or its merge commit. A refusal gets a reply if the author has write
+ * access or is an approver. Comments from anyone else are ignored.
  */
 export async function answerComment(world: ControlWorld, intake: AnswerIntake, answered: Answered, repository: Repository): Promise<void> {
   const problem = await answer(world, intake, answered, repository);
@@ -39,12 +38,12 @@ async function answer(world: ControlWorld, intake: AnswerIntake, { verdict, dige
   const found = await questionOf(world, intake, { verdict, digest }, repository);
   if (found === 'answered') return undefined;
   if ('code' in found) return isKnown ? found : ignored(world, intake);
-  // Whoever decides need not be able to push: policy may list anybody.
+  // The policy may list approvers who have no write access.
   if (!isKnown && (await whyIgnored(world, found.run, decisionOf(intake, verdict)))) return ignored(world, intake);
   const at = Date.parse(written.at);
   const later = await askedLater(world, found, at);
   if (later) return later;
-  // Given when it was written: GitHub may tell of it late, and after it was taken back.
+  // Use the comment's time, because GitHub may deliver it after the user has withdrawn the decision.
   const receivedAt = new Date(Math.min(at, Date.parse(intake.receivedAt))).toISOString();
   return answerAs(world, { ...intake, receivedAt }, found.run, found, verdict, 'comment');
 }
@@ -58,7 +57,7 @@ function ignored(world: ControlWorld, { id }: AnswerIntake): undefined {
   world.log.info('a comment answered a question: its author may neither push here nor decide', { intake: id });
 }
 
-/** The open question that is meant; `answered`: this person gave the same answer before, and the run has gone on. */
+/** Returns `answered` if the user already gave the same decision and the run has continued. */
 async function questionOf(
   world: ControlWorld,
   intake: AnswerIntake,
@@ -77,15 +76,14 @@ async function questionOf(
 }
 
 /**
- * A comment names a plan, and the same plan may be asked about again: after a cancelled run, or a rejection. It answers the question that stood when it
- * was written, however late the host tells of it. Its clock and ours may differ: where an earlier question was about the same plan it is refused in
- * doubt, and can be written once more.
+ * Refuses a comment written before the approval request. The same plan can be requested again after a cancellation or rejection, and a late
+ * webhook must not decide the new request. For a repeated plan, comments within the clock skew are refused too.
  */
 async function askedLater({ table, timing }: ControlWorld, { run, q, digest }: OpenQuestion, written: number): Promise<Problem | undefined> {
   const asked = await questionsAbout(table, digest);
   const askedAt = Date.parse(asked.find((one) => one.run === run.id && one.q === q)?.askedAt ?? '');
   const [second, isAnew] = [1000, asked.length > 1];
-  // The host tells whole seconds.
+  // GitHub timestamps have one-second precision.
   const from = isAnew ? askedAt + timing.skew : Math.floor(askedAt / second) * second;
   if (written >= from) return undefined;
   const [plan, short] = [digest.slice(0, 12), run.id.slice(0, 12)];
@@ -93,7 +91,7 @@ async function askedLater({ table, timing }: ControlWorld, { run, q, digest }: O
   return { code: 'QUESTION_UNKNOWN', message, hint: 'Look at the plan as it is asked about now, and write the comment again.' };
 }
 
-/** A digest on another pull request than its own was copied from somewhere: whoever reads that conversation sees no plan beside it. */
+/** Refuses a decision on a different pull request, where readers cannot see the plan. */
 async function askedElsewhere(
   world: ControlWorld,
   { comment }: AnswerIntake,

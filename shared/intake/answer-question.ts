@@ -9,10 +9,9 @@ import { giveAnswer } from './give-answer.ts';
 import { passes } from './passes.ts';
 
 /**
- * What somebody answered on GitHub, as whom the signed event names: the decision that every other surface writes, and the run woken. It is
- * judged as theirs, as ever; here only for their ears.
- *
- * @returns why it does not stand, or does not count by now; undefined where it does.
+ * Records the event sender's decision and wakes the run. The evaluation here only gives the user feedback. The approval check is
+ * authoritative.
+ * @returns the reason if the decision was refused or does not count.
  */
 export async function answerAs(
   world: ControlWorld,
@@ -33,7 +32,7 @@ export async function answerAs(
   try {
     return await whyIgnored(world, run, stands);
   } catch (error) {
-    // The answer is recorded: the run's own step judges it when the host answers, and notes what it finds.
+    // The decision is stored. The run evaluates it once GitHub is available.
     if (passes(problemOf(error))) return undefined;
     throw error;
   }

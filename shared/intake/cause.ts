@@ -1,6 +1,6 @@
 import type { Intake } from '../../events/intake.ts';
 
-/** What starts runs: an id that makes the same event start the same runs, and whose doing it was. */
+/** `start` is the idempotency key from which run ids are derived. `by` is the triggering user. */
 export interface Cause {
   readonly start: string;
   readonly by: string;

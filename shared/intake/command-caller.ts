@@ -8,9 +8,8 @@ import { noteRepository } from '../run/known-repository.ts';
 import type { ControlWorld } from '../run/world.ts';
 
 /**
- * The repository of a command, as the host tells it: a terminal knows it by name alone.
- *
- * @throws LockkeeperError NOT_FOUND; POLICY_DENIED when this stack serves others; CODE_HOST, PROVIDER_* when the host does not tell.
+ * Looks up the repository on GitHub, because the CLI knows only its name.
+ * @throws LockkeeperError NOT_FOUND, POLICY_DENIED if it is not on the allow-list, or CODE_HOST and PROVIDER_* if GitHub fails.
  */
 export async function repositoryOfCommand(world: ControlWorld, { repository: asked }: CommandIntake): Promise<Repository> {
   const repository = await world.codeHost.repository({ ...asked, defaultBranch: '' });

@@ -9,13 +9,11 @@ import type { NewRun } from '../run/create-run.ts';
 import type { RunKind } from '../run/report.ts';
 import type { ControlWorld } from '../run/world.ts';
 
-/** A command that is no retry. */
 type Asked = CommandIntake & { readonly intent: RunKind };
 
 /**
- * The run that a person's command asks for: which plan the file is, in which scope the commit belongs, and that it is pushed.
- *
- * @throws LockkeeperError with why there is no run: PLAN_MISSING, COMMIT_NOT_PUSHED, NOT_FOUND, POLICY_DENIED, USAGE.
+ * Builds the run for a CLI command: resolves the plan and scope, and checks that the commit is pushed.
+ * @throws LockkeeperError PLAN_MISSING, COMMIT_NOT_PUSHED, NOT_FOUND, POLICY_DENIED, USAGE.
  */
 export async function runOfCommand(world: ControlWorld, repository: Repository, policy: Policy, command: Asked): Promise<NewRun> {
   const plan = planAt(policy, command.path);
@@ -39,7 +37,7 @@ export async function runOfCommand(world: ControlWorld, repository: Repository, 
   };
 }
 
-/** The plan that a file is by the policy. @throws LockkeeperError PLAN_MISSING. */
+/** Finds the policy's plan with this file path. @throws LockkeeperError PLAN_MISSING. */
 export function planAt({ plans }: Policy, path: string): PolicyPlan {
   const plan = planWithPath(plans, path);
   if (plan) return plan;
@@ -47,12 +45,11 @@ export function planAt({ plans }: Policy, path: string): PolicyPlan {
   throw new LockkeeperError({ code: 'PLAN_MISSING', message, hint: 'Name one of them with --plan, or add the file to `plans`.' });
 }
 
-/** What works from the ledger and its receipts alone. */
+/** These run kinds use only the ledger and receipts, so they work after the branch is deleted. */
 const needsNoCommit: ReadonlySet<RunKind> = new Set<RunKind>(['destroy', 'prune', 'recover']);
 
 type Place = Pick<NewRun, 'intent' | 'branch'> & { readonly pullRequest?: number };
 
-/** A commit of a branch. A destroy needs none: the branch may be gone. */
 async function onBranch(world: ControlWorld, repository: Repository, { intent, branch, commit }: Asked): Promise<Place> {
   if (needsNoCommit.has(intent)) return { intent, branch };
   const tip = await world.codeHost.branchTip(repository, branch);
@@ -60,10 +57,7 @@ async function onBranch(world: ControlWorld, repository: Repository, { intent, b
   return { intent, branch };
 }
 
-/**
- * A commit of a pull request of the repository's own. An apply follows the pull request, as a webhook's does: its head alone is
- * applied, and one that is closed meanwhile is removed (P6).
- */
+/** An apply follows the pull request like a webhook run: only the head is applied, and resources are destroyed if it has since closed (P6). */
 async function onPullRequest(world: ControlWorld, repository: Repository, { intent, commit }: Asked, number: number): Promise<Place> {
   const pull = await world.codeHost.pullRequest(repository, number);
   const called = `pull request #${number}`;
@@ -83,10 +77,7 @@ async function onPullRequest(world: ControlWorld, repository: Repository, { inte
   return { intent: intent === 'apply' ? 'follow' : intent, branch, pullRequest: number };
 }
 
-/**
- * A commit counts as pushed when it lies on the branch: GitHub serves commits of every fork under the name of their parent, so that it
- * knows a commit says nothing.
- */
+/** Requires the commit to be on the branch. Existence is not enough, because GitHub also serves commits from forks under the parent repository. */
 async function judgePushed(world: ControlWorld, repository: Repository, commit: string, tip: string | undefined, where: string): Promise<void> {
   if (tip === commit) return;
   if (tip !== undefined && (await world.codeHost.ancestry(repository, commit, tip)) === 'behind') return;

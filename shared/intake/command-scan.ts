@@ -8,9 +8,7 @@ import { startScan } from '../scans/start-scan.ts';
 import { planAt } from './command-run.ts';
 
 /**
- * The scan that a person's command asks for: of what the default branch releases, whatever the person has checked out (R2.3). The command's id is
- * its slot: the same command never starts two.
- *
+ * Starts a scan of the default branch, regardless of the user's checkout. Using the command id as the slot makes this idempotent.
  * @throws LockkeeperError PLAN_MISSING, NOT_FOUND.
  */
 export async function scanOfCommand(
@@ -22,7 +20,7 @@ export async function scanOfCommand(
   const plan = planAt(policy, path);
   const commit = await world.codeHost.defaultTip(repository);
   if (commit === undefined) throw new LockkeeperError({ code: 'NOT_FOUND', message: `The host knows no branch ${repository.defaultBranch}.` });
-  // Whoever only reads need not be anybody: then nobody is named.
+  // Scans are read-only, so the caller does not have to be mapped to a user.
   const name = personBehind(policy, person.principal);
   return startScan(world, {
     repository,

@@ -26,11 +26,8 @@ import { runOfCommand } from './command-run.ts';
 import { scanOfCommand } from './command-scan.ts';
 
 /**
- * The intake step of a person's command (P6): one run of one plan in one environment, create-only under a hash of the command, or
- * the reason why there is none. Whoever typed it reads the answer from the item.
- *
- *     createRun ──▶ crash here: repeated, the same hash finds the run that is there
- *     answer    ──▶ lost: repeated, it says the same
+ * Processes a CLI command and stores the run id or error for the CLI to read (P6). Safe to repeat after a crash, because the run id is derived
+ * from the command id.
  */
 export async function commandStep(world: ControlWorld, id: string): Promise<void> {
   const item = await world.table.get(commandKey(id));
@@ -42,7 +39,7 @@ export async function commandStep(world: ControlWorld, id: string): Promise<void
   await answerCommand(world, command.id, 'done', answer);
 }
 
-/** What a command came to, written once: the first answer stands. */
+/** The first result written wins. */
 export async function answerCommand(
   world: Pick<ControlWorld, 'table' | 'ids'>,
   id: string,
@@ -63,7 +60,7 @@ async function answerTo(world: ControlWorld, command: CommandIntake): Promise<{ 
   }
 }
 
-/** @returns the run that comes of it; undefined: none does, and none was asked for. */
+/** Returns the run id, or undefined for commands that need no run. */
 async function start(world: ControlWorld, recorded: CommandIntake): Promise<string | undefined> {
   const repository = await repositoryOfCommand(world, recorded);
   const policy = await loadPolicy(world, repository);
@@ -94,14 +91,14 @@ async function start(world: ControlWorld, recorded: CommandIntake): Promise<stri
   return retryRun(world, again, command.id, command.person.name);
 }
 
-/** A confirmation starts nothing: the run that showed the step goes on, a destroy of what is closed and gone as well. */
+/** Resumes the run waiting on a manual step, even if its pull request is closed or its branch is deleted. */
 async function confirmed(world: ControlWorld, repository: Repository, policy: Policy, command: CommandIntake, line: string): Promise<string> {
   const where = await runOfCommand(world, repository, policy, { ...command, intent: 'destroy' });
   const { id, person, receivedAt } = command;
   return confirmLine(world, runScope(where), line, { by: rulerOf(person), start: id, at: receivedAt });
 }
 
-/** Who may say so: an approver of a protected environment, elsewhere whoever may push. */
+/** Requires an approver in a protected environment, and write access elsewhere. */
 async function frozen(
   world: ControlWorld,
   repository: Repository,
@@ -119,7 +116,7 @@ async function frozen(
   return undefined;
 }
 
-/** Who has something protected removed is judged before the run is made; the run asks about it all the same. */
+/** Authorizes removal of protected resources before the run is created. The run still requires approval. */
 async function mayRemove(world: ControlWorld, policy: Policy, run: NewRun, by: Ruler): Promise<void> {
   if (run.intent === 'prune' && !run.options.confirmed) return;
   await judgeRemover(world, by, run, policy, takenBy(run, await readLedger(world.table, runScope(run))));
@@ -127,11 +124,11 @@ async function mayRemove(world: ControlWorld, policy: Policy, run: NewRun, by: R
 
 const rulerOf = ({ name, principal }: CommandIntake['person']): Ruler => ({ name: name ?? '', through: 'aws', principal });
 
-/** What a person says about a line is recorded before the run that shows what comes of it. */
+/** Records the line command before the run that uses it is created. */
 async function ruled(world: ControlWorld, { id, person, receivedAt }: CommandIntake, run: NewRun, said: Said): Promise<NewRun> {
   await ruleLine(world, run, said, rulerOf(person), id, receivedAt);
   return { ...run, options: optionsOfSaid(run.options, said) };
 }
 
-/** Whatever passes by itself. A person waits for the answer: everything else is told at once. */
+/** Other errors are reported immediately, because the user is waiting. */
 const triedAgain: ReadonlySet<string> = new Set(['PROVIDER_AGAIN', 'PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT', 'STORE_UNREACHABLE', 'INTERNAL']);

@@ -16,10 +16,9 @@ import { passes } from './passes.ts';
 import { heardComment, newestOfEach } from './rerun.ts';
 
 /**
- * `/lockkeeper adopt <line>`, `reconcile <line>`, `accept <line> until <date> <reason>`, written on an open pull request by somebody who
- * may push: said in every place where the head has a run and the line, and a run is made there. `confirm <line>` is said of what a run
- * shows, on a closed pull request too, whose removal may wait for it; that run goes on. What is refused is told
- * its author: everywhere it was, or, where another place took it, what is more than that the line is not there.
+ * Handles `/lockkeeper adopt|accept|reconcile|recreate <line>` from a user with write access. Records the command and starts a run in each
+ * plan and environment of the head commit that has the line. `confirm <line>` resumes the waiting run instead, and also works on closed pull
+ * requests. A refusal gets a reply.
  */
 export async function commentAboutLine(world: ControlWorld, intake: IntakeOf<'issue_comment'>, said: Said, repository: Repository): Promise<void> {
   const heard = await heardComment(world, intake, repository, (body) => isDeepStrictEqual(saidIn(body), said), said.verb === 'confirm');
@@ -31,7 +30,7 @@ export async function commentAboutLine(world: ControlWorld, intake: IntakeOf<'is
     if (refused) refusals.push({ run, problem: refused });
     else started += 1;
   }
-  // A line is seldom in every plan of a head: that one place knows nothing of it is no news once another has taken it.
+  // A line is rarely in every plan, so ignore usage errors if another plan accepted the command.
   const [told] = started === 0 ? refusals : refusals.filter(({ problem }) => problem.code !== 'USAGE');
   if (started > 0 && !told) return;
   const none: Problem = { code: 'USAGE', message: 'The head of this pull request has no run.', hint: 'Push to it, or re-run its checks.' };
@@ -46,7 +45,7 @@ export async function commentAboutLine(world: ControlWorld, intake: IntakeOf<'is
   await world.codeHost.surfaces?.upsertComment(repository, pullRequest, marker, body);
 }
 
-/** Answers with why it was not said there. @throws whatever passes by itself: the intake comes back. */
+/** Returns the reason if the command is refused. Rethrows transient errors so that the event is retried. */
 async function sayIn(world: ControlWorld, intake: IntakeOf<'issue_comment'>, said: Said, run: Run): Promise<Problem | undefined> {
   const { sender, receivedAt } = intake;
   const start = `${intake.id}#${run.scope}`;

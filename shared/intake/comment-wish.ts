@@ -20,8 +20,8 @@ type WishIntake = IntakeOf<'issue_comment'>;
 type Wished = NonNullable<WishIntake['comment']['wished']>;
 
 /**
- * `/lockkeeper withdraw <digest>`, `cancel <run>`, `undo <run> [--restore]`: one's own answer is taken back, a run is stopped, or what one created is
- * removed. Judged as at a terminal, once the host has said that its author wrote it. What is refused is told its author where they may push here: a stranger is not answered.
+ * Handles `/lockkeeper withdraw <digest>`, `cancel <run>` and `undo <run> [--restore]`. Verifies the comment with GitHub and authorizes it
+ * like the CLI command. A refusal gets a reply only if the author has write access.
  */
 export async function commentWish(world: ControlWorld, intake: WishIntake, wished: Wished, repository: Repository): Promise<void> {
   const { id, sender, comment } = intake;
@@ -54,7 +54,7 @@ async function carryOut(world: ControlWorld, intake: WishIntake, { verb, of }: W
   }
 }
 
-/** Whoever may decide where the run writes may stop it, and have what it created removed: what is protected is asked about all the same. */
+/** The author must be authorized in the run's environments. Undoing protected changes still requires approval. */
 async function aboutRun(world: ControlWorld, { id, sender, comment }: WishIntake, verb: 'cancel' | 'undo', of: string, repository: Repository): Promise<void> {
   const run = await findRun(world, repository.id, of);
   const policy = await loadPolicy(world, repository);

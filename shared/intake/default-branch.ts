@@ -4,7 +4,7 @@ import type { Repository } from '../ports/code-host.ts';
 import type { NewRun } from '../run/create-run.ts';
 import type { Cause } from './cause.ts';
 
-/** A run of a commit in the default branch's scope: of its tip, or of what would become it. */
+/** Builds a run in the default branch's scope, for its tip or a commit about to be merged. */
 export function runOfDefaultBranch({ by }: Cause, repository: Repository, { plan, path, environment }: EventRun, commit: string): NewRun {
   const branch = repository.defaultBranch;
   return {

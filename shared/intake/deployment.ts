@@ -14,9 +14,8 @@ import { addressesOf } from './scopes.ts';
 const finished: ReadonlySet<string> = new Set(['success', 'failure', 'error', 'inactive']);
 
 /**
- * A deployment has finished: noted on the head of every scope that stands on its commit, before anyone looks for a run that waits
- * (P5). These are the scopes of the commit's open pull requests, and the default branch's while the commit is its tip or one of its
- * runs waits with that commit: such a run is to learn that it was overtaken.
+ * Records a finished deployment on each affected scope head, then resumes waiting runs, in that order (P5). This covers the commit's open pull
+ * requests, and the default branch if the commit is its tip or has an open run. Such a run must wake up to find that it was superseded.
  */
 export async function deploymentHappened(world: ControlWorld, intake: IntakeOf<'deployment_status'>, repository: Repository): Promise<void> {
   const { sha, state } = intake.deployment;

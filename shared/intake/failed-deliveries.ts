@@ -1,22 +1,21 @@
 import type { Delivery } from '../ports/code-host.ts';
 import type { ControlWorld } from '../run/world.ts';
 
-/** GitHub keeps deliveries for three days, and repeats none that is older. */
+/** GitHub can redeliver a webhook for three days. */
 const oldest = 3 * 24 * 3_600_000;
-/** An attempt younger than this may still be answered, or be a person's own. */
+/** A more recent attempt may still be in progress, or be a manual redelivery. */
 const patience = 5 * 60_000;
-/** Attempts at one event, the first included, after which it is given up. */
+/** Includes the original delivery. */
 const mostAttempts = 4;
-/** Of one look: deliveries read, and events asked for. */
+/** Maximum deliveries read and redeliveries requested per poll. */
 const most = { read: 1000, asked: 20 } as const;
-/** Answers that say what is wrong with the event itself: told again, it is refused again. */
+/** These statuses reject the event itself, so a redelivery would fail too. */
 const refusals: ReadonlySet<number> = new Set([400, 403, 413, 422]);
 
 /**
- * Asks the host once more for events that it tried to tell and could not. An event with any attempt that arrived is left alone, and so
- * is one that was tried often enough: the list itself says how often, so that nothing is remembered here.
- *
- * @param until when to stop, epoch ms. @returns how many were asked for.
+ * Asks GitHub to redeliver events that never arrived. Attempts are counted from GitHub's delivery list, so no state is stored.
+ * @param deadline epoch ms.
+ * @returns the number of redeliveries requested.
  */
 export async function askForFailedDeliveries(world: ControlWorld, until: number): Promise<number> {
   const { deliveries } = world.codeHost;
@@ -38,7 +37,7 @@ export async function askForFailedDeliveries(world: ControlWorld, until: number)
   return asked;
 }
 
-/** Newest first. */
+/** `attempts` is sorted newest first. */
 function isLost(attempts: readonly Delivery[], now: number): boolean {
   const [newest] = attempts;
   if (!newest || attempts.length >= mostAttempts || newest.at > now - patience) return false;

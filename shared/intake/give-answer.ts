@@ -9,10 +9,9 @@ import type { OpenQuestion } from '../run/questions.ts';
 import type { ControlWorld } from '../run/world.ts';
 
 /**
- * A person's answer, as the surface knows them: the decision that every surface writes, and the run woken. What lies in its place and came by another
- * way is judged first: under a principal that is nobody's, whoever may write decisions could have rejected in anybody's name.
- *
- * @returns the answer of theirs that stands, or why theirs does not. Whether it counts is another question.
+ * Records a decision and wakes the run. If the user has a decision from another channel or principal, that one is validated first, because
+ * anyone with table access could have forged a rejection in their name.
+ * @returns the user's current decision, which may still not count, or the reason for refusal.
  */
 export async function giveAnswer(
   world: ControlWorld,

@@ -4,10 +4,8 @@ import { askForFailedDeliveries } from './failed-deliveries.ts';
 import { recordUntoldPullRequests } from './untold-pull-requests.ts';
 
 /**
- * Looks at the host for what never arrived; the schedule asks for it. GitHub tells an event once: an attempt that failed it repeats
- * when it is asked to, and one that it never made leaves an open pull request whose head has no run.
- *
- * A host that is away costs a line in the log: the next tick looks again, and nothing that the sweep does waits for it.
+ * Polls GitHub for missed events, since GitHub does not retry webhooks: failed deliveries, and open pull requests whose head has no run.
+ * Errors are only logged, because the next scheduled poll tries again.
  */
 export async function lookForLost(world: ControlWorld): Promise<void> {
   const until = world.clock.now() + world.timing.functionTimeout / 2;

@@ -16,13 +16,12 @@ import { runOfDefaultBranch } from './default-branch.ts';
 import { passes } from './passes.ts';
 
 const externalId = (commit: string): string => `after-merge-${commit}`;
-/** Whether a check is one that names lines which are planned after the merge, on that commit. */
+/** Whether the id belongs to this commit's check listing the lines that are planned only after the merge. */
 export const isPlannedLaterCheck = (id: string, commit: string): boolean => id === externalId(commit);
 
 /**
- * Shows what merging the head of a pull request would do, in each environment that a push touches and the pull request does not. Where policy lets
- * anything of it be looked at, that takes a run: one of the default branch's scope, as the merge's will be, and only ever a plan. Else it takes none:
- * the check names the lines.
+ * Previews a merge in each environment that runs on push but not on pull requests. If the policy allows planning before the merge, starts a
+ * plan-only run in the default branch's scope. Otherwise publishes a check that lists the lines.
  */
 export async function planMerge(world: ControlWorld, cause: Cause, repository: Repository, policy: Policy, commit: string): Promise<void> {
   for (const each of mergeRuns(policy, repository.defaultBranch)) {
@@ -49,7 +48,7 @@ async function showPlannedLater(world: ControlWorld, run: NewRun, policy: Policy
   await world.codeHost.surfaces?.upsertCheck(repository, { ...check, commit, externalId: externalId(commit), status: 'completed' });
 }
 
-/** None without a plan file, either; and of one with a mistake in it the pull request's own check speaks. */
+/** Returns no lines for a missing or invalid plan file. The pull request's own check reports the error. */
 async function linesIfAny(world: ControlWorld, run: NewRun): Promise<readonly ActiveLine[]> {
   try {
     return (await readLines(world, run)).lines;

@@ -6,10 +6,10 @@ import { loadPolicy } from '../run/load-policy.ts';
 import type { ControlWorld } from '../run/world.ts';
 import { renderBrokenPolicy, renderMendedPolicy } from '../surfaces/broken-policy.ts';
 
-/** What the default branch's `lockkeeper.yaml` comes to; `broken` is its first mistake, with all of them in `details.problems`. */
+/** The default branch's policy, or its first validation error. `details.problems` lists all errors. */
 export type PolicyFound = { readonly policy: Policy; readonly broken?: never } | { readonly policy?: never; readonly broken: Problem };
 
-/** @throws what the host throws: only a mistake in the file is an answer. */
+/** Returns validation errors as a result. Code host errors are thrown. */
 export async function findPolicy(world: ControlWorld, repository: Repository): Promise<PolicyFound> {
   try {
     return { policy: await loadPolicy(world, repository) };
@@ -21,8 +21,8 @@ export async function findPolicy(world: ControlWorld, repository: Repository): P
 }
 
 /**
- * The policy for what must go on without one: the removal of what a closed pull request has, the news of a deployment. Undefined where
- * it has a mistake, or where nobody can say what it is.
+ * Returns undefined if the policy is invalid or unreadable. Used for work that must continue regardless: cleanup of closed pull requests and
+ * deployment events.
  */
 export async function policyIfAny(world: ControlWorld, repository: Repository): Promise<Policy | undefined> {
   try {
@@ -34,17 +34,17 @@ export async function policyIfAny(world: ControlWorld, repository: Repository): 
 }
 
 const externalId = (commit: string): string => `policy-${commit}`;
-/** Whether a check is the one about a broken policy, on that commit. */
+/** Whether the id belongs to this commit's invalid-policy check. */
 export const isPolicyCheck = (id: string, commit: string): boolean => id === externalId(commit);
 
-/** A failed check on the commit whose event could start nothing, with every mistake and its place: no default stands in for a policy. */
+/** Publishes a failed check with every policy error and its location. An invalid policy never falls back to the defaults. */
 export async function showBrokenPolicy(world: ControlWorld, repository: Repository, commit: string, broken: Problem): Promise<void> {
   world.log.warn('a mistake in the policy: the event starts nothing', { repository: repository.id, commit, code: broken.code });
   const check = renderBrokenPolicy(maskProblem(world, broken));
   await world.codeHost.surfaces?.upsertCheck(repository, { ...check, commit, externalId: externalId(commit), status: 'completed' });
 }
 
-/** The same check once the policy can be read: somebody asked for it again. */
+/** Updates the invalid-policy check when it is re-run after the policy was fixed. */
 export async function showMendedPolicy(world: ControlWorld, repository: Repository, commit: string): Promise<void> {
   await world.codeHost.surfaces?.upsertCheck(repository, { ...renderMendedPolicy(), commit, externalId: externalId(commit), status: 'completed' });
 }

@@ -19,13 +19,9 @@ import { refusedAnswer } from '../surfaces/refused-answer.ts';
 import { answerAs } from './answer-question.ts';
 import { passes } from './passes.ts';
 
-/** What an event says of a pressed button. */
 export type PressedIntake = IntakeOf<'check_run'> & { readonly check: { readonly pressed: Pressed; readonly id: number } };
 
-/**
- * Somebody pressed a button of a check. The check is one of ours if the run whose id it carries is of this repository and commit. What is
- * refused is said on that very check, where whoever pressed it looks.
- */
+/** Handles a click on a check's button. The check's run must match the repository and commit. A refusal is shown on the same check. */
 export async function pressedButton(world: ControlWorld, intake: PressedIntake, repository: Repository): Promise<void> {
   const { sha, externalId, pressed, id } = intake.check;
   const run = await readRun(world.table, externalId);
@@ -34,7 +30,7 @@ export async function pressedButton(world: ControlWorld, intake: PressedIntake, 
   if (!problem) return;
   world.log.info('a button was pressed for nothing', { intake: intake.id, run: run.id, verb: pressed.verb, code: problem.code });
   const asked = pressed.verb === 'reconcile' ? pressed.verb : `${pressed.verb} ${pressed.digest}`;
-  // What stands there is read anew: the answer may have moved the run.
+  // Reload the run, because the decision may have advanced it.
   const now = (await readRun(world.table, run.id)) ?? run;
   await publishNote(
     world,
@@ -44,7 +40,7 @@ export async function pressedButton(world: ControlWorld, intake: PressedIntake, 
   );
 }
 
-/** The button names the question that stood beside it: one of an older question, or of a run that is over, answers nothing. */
+/** A button is valid only for the approval request it was shown with, and only while that request is pending. */
 async function answer(
   world: ControlWorld,
   intake: PressedIntake,
@@ -60,7 +56,7 @@ async function answer(
   return { code: 'QUESTION_UNKNOWN', message: became ?? `Run ${run.id.slice(0, 12)} asks about no plan ${digest}.`, hint: 'Look at the check as it is now.' };
 }
 
-/** Whether this person has given this answer before: pressed once more it has nothing left to do, and is no news. */
+/** Detects a repeated click, which needs no reply. */
 async function gaveIt(
   world: ControlWorld,
   { sender }: PressedIntake,
@@ -72,7 +68,7 @@ async function gaveIt(
   return (await readDecisions(world.table, { digest, run: run.id, q })).some((one) => accountOf(one.person) === mine && one.verdict === verdict);
 }
 
-/** As the comment that says it of each line: whoever may, lets a run of the same commit put back what was edited, and nothing else. */
+/** Equivalent to commenting `/lockkeeper reconcile <line>` for each line changed outside Lockkeeper. */
 async function reconcile(world: ControlWorld, intake: PressedIntake, run: Run): Promise<Problem | undefined> {
   const lines = run.phase === 'done' ? editedLines(await readAsked(world, run)) : [];
   const start = `${intake.id}#${run.scope}`;

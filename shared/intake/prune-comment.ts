@@ -19,8 +19,8 @@ import { heardComment, newestOfEach } from './rerun.ts';
 type PruneIntake = IntakeOf<'issue_comment'>;
 
 /**
- * `/lockkeeper prune`, `prune <line>` or `prune --all`, written on an open pull request by somebody who may push: a run in every place where its
- * head has one. What is protected, an approver alone has removed there, and is asked about it all the same. Without a line and without `--all` it shows what would go. Each run answers on the pull request.
+ * Handles `/lockkeeper prune [<line> | --all]` from a user with write access. Starts a prune in each plan and environment of the head commit.
+ * Without an argument it only lists orphans. Only approvers may prune protected resources, and the run still requires approval.
  */
 export async function pruneComment(world: ControlWorld, intake: IntakeOf<'issue_comment'>, repository: Repository): Promise<void> {
   const heard = await heardComment(world, intake, repository, (body) => isDeepStrictEqual(pruneIn(body), intake.comment.prune));
@@ -51,7 +51,7 @@ export async function pruneComment(world: ControlWorld, intake: IntakeOf<'issue_
   if (problem) await tellRefused(world, intake, repository, `prune${line === undefined ? ' --all' : ` ${line}`}`, problem);
 }
 
-/** Why its author may not have this removed: it is protected, and they decide nothing there. @throws whatever passes by itself. */
+/** Returns the reason if the author may not remove these resources. Rethrows transient errors. */
 async function mayPrune(world: ControlWorld, { sender }: PruneIntake, repository: Repository, run: Run): Promise<Problem | undefined> {
   try {
     const taken = takenBy({ ...run, kind: 'prune' }, await readLedger(world.table, runScope(run)));

@@ -15,17 +15,13 @@ import { findPolicy, policyIfAny, showBrokenPolicy } from './policy.ts';
 import { addressesOf } from './scopes.ts';
 import { showExcludedBot, showFork, showNothingToDo, showStillManaged } from './still-managed.ts';
 
-/** A pull request at a commit that an event named. */
 interface At {
   readonly number: number;
   readonly commit: string;
   readonly branch: string;
 }
 
-/**
- * A pull request was opened, moved or closed, or so the event says. What is true of it the host tells; what its commit demands is
- * judged by each run under its lease.
- */
+/** Handles a pull request event using the current state from GitHub. Each run decides what to do once it holds the lease. */
 export async function pullRequestHappened(world: ControlWorld, intake: IntakeOf<'pull_request'>, repository: Repository): Promise<void> {
   const { number, fork, headSha, headBranch } = intake.pullRequest;
   const pull = fork ? undefined : await world.codeHost.pullRequest(repository, number);
@@ -37,7 +33,7 @@ export async function pullRequestHappened(world: ControlWorld, intake: IntakeOf<
   await openPullRequest(world, causeOf(intake), repository, pull, headSha);
 }
 
-/** What its merge would do alone: it goes to another branch by now, and what its own events touch is as it was. */
+/** Refreshes only the merge preview, for example after the base branch changed. */
 export async function planMergeOf(world: ControlWorld, cause: Cause, repository: Repository, pull: PullRequest, commit: string): Promise<void> {
   const { policy, broken } = await findPolicy(world, repository);
   if (!pull.open || pull.head.sha !== commit) return;
@@ -46,16 +42,15 @@ export async function planMergeOf(world: ControlWorld, cause: Cause, repository:
   if (isForDefault(repository, pull)) await planMerge(world, cause, repository, policy, commit);
 }
 
-/** What is merged into another branch starts none of the default one’s runs. */
 export const isForDefault = ({ defaultBranch }: Repository, { base }: PullRequest): boolean => (base ?? defaultBranch) === defaultBranch;
 
-/** A fork's code gets nothing, and is told so where people look for a check. */
+/** Pull requests from forks get no run, only a check that explains why. */
 async function fromFork(world: ControlWorld, { id, action, pullRequest }: IntakeOf<'pull_request'>, repository: Repository): Promise<void> {
   world.log.info('a pull request from a fork gets no secret and no apply', { intake: id });
   if (action !== 'closed') await showFork(world, repository, pullRequest.headSha);
 }
 
-/** One run per plan and environment of policy, for a commit that is, or was, the head. */
+/** Starts one run per plan and environment in the policy, for a current or former head commit. */
 export async function openPullRequest(world: ControlWorld, cause: Cause, repository: Repository, pull: PullRequest, commit: string): Promise<void> {
   const { policy, broken } = await findPolicy(world, repository);
   const present = pull.open && pull.head.sha === commit;
@@ -72,8 +67,8 @@ export async function openPullRequest(world: ControlWorld, cause: Cause, reposit
 }
 
 /**
- * One run per environment whose head exists, whether the plan file or the policy still names it or not; a policy that cannot be read
- * keeps nothing from being removed. Each run asks the host what is true.
+ * Starts one run for each existing scope of a closed pull request, even if the policy is unreadable or no longer lists it. Each run confirms
+ * with GitHub that the pull request is closed.
  */
 async function closedPullRequest(world: ControlWorld, cause: Cause, repository: Repository, at: At): Promise<void> {
   const policy = (await policyIfAny(world, repository)) ?? policyOf();
@@ -102,5 +97,5 @@ export function runFor({ by }: Cause, repository: Repository, at: At, { plan, pa
 
 const scopeOf = ({ defaultBranch }: Repository, { number, branch }: At): string => scopeName({ pullRequest: number, branch, defaultBranch });
 
-/** A destroy reads no plan file: of a plan that no policy names any more, the path is only told. */
+/** A destroy does not read the plan file, so the fallback path for an unlisted plan is only for display. */
 const pathOf = ({ plans }: Policy, plan: string): string => plans.find(({ name }) => name === plan)?.path ?? (policyOf().plans[0]?.path as string);

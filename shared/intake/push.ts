@@ -12,7 +12,7 @@ import { runOfDefaultBranch } from './default-branch.ts';
 import { findPolicy, showBrokenPolicy } from './policy.ts';
 import { showNothingToDo, showStillManaged } from './still-managed.ts';
 
-/** A branch points to another commit, or so the event says: which branch is the default one, the host tells. */
+/** `repository` comes from GitHub's API, so the payload cannot choose the default branch. */
 export async function pushHappened(world: ControlWorld, intake: IntakeOf<'push'>, repository: Repository): Promise<void> {
   const { branch, sha } = intake.push;
   if (branch !== repository.defaultBranch) return world.log.info('a push to another branch than the default one starts nothing', { intake: intake.id });
@@ -20,8 +20,8 @@ export async function pushHappened(world: ControlWorld, intake: IntakeOf<'push'>
 }
 
 /**
- * One run per plan and environment of policy, for a commit that is, or was, the default branch's tip; which of the two, each run asks
- * under its lease (P6). Such a run has no pull request: closing the one its commit came from must not make a destroy of it.
+ * Starts one run per plan and environment in the policy. Each run checks under its lease whether the commit is still the tip (P6). The runs
+ * have no pull request number, so closing the merged pull request cannot turn them into destroys.
  */
 export async function pushedDefaultBranch(world: ControlWorld, cause: Cause, repository: Repository, commit: string): Promise<void> {
   const branch = repository.defaultBranch;

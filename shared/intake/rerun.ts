@@ -17,13 +17,9 @@ import { pushedDefaultBranch } from './push.ts';
 import { isStillManagedCheck, showFork } from './still-managed.ts';
 import { asWritten } from './written.ts';
 
-/** How many of a repository's latest runs are looked through for those of a commit. */
 const latest = 500;
 
-/**
- * "Re-run" on one check of ours: the run whose id it carries, if that run is of this repository and commit, is run again as a new
- * intake. A check that stands for no run asks for what its commit's event should have started.
- */
+/** Handles "Re-run" on a check by retrying its run, which must match the repository and commit. For a check without a run, replays the commit's event. */
 export async function rerequestedCheck(world: ControlWorld, intake: IntakeOf<'check_run'>, repository: Repository): Promise<void> {
   const { sha, externalId } = intake.check;
   if (isQueueBranch(externalId)) return checkMergeGroup(world, causeOf(intake), repository, { branch: externalId, sha });
@@ -35,17 +31,14 @@ export async function rerequestedCheck(world: ControlWorld, intake: IntakeOf<'ch
   await again(world, intake, run);
 }
 
-/** "Re-run all checks" of a commit: the newest run of each plan, environment and scope. Without any, what its event should have started. */
+/** Handles "Re-run all checks" by retrying the newest run of each plan, environment and scope. If there are none, replays the commit's event. */
 export async function rerequestedSuite(world: ControlWorld, intake: IntakeOf<'check_suite'>, repository: Repository): Promise<void> {
   const runs = await runsOf(world, repository, ({ commit }) => commit === intake.suite.sha);
   for (const run of newestOfEach(runs)) await again(world, intake, run);
   if (runs.length === 0) await mendedPolicy(world, intake, repository, intake.suite.sha);
 }
 
-/**
- * `/lockkeeper retry`, written on an open pull request by somebody who may push to the repository: the newest run of its head that is
- * over is run again.
- */
+/** Handles `/lockkeeper retry` from a user with write access by retrying the head commit's newest finished run. */
 export async function retryComment(world: ControlWorld, intake: IntakeOf<'issue_comment'>, repository: Repository): Promise<void> {
   const heard = await heardComment(world, intake, repository, isRetry);
   if ('ignored' in heard) return world.log.info(`a comment asked for a retry: ${heard.ignored}`, { intake: intake.id, ...intake.comment });
@@ -55,9 +48,8 @@ export async function retryComment(world: ControlWorld, intake: IntakeOf<'issue_
 }
 
 /**
- * The runs of the pull request's head, newest first; or why its comment is not listened to.
- *
- * @param says whether a text says what the event says the comment does. @param closedToo what is said counts on a closed pull request as well.
+ * Returns the head commit's runs, newest first, or the reason to ignore the comment.
+ * @param matchesCommand checks that the comment body on GitHub contains the event's command.
  */
 export async function heardComment(
   world: ControlWorld,
@@ -71,7 +63,7 @@ export async function heardComment(
   if (sender.type === 'Bot') return { ignored: 'a program wrote it' };
   const permission = await world.codeHost.permission(repository, sender.login);
   if (!['write', 'maintain', 'admin'].includes(permission)) return { ignored: 'its author may not push here' };
-  // Recorded by a version before, which did not keep which comment it was.
+  // Older versions did not store the comment id.
   const known = comment.id === undefined || (await asWritten(world, intake, repository, says));
   if (!known) return { ignored: 'the host has another comment there' };
   const pull = await world.codeHost.pullRequest(repository, pullRequest);
@@ -79,7 +71,7 @@ export async function heardComment(
   return { runs: await runsOf(world, repository, (one) => one.commit === pull.head.sha && one.pullRequest === pullRequest) };
 }
 
-/** Runs that events started, newest first. What a person started from a terminal, with options of their own, is theirs to run again. */
+/** Lists event-triggered runs, newest first. CLI runs have their own options and must be retried from the CLI. */
 async function runsOf(world: ControlWorld, repository: Repository, fits: (run: Run) => boolean): Promise<Run[]> {
   const listed = await world.table.list({ index: 'repo', partition: repository.id, prefix: 'run#', newestFirst: true, limit: latest });
   const ids = (listed as unknown as Run[]).filter((run) => run.intent === 'follow' && !run.options.ticked && fits(run)).map(({ id }) => id);
@@ -87,20 +79,20 @@ async function runsOf(world: ControlWorld, repository: Repository, fits: (run: R
   return runs.filter((run): run is Run => run !== undefined && fits(run));
 }
 
-/** Of each plan, environment and scope the newest. */
+/** Keeps the newest run of each plan, environment and scope. `runs` must be sorted newest first. */
 export const newestOfEach = (runs: readonly Run[]): Run[] => [
   ...new Map(runs.toReversed().map((run) => [JSON.stringify([run.plan.name, run.environment, run.scope]), run])).values(),
 ];
 
-/** A run that is not over goes on as it is; its check says so. */
+/** Retries a finished run. For an unfinished run, only republishes its check. */
 async function again(world: ControlWorld, intake: Intake, run: Run): Promise<void> {
   if (run.intent !== 'follow' && !run.options.afterMerge)
     return world.log.warn('a run from a terminal is run again from a terminal', { intake: intake.id, run: run.id });
-  // What was ticked is ticked again, on the dashboard as it is now: its check says what came of it.
+  // A dashboard request must be repeated on the current dashboard, so only republish its result.
   if (run.options.ticked && run.phase === 'done') return publish(world, run, await readAsked(world, run));
   const { start, by } = causeOf(intake);
   try {
-    // Two pull requests may have one head: the scope keeps their runs apart.
+    // Two pull requests can share a head commit. Including the scope keeps their run ids distinct.
     const id = await retryRun(world, run, `${start}#${run.scope}`, by);
     world.log.info('run again', { intake: intake.id, run: run.id, again: id });
   } catch (error) {
@@ -115,7 +107,7 @@ async function mendedPolicy(world: ControlWorld, intake: Intake, repository: Rep
   await commitAgain(world, intake, repository, commit);
 }
 
-/** What merging this commit would do, asked for again: policy may let more of it be looked at by now. */
+/** The policy may now allow more lines to be planned before the merge. */
 async function mergeAgain(world: ControlWorld, intake: Intake, repository: Repository, commit: string): Promise<void> {
   const { start, by } = causeOf(intake);
   for (const pull of await world.codeHost.pullRequestsAt(repository, commit)) {
@@ -123,7 +115,7 @@ async function mergeAgain(world: ControlWorld, intake: Intake, repository: Repos
   }
 }
 
-/** What the events of this commit start, as the host has it now: its open pull requests, and the default branch whose tip it is. */
+/** Starts runs for the commit's open pull requests, and for the default branch if the commit is its tip. */
 async function commitAgain(world: ControlWorld, intake: Intake, repository: Repository, commit: string): Promise<void> {
   const { start, by } = causeOf(intake);
   for (const pull of await world.codeHost.pullRequestsAt(repository, commit)) {

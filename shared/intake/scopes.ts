@@ -4,8 +4,8 @@ import type { ControlWorld } from '../run/world.ts';
 import { type ScopeAddress, scopeKey } from '../table/keys.ts';
 
 /**
- * Every place where a scope of that name may hold something: those that policy's events touch, and those the repository's list of
- * heads knows, whether a policy still names them or not. Whether there is a head is the caller's to read.
+ * Lists every plan and environment where this scope may have resources, from both the policy and the stored scope heads. The caller must check
+ * whether each head exists.
  */
 export async function addressesOf(world: ControlWorld, repository: Repository, scope: string, named: readonly EventRun[]): Promise<ScopeAddress[]> {
   const listed = await world.table.list({ index: 'repo', partition: repository.id, prefix: `scope#${scope}#` });

@@ -20,14 +20,8 @@ import { giveAnswer } from './give-answer.ts';
 import { passes } from './passes.ts';
 
 /**
- * The intake step of a click in Slack (P6): who it was is looked up in policy and at GitHub, the decision that every other surface writes is
- * written, and whoever clicked is told what came of it. The card itself is the run's: its own step edits it.
- *
- *     decision ──▶ crash here: repeated, the same person's same answer stands
- *     whisper  ──▶ crash here: whoever clicked is told twice
- *     done     ──▶ lost: repeated, it says the same
- *
- * What passes by itself, such as a host that does not answer, brings the message back: nobody is judged without being looked up.
+ * Processes a Slack click (P6): identifies the user, records the decision and sends an ephemeral reply. The run updates the card itself.
+ * Safe to repeat after a crash, although the reply may be sent twice. Transient errors retry the message, so the user lookup is never skipped.
  */
 export async function clickStep(world: ControlWorld, id: string): Promise<void> {
   const item = await world.table.get(deliveryKey(id));
@@ -35,7 +29,7 @@ export async function clickStep(world: ControlWorld, id: string): Promise<void> 
   const { pk: _pk, sk: _sk, ...attributes } = item;
   const click = slackClick.parse(attributes);
   if (click.status !== 'recorded') return;
-  // Slack asked us, so that it was set up a moment ago: taken out meanwhile, nobody can be told anything.
+  // Slack may have been disconnected since the click was stored.
   if (world.chat) await handle(world, world.chat, click);
   await closeClick(world, id, 'done');
 }
@@ -48,12 +42,12 @@ async function handle(world: ControlWorld, chat: Chat, click: SlackClick): Promi
   try {
     await chat.whisper(click.channel, click.user, text);
   } catch (error) {
-    // It is said to nobody else, and kept nowhere: what was decided stands without it.
+    // The reply is only feedback. The decision is valid without it.
     world.log.warn('whoever clicked in Slack could not be told', { delivery: click.id, code: problemOf(error).code });
   }
 }
 
-/** Takes the answer; or says why it is none. */
+/** Records the decision. Returns the reason if it is refused or does not count. */
 async function refusalOf(world: ControlWorld, chat: Chat, click: SlackClick, run: Run | undefined): Promise<Problem | undefined> {
   const { q, digest } = click.question;
   if (run?.repository.id !== click.repository.id) return unknown('This stack knows no such question.');
@@ -77,20 +71,20 @@ async function refusalOf(world: ControlWorld, chat: Chat, click: SlackClick, run
   return 'code' in stands ? stands : whyIgnored(world, run, stands);
 }
 
-/** Its run may not have looked yet. */
+/** Also wakes the run, which may not have noticed the expiry yet. */
 async function ranOut(world: ControlWorld, run: Run, expiresAt: number): Promise<Problem> {
   await queueStep(world, run);
   return unknown(`This question was open until ${utc(new Date(expiresAt).toISOString())}: nothing of it is applied any more.`);
 }
 
-/** The card that was clicked asks what is not asked any more. It may be one whose end was lost: it is shown as it is now. */
+/** Also refreshes the stale card, in case its final update was lost. */
 async function overNow(world: ControlWorld, { channel, message, question }: SlackClick, run: Run): Promise<Problem> {
   await showFinal(world, run, { channel, ts: message });
   const became = await becameInRun(world, run, question.digest);
   return unknown(became ?? 'This question is not open any more: look at the check run for what is asked now.');
 }
 
-/** A mistake in the policy is told; what passes by itself is not. */
+/** Returns policy errors and rethrows transient ones. */
 async function orProblem<T extends object>(read: () => Promise<T>): Promise<T | Problem> {
   try {
     return await read();

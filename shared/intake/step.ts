@@ -19,10 +19,7 @@ import { pullRequestHappened } from './pull-request.ts';
 import { pushHappened } from './push.ts';
 import { rerequestedCheck, rerequestedSuite, retryComment } from './rerun.ts';
 
-/**
- * The intake step (P6): from what a webhook recorded to one run per plan and environment, each create-only under a hash of
- * the intake; or, for a deployment, to a note on the scopes that may wait for it. Repeating it changes nothing.
- */
+/** Processes a stored webhook event and marks it done (P6). Safe to repeat, because run ids are derived from the event id. */
 export async function intakeStep(world: ControlWorld, item: Item): Promise<void> {
   const { pk: _pk, sk: _sk, ...attributes } = item;
   const recorded = intakeSchema.parse(attributes);
@@ -41,7 +38,7 @@ export async function intakeStep(world: ControlWorld, item: Item): Promise<void>
   await write(world, runKey(recorded.id), { set: { status: 'done' }, remove: ['since'] }, open);
 }
 
-/** The world, and the ids of the runs, and what else, that is queued through it: whoever looks for what became of an event finds them in the log. */
+/** Wraps the control queue to collect what the event queued, for the log. */
 function noted(world: ControlWorld): { readonly noting: ControlWorld; readonly woken: readonly string[] } {
   const woken: string[] = [];
   const queues: ControlWorld['queues'] = {
@@ -55,8 +52,8 @@ function noted(world: ControlWorld): { readonly noting: ControlWorld; readonly w
 }
 
 /**
- * The repository as the host tells it. Its default branch says where the policy lies, its id which scopes are its own: neither is
- * taken from a webhook, since whoever has the webhook's secret could name others.
+ * Reads the repository from GitHub. The default branch selects the policy and the id selects the scopes, so neither is trusted from a payload
+ * that anyone with the webhook secret could forge.
  */
 async function repositoryOf(world: ControlWorld, { repository }: Intake): Promise<Repository | undefined> {
   const found = await world.codeHost.repository(repository);

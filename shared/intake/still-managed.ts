@@ -11,13 +11,13 @@ import { checkName, renderStillManaged } from '../surfaces/check.ts';
 import { renderExcludedBot, renderFork, renderNothingToDo } from '../surfaces/neutral-checks.ts';
 import { policyIfAny } from './policy.ts';
 
-/** A check that says what stays, where a commit has no plan file. Its name says of which plan and environment. */
+/** External id of the checks published for a commit that starts no run. */
 const externalId = (commit: string): string => `still-managed-${commit}`;
 export const isStillManagedCheck = (id: string, commit: string): boolean => id === externalId(commit);
 
 /**
- * No plan file at this commit: nothing is done and nothing said, unless the scope still holds something (then a check says what), or policy
- * wants a check everywhere, so that it can be a required one.
+ * For a commit without a plan file, publishes a check listing the resources still managed. Skipped if there are none, unless the policy sets
+ * `checks: always`.
  */
 export async function showStillManaged(world: ControlWorld, run: NewRun, policy: Policy): Promise<void> {
   const ledger = await readLedger(world.table, runScope(run));
@@ -28,13 +28,13 @@ export async function showStillManaged(world: ControlWorld, run: NewRun, policy:
   await world.codeHost.surfaces.upsertCheck(repository, { ...renderStillManaged(shown), commit, externalId: externalId(commit), status: 'completed' });
 }
 
-/** A commit whose event touches no environment: a check all the same, where policy wants one everywhere. */
+/** With `checks: always`, publishes a check even though the event targets no environment. */
 export async function showNothingToDo(world: ControlWorld, repository: Repository, policy: Policy, commit: string): Promise<void> {
   if (policy.checks !== 'always') return;
   await world.codeHost.surfaces?.upsertCheck(repository, { ...renderNothingToDo(), commit, externalId: externalId(commit), status: 'completed' });
 }
 
-/** The commit of a pull request from a fork: nothing of it is read, and each check that would stand there says so. */
+/** Publishes each expected check with a note that pull requests from forks are skipped. */
 export async function showFork(world: ControlWorld, repository: Repository, commit: string): Promise<void> {
   const policy = (await policyIfAny(world, repository)) ?? policyOf();
   for (const { plan, environment } of runsFor(policy, { kind: 'pull_request' })) {

@@ -10,21 +10,19 @@ import { absent } from '../table/condition.ts';
 import { runKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
 
-/** How far back a pull request must have changed: an installation must not release every old one, and a lost event is a recent one. */
+/** Older pull requests are ignored, so that a new installation does not apply all of them. */
 const oldest = 3 * 24 * 3_600_000;
-/** What changed just now is still being told. */
+/** The webhook for a more recent change may still arrive. */
 const patience = 10 * 60_000;
-/** Of one look: repositories asked, intakes recorded, latest runs of a repository read. */
+/** Per poll: repositories checked, events recorded, and recent runs read per repository. */
 const most = { repositories: 50, intakes: 20, runs: 500 } as const;
-/** How often the schedule looks, ms: each time at the next repositories. */
 const interval = 15 * 60_000;
 const ninetyDays = 90 * 24 * 3600;
 
 /**
- * Records an intake for each open pull request whose head has no run: its event was lost, and no delivery of it is to be had. The
- * repositories are those that anything has ever come from and that are still on the allow-list.
- *
- * @param until when to stop, epoch ms. @returns how many were recorded.
+ * Records an event for each open pull request whose head commit has no run. Checks known repositories that are still on the allow-list.
+ * @param deadline epoch ms.
+ * @returns the number of events recorded.
  */
 export async function recordUntoldPullRequests(world: ControlWorld, until: number): Promise<number> {
   if (!world.codeHost.deliveries) return 0;
@@ -38,7 +36,10 @@ export async function recordUntoldPullRequests(world: ControlWorld, until: numbe
   return recorded;
 }
 
-/** The repositories whose turn it is. One that goes by two names is asked by both: by the old one, GitHub's answer has another id or none. */
+/**
+ * Rotates through the repositories, one batch per poll. A renamed repository is listed under both names, and the old name resolves to a
+ * different id or to nothing.
+ */
 async function turnOf(world: ControlWorld): Promise<Repository[]> {
   const all = (await knownRepositories(world.table)).filter(world.serves);
   if (all.length <= most.repositories) return all;
@@ -46,7 +47,7 @@ async function turnOf(world: ControlWorld): Promise<Repository[]> {
   return [...all.slice(from), ...all].slice(0, most.repositories);
 }
 
-/** A repository that cannot be asked (the App is not installed there any more) keeps nobody from the next; a host that is away ends the look. */
+/** Skips an inaccessible repository, such as one where the App was uninstalled. An outage aborts the poll. */
 async function untoldOrNone(world: ControlWorld, repository: Repository): Promise<OpenPullRequest[]> {
   try {
     return await untold(world, repository);
@@ -60,7 +61,7 @@ async function untoldOrNone(world: ControlWorld, repository: Repository): Promis
 
 const isAway = (code: Code): boolean => ['PROVIDER_AGAIN', 'PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT', 'STORE_UNREACHABLE'].includes(code);
 
-/** One request where nothing has changed lately; one more list of our own where something has. */
+/** Costs one GitHub request, plus one table query if a pull request changed recently. */
 async function untold(world: ControlWorld, repository: Repository): Promise<OpenPullRequest[]> {
   const now = world.clock.now();
   const changed = await world.codeHost.openPullRequests(repository, now - oldest);
@@ -72,8 +73,8 @@ async function untold(world: ControlWorld, repository: Repository): Promise<Open
 }
 
 /**
- * Create-only under a hash of pull request and head: recorded once, also where it starts nothing because the commit has no plan file.
- * It is queued by whoever recorded it; after a death in between the sweep does.
+ * The id is derived from the pull request and head commit, so the event is recorded once even if it starts no run. After a crash before
+ * queuing, the sweep queues it.
  */
 async function record(world: ControlWorld, repository: Repository, pull: OpenPullRequest): Promise<boolean> {
   const { number, head, author } = pull;

@@ -3,10 +3,8 @@ import type { Comment, Repository } from '../ports/code-host.ts';
 import type { ControlWorld } from '../run/world.ts';
 
 /**
- * The comment as the host has it, if it is of that author, and still says what the event says it does (P6): whoever has the webhook’s secret
- * could say otherwise. Asked before anything is done in its author’s name.
- *
- * @param says whether a text says it.
+ * Returns the comment from GitHub if its author and command match the event (P6). Call this before acting for the author, because anyone with
+ * the webhook secret can forge an event.
  */
 export async function asWritten(
   world: ControlWorld,

@@ -1,4 +1,3 @@
-/** From a plan to the lines one run works on: of its environment, in order, with `${ctx.…}` filled in and what ops add by default. */
 import type { Op, OpRegistry } from '../engine/op.ts';
 import { LockkeeperError, type Problem, problemOf } from '../errors/error.ts';
 import { didYouMean } from '../errors/nearest.ts';
@@ -19,16 +18,14 @@ import {
   type TextForm,
 } from './types.ts';
 
-/** The value of a variable where Lockkeeper runs, for provider blocks that may name one. */
+/** Reads an environment variable named by a provider block. */
 export type VariableOf = (name: string) => string | undefined;
 const unset: VariableOf = () => undefined;
 
 /**
- * The active lines of a checked plan, each after the lines it needs.
- *
- * @throws LockkeeperError ENV_UNKNOWN; REF_FILTERED for a need that the environment leaves out; REF_CYCLE; CTX_NULL for a variable
- * without a value here; PARAM_INVALID for what the values filled in, or the op's defaults, make wrong; ADAPTER_UNKNOWN, OP_UNKNOWN
- * where the plan was not checked. The first in file order is thrown; `details.problems` holds all when there are more.
+ * Selects the environment's lines, interpolates `${ctx.…}`, applies op defaults and sorts by dependency.
+ * @throws LockkeeperError ENV_UNKNOWN, REF_FILTERED (a dependency is excluded from the environment), REF_CYCLE, CTX_NULL, PARAM_INVALID, or
+ * ADAPTER_UNKNOWN and OP_UNKNOWN for an unchecked plan. With several errors, throws the first and lists all in `details.problems`.
  */
 export function activateLines(plan: Plan, context: ReleaseContext, registry: OpRegistry, variable: VariableOf = unset): readonly ActiveLine[] {
   judgeEnvironment(plan, context.environment);
@@ -54,7 +51,7 @@ export function activateLines(plan: Plan, context: ReleaseContext, registry: OpR
   return ids.flatMap((id) => ready.get(id) ?? []);
 }
 
-/** Refuses an environment that nobody has named. @throws LockkeeperError ENV_UNKNOWN */
+/** @throws LockkeeperError ENV_UNKNOWN */
 export function judgeEnvironment({ environments: known }: Pick<Plan, 'environments'>, environment: string): void {
   if (known.includes(environment)) return;
   const message = `the environment ${quoted(environment)} is not declared${didYouMean(environment, known)}: use ${listed(known, 'or')}`;
@@ -99,8 +96,8 @@ function activeLine(line: PlanLine, index: number, needs: readonly string[], pla
 }
 
 /**
- * The parameters with `${ctx.…}` filled in, and every text with outputs in it made a form of its own. What was text with a hole in it while
- * the file was checked is held to the op's schema now; one that waits for an output stays the text it is, there.
+ * Interpolates `${ctx.…}` and converts strings that reference outputs to `TextForm`. Interpolated values are then validated against the op's
+ * schema. Strings that still need an output are validated as templates.
  */
 function filledParams(line: PlanLine, index: number, op: Op, plan: Plan, context: ReleaseContext): Params {
   const problems: Problem[] = [];

@@ -1,5 +1,3 @@
-/** What the ops that exist say about a plan: that they exist, that they take these parameters and blocks, that they have these outputs. */
-
 import { declaredOutputs } from '../engine/declared-outputs.ts';
 import type { Op, OpRegistry } from '../engine/op.ts';
 import type { Problem } from '../errors/error.ts';
@@ -14,7 +12,7 @@ import { lineKeys } from './schema.ts';
 import { shapeProblems } from './shape-problems.ts';
 import type { Plan, PlanLine } from './types.ts';
 
-/** Every mistake the ops find in the plan, in the order of the file. Empty: the plan can be run, in some environment. */
+/** Validates a plan's ops, parameters, provider blocks, output references and dependencies against the registry. Returns all errors in file order. */
 export function checkPlan(plan: Plan, registry: OpRegistry): readonly Problem[] {
   const { add, all } = findings();
   const ops = plan.lines.map((line, index) => opOf(line, index, plan, registry, add));
@@ -59,12 +57,12 @@ function judgeParams(line: PlanLine, index: number, op: Op, plan: Plan, add: Add
   for (const problem of shapeProblems({ ...judged, opening: `line ${quoted(line.id)}: `, furtherKeys: lineKeys })) add(() => problem);
 }
 
-/** Each adapter's block once for each shape its ops give it; a block without lines is judged all the same. */
+/** Validates each provider block against the schema of every op that uses it. Unused blocks are validated too. */
 function judgeBlocks(plan: Plan, ops: readonly (Op | undefined)[], registry: OpRegistry, add: Add): void {
   const inUse = new Set(ops.filter((op) => op !== undefined));
   for (const adapter of Object.keys(plan.providers)) {
     if (!registry.adapters().includes(adapter)) {
-      // A block that a later version will understand is kept for it; a line that uses it is refused by itself.
+      // A block for a reserved adapter is allowed. Only a line that uses it is an error.
       const at = () => plan.positionOf(['providers', adapter], 'key');
       if (!isLaterAdapter(adapter)) add(() => ({ code: 'ADAPTER_UNKNOWN', message: `providers: ${unknownAdapter(registry, adapter)}`, at: at() }));
       continue;
@@ -85,7 +83,7 @@ function judgeBlocks(plan: Plan, ops: readonly (Op | undefined)[], registry: OpR
   }
 }
 
-/** Where a block is missing altogether, the first line that needs it is pointed at. */
+/** If the block is missing, errors point to the first line that needs it. */
 function blockPositions(adapter: string, plan: Plan): PositionOf {
   if (Object.hasOwn(plan.providers, adapter)) return plan.positionOf;
   const index = plan.lines.findIndex((line) => line.adapter === adapter);

@@ -1,7 +1,7 @@
 import { slugOf } from './slug.ts';
 import type { ReleaseContext } from './types.ts';
 
-/** Every `${…}` the plan file knows, and what it stands for. Undefined: it has no value in this release. */
+/** The `${ctx.…}` variables. A getter returns undefined if the run has no such value. */
 const variables = {
   'ctx.env': (context) => context.environment,
   'ctx.scope': (context) => context.scope,
@@ -14,13 +14,13 @@ const variables = {
 
 export const variableNames: readonly string[] = Object.keys(variables);
 
-/** A `${` that opens no known variable and no output, and is not escaped; for schemas that know patterns alone. */
+/** Matches an unescaped `${` that is neither a known variable nor an output. Used in the JSON Schema. */
 export const unknownPlaceholderPattern = new RegExp(
   `(^|[^$])\\$\\{(?!(${variableNames.map((name) => name.replaceAll('.', '\\.')).join('|')}|lines\\.[a-z][a-z0-9_-]*\\.[^{}\\s]+)\\})`,
 );
 
 export const isVariable = (name: string): boolean => Object.hasOwn(variables, name);
 
-/** What a variable stands for here; undefined where it has no value in this release, or is none. */
+/** Returns undefined if the variable is unknown or has no value in this run. */
 export const variableValue = (name: string, context: ReleaseContext): string | undefined =>
   isVariable(name) ? variables[name as keyof typeof variables](context) : undefined;

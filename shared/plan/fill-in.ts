@@ -3,8 +3,8 @@ import { escapeText, outputText, textParts } from './text-parts.ts';
 import type { FromForm, ReleaseContext, TextForm } from './types.ts';
 
 /**
- * A text of the plan file with every variable filled in and every escape resolved: the text; a form, where outputs stand in it; or the
- * name of the first variable that has no value. What is filled in is never read again.
+ * Substitutes variables and resolves escapes in a single pass. Returns a string, a `TextForm` if outputs are referenced, or the first variable
+ * without a value.
  */
 export function fillIn(text: string, context: ReleaseContext): string | TextForm | { readonly missing: string } {
   const parts: (string | FromForm)[] = [];
@@ -27,5 +27,5 @@ export function fillIn(text: string, context: ReleaseContext): string | TextForm
   return { from: writtenOf(parts), parts };
 }
 
-/** The parts as one text that is read back as these parts: what people see, and what an approval is bound to. */
+/** Serializes parts to a template that parses back to the same parts. Users see this text, and approvals are bound to it. */
 const writtenOf = (parts: TextForm['parts']): string => parts.map((part) => (typeof part === 'string' ? escapeText(part) : outputText(part.from))).join('');

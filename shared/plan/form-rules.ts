@@ -1,4 +1,4 @@
-/** The value forms `{ from }`, `{ secret }` and `{ keep: true }`: which maps are meant as one, and what is wrong with those that are not exact. */
+/** Recognizes and validates the value forms `{ from }`, `{ secret }` and `{ keep: true }`. */
 import type { Code } from '../errors/codes.ts';
 import { kindOf, quoted } from '../errors/quoted.ts';
 import { brokenReference, parseReference } from '../secrets/reference.ts';
@@ -14,7 +14,7 @@ const examples: Readonly<Record<FormName, string>> = {
   keep: '`{ keep: true }`',
 };
 
-/** A map that is meant as a form: one of its keys says so with its value, or a form's key is all it has, with a value that is no map or list. */
+/** Whether the map was intended as a value form: it has a form key with a valid type, or its only key is a form key with a scalar value. */
 export const isFormLike = (map: Readonly<Record<string, unknown>>): boolean => formOf(map) !== undefined;
 
 function formOf(map: Readonly<Record<string, unknown>>): FormName | undefined {
@@ -27,7 +27,6 @@ function formOf(map: Readonly<Record<string, unknown>>): FormName | undefined {
   return content === null || typeof content !== 'object' ? (only as FormName) : undefined;
 }
 
-/** A map that is meant as a form and is not exact. */
 export const isBrokenForm = (map: Readonly<Record<string, unknown>>): boolean => isFormLike(map) && brokenForm(map, [], 'line').length > 0;
 
 export function brokenForm(form: Readonly<Record<string, unknown>>, path: PlanPath, place: Place): readonly BrokenRule[] {

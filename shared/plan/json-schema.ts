@@ -7,8 +7,8 @@ type Json = Record<string, unknown>;
 const options = { target: 'draft-2020-12', io: 'input', unrepresentable: 'any' } as const;
 
 /**
- * The JSON Schema (draft 2020-12) of `release.plan.yaml`, for editors. With a registry, a line of a known op takes that op's
- * parameters and nothing else, and a provider block that adapter's keys; a line of an op that is not known takes any value.
+ * Generates the JSON Schema (draft 2020-12) of `release.plan.yaml` for editors. With a registry, known ops and provider blocks accept only
+ * their own keys. Unknown ops accept any parameters.
  */
 export function planJsonSchema(registry?: OpRegistry): Json {
   const schema = z.toJSONSchema(wholeFile, options) as Json;
@@ -39,13 +39,13 @@ function withOps(schema: Json, registry: OpRegistry): Json {
 const allOps = (registry: OpRegistry): readonly Op[] =>
   registry.adapters().flatMap((adapter) => registry.ops(adapter).flatMap((name) => registry.find(adapter, name) ?? []));
 
-/** The keys of every line and those of the op in one closed map. */
+/** Combines the common line keys with the op's parameters. */
 function opLine(op: Op, lineProperties: Json, definitions: Json): Json {
   const params = definitionOf(op.params, definitions);
   return { ...params, properties: { ...lineProperties, ...(params['properties'] as Json | undefined) } };
 }
 
-/** One schema as JSON Schema; what it shares with others goes to `definitions`. */
+/** Converts a zod schema and moves its shared `$defs` into `definitions`. */
 function definitionOf(schema: z.ZodType, definitions: Json): Json {
   const { $schema: _, $defs, ...own } = z.toJSONSchema(schema, options) as Json;
   Object.assign(definitions, $defs as Json | undefined);

@@ -1,4 +1,4 @@
-/** Adapters and ops of the plan format that this version does not have yet: a plan may name them rightly, so they are no misspellings. */
+/** Adapters and ops that the plan format defines but this version does not implement. They are reported as unavailable rather than misspelled. */
 export const laterOps: Readonly<Record<string, readonly string[]>> = {
   cloudflare: ['pages_env'],
   launchdarkly: ['flag_target'],

@@ -1,9 +1,7 @@
-/** Lines in an order in which each stands after what it needs. */
-
 export interface Order {
-  /** Ids: depth first, in file order, the needs of each line by id. */
+  /** Line ids, dependencies first. Ties follow file order, and each line's dependencies are sorted by id. */
   readonly ids: readonly string[];
-  /** Circles among the lines: each a path whose last line needs its first. Lines on them are in `ids` too, in no useful order. */
+  /** Dependency cycles. In each, the last line depends on the first. Their lines also appear in `ids`, in no meaningful order. */
   readonly circles: readonly (readonly string[])[];
 }
 
@@ -14,8 +12,8 @@ interface Visit {
 }
 
 /**
- * Orders the lines of `needs`: id → ids it needs, sorted; the map's own order is the file's. Ids that are no key are passed over.
- * Linear in lines and needs, and without recursion: a chain may be as long as the file.
+ * Sorts lines topologically in linear time. `needs` maps each id, in file order, to its sorted dependencies. Unknown ids are skipped.
+ * Iterative, so that a long chain cannot overflow the stack.
  */
 export function orderLines(needs: ReadonlyMap<string, readonly string[]>): Order {
   const done = new Set<string>();
@@ -50,7 +48,7 @@ export function orderLines(needs: ReadonlyMap<string, readonly string[]>): Order
   return { ids: [...done], circles };
 }
 
-/** A circle as people read it: `a → b → a`; the middle of a long one is counted, not printed. */
+/** Formats a cycle as `a → b → a`, omitting the middle of a long one. */
 export function circleText(circle: readonly string[]): string {
   const round = [...circle, circle[0] ?? ''];
   if (round.length <= 12) return round.join(' → ');

@@ -1,6 +1,6 @@
 /**
- * From the bytes of `release.plan.yaml` to a plan, or to every mistake in it at once. Judges what needs no adapter:
- * YAML, the file's shape, values, ids, environments and references. What ops say about their parameters is in `check.ts`.
+ * Parses `release.plan.yaml` and reports all errors that do not depend on an adapter: syntax, structure, values, ids, environments and
+ * references. `check.ts` validates op parameters.
  */
 import { z } from 'zod';
 import type { Problem } from '../errors/error.ts';
@@ -18,21 +18,21 @@ import { shapeProblems } from './shape-problems.ts';
 import type { Params, Plan, PlanLine } from './types.ts';
 import { brokenInMap } from './value-rules.ts';
 
-/** `plan` is there exactly when `problems` is empty. Both lists are in the order of the file. */
+/** `plan` is set only if `problems` is empty. Both lists are in file order. */
 export interface Parsed {
   readonly plan?: Plan;
   readonly problems: readonly Problem[];
   readonly warnings: readonly Problem[];
 }
 
-/** A plan as far as it can be made out, lines that are not shaped as lines left out: for finding further mistakes, never for running. */
+/** A partial plan without its malformed lines. Used to find further errors, and never run. */
 export interface Drafted {
   readonly draft?: Plan;
   readonly problems: readonly Problem[];
   readonly warnings: readonly Problem[];
 }
 
-/** Parses a plan file; `file` is its name in messages. Never throws: whatever the bytes are, the answer says what is wrong with them. */
+/** `file` is the name used in messages. Never throws: invalid input is reported in `problems`. */
 export function parsePlan(bytes: Uint8Array | string, file: string): Parsed {
   const { draft, problems, warnings } = draftPlan(bytes, file);
   return problems.length === 0 && draft !== undefined ? { plan: draft, problems, warnings } : { problems, warnings };
@@ -75,7 +75,7 @@ function draftFrom(tree: YamlTree, root: Record<string, unknown>, hash: string):
   };
 }
 
-/** The provider blocks that are maps, their values judged. */
+/** Validates the values of each provider block. Skips blocks that are not maps. */
 function providerBlocks(blocks: unknown, { positionOf }: YamlTree, add: Add): Plan['providers'] {
   const maps = Object.entries(isPlainMap(blocks) ? blocks : {}).filter((entry): entry is [string, Params] => isPlainMap(entry[1]));
   for (const [adapter, block] of maps) {
@@ -87,7 +87,7 @@ function providerBlocks(blocks: unknown, { positionOf }: YamlTree, add: Add): Pl
   return Object.fromEntries(maps);
 }
 
-/** The declared environments, or undefined where none are declared as they should be: then no line can be held to them. */
+/** Returns undefined if `environments` is missing or malformed. Lines are then not checked against it. */
 function names(declared: unknown): readonly string[] | undefined {
   return Array.isArray(declared) && declared.length > 0 && declared.every((name) => typeof name === 'string') ? declared : undefined;
 }
@@ -96,7 +96,7 @@ function idsIn(changes: readonly unknown[]): ReadonlySet<string> {
   return new Set(changes.flatMap((entry) => (isPlainMap(entry) && typeof entry['id'] === 'string' ? [entry['id']] : [])));
 }
 
-/** Positions for paths whose `changes` are counted as the plan's lines: in a draft, entries may have been left out. */
+/** Translates indexes in `lines` to indexes in `changes`, because a draft may omit entries. */
 function countedAsLines(positionOf: PositionOf, places: readonly number[]): PositionOf {
   return (path, of) => {
     const [first, index, ...rest] = path;
@@ -106,8 +106,8 @@ function countedAsLines(positionOf: PositionOf, places: readonly number[]): Posi
 }
 
 /**
- * Environments that one line alone names, and that are nearly what else is named: where none are declared, a slip would declare one, and the line
- * would never run.
+ * Warns about an environment that only one line uses and that resembles another name. Without an `environments` list, a typo would define a
+ * new environment and the line would never run.
  */
 function doubtfulEnvironments(placed: readonly { readonly line: PlanLine; readonly index: number }[], { positionOf }: YamlTree): Problem[] {
   const named = placed.flatMap(({ line, index }) => (line.environments ?? []).map((name, at) => ({ line, index, name, at })));

@@ -1,4 +1,3 @@
-/** The rule of `${…}`: every one is a known variable, and stands where it is filled in. */
 import type { Code } from '../errors/codes.ts';
 import { didYouMean } from '../errors/nearest.ts';
 import { listed, quoted } from '../errors/quoted.ts';
@@ -6,7 +5,7 @@ import { isVariable, variableNames } from './context-variables.ts';
 import { type TextPart, textParts } from './text-parts.ts';
 import type { PlanPath } from './types.ts';
 
-/** A broken rule: its code, what to write instead, and the path of the value (or of the key) that breaks it. */
+/** A validation error, with the path of the offending key or value. */
 export interface BrokenRule {
   readonly code: Code;
   readonly message: string;
@@ -14,19 +13,19 @@ export interface BrokenRule {
   readonly of: 'key' | 'value';
 }
 
-/** `line`: `${…}` is filled in and value forms are resolved. `provider`: neither. */
+/** Lines support `${…}` and value forms. Provider blocks support neither. */
 export type Place = 'line' | 'provider';
 
-/** Where a text stands in which no output, or nothing at all, is filled in: it ends the sentence "… is not filled in". */
+/** Which placeholders are unsupported here. Each value completes the message "… is not supported". */
 export interface NotFilled {
   readonly outputs: string;
-  /** Absent: variables are. */
+  /** Absent if variables are supported. */
   readonly variables?: string;
 }
 
 const known = [...variableNames.map((variable) => `\${${variable}}`), '${lines.<id>.<output>}'];
 
-/** Each `${…}` of a text that means nothing; and where some are not filled in, those too. */
+/** Reports each `${…}` that is unknown, unclosed or unsupported in this position. */
 export function brokenPlaceholders(text: string, path: PlanPath, notFilled?: NotFilled): readonly BrokenRule[] {
   if (!text.includes('${')) return [];
   const messages = textParts(text).flatMap((part) => brokenPart(part, notFilled));
@@ -47,7 +46,6 @@ function brokenPart(part: TextPart, notFilled: NotFilled | undefined): string[] 
   return [`${quoted(written)} is not known${didYouMean(written, known)}: ${remedy(part.name)}`];
 }
 
-/** What was meant by a placeholder that means nothing: a secret has a form of its own, an output a prefix. */
 function remedy(name: string): string {
   const variable = /^(?:env|secrets?)[.:](?:\/\/)?([A-Za-z_][A-Za-z0-9_]*)$/.exec(name)?.[1];
   if (variable !== undefined || name.includes('://')) {

@@ -1,6 +1,5 @@
 import type { FileKind } from '../yaml/file-kind.ts';
 
-/** `release.plan.yaml` as a file: at most 4 MiB. */
 export const planFile: FileKind = {
   noun: 'plan file',
   maxBytes: 4 * 1024 * 1024,

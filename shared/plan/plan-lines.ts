@@ -1,4 +1,3 @@
-/** The entries of `changes` as lines: each judged by itself, then all by their names for each other. */
 import { z } from 'zod';
 import { didYouMean } from '../errors/nearest.ts';
 import { isPlainMap, listed, quoted } from '../errors/quoted.ts';
@@ -10,17 +9,17 @@ import { shapeProblems } from './shape-problems.ts';
 import type { Params, PlanLine, PlanPath } from './types.ts';
 import { brokenInMap } from './value-rules.ts';
 
-/** A line and its place in `changes`. */
+/** A line and its index in `changes`. */
 export interface PlacedLine {
   readonly line: PlanLine;
   readonly index: number;
 }
 
 const schema = lineSchema(z.unknown());
-/** A line but for the spelling of its id: nothing of that name can run, and everything else about it can be judged. */
+/** Accepts an invalid id, so that the line's other errors can still be reported. */
 const misnamed = schema.extend({ id: z.string().min(1) });
 
-/** Every entry that is shaped as a line, but for its id's spelling. What is wrong with the others, and with any value, goes to `add`. */
+/** Returns the well-formed entries of `changes`, including those with an invalid id. Reports errors through `add`. */
 export function planLines(changes: readonly unknown[], tree: YamlTree, add: Add): readonly PlacedLine[] {
   return changes.flatMap((entry, index) => {
     const line = planLine(entry, index, tree, add);
@@ -43,7 +42,7 @@ function planLine(entry: unknown, index: number, { positionOf }: YamlTree, add: 
   return { id, adapter, op, ...(environments && { environments }), dependsOn, params: params as Params, at: positionOf(path) };
 }
 
-/** The first line of each id. */
+/** Reports duplicate ids and keeps the first line for each. */
 export function uniqueLines(lines: readonly PlacedLine[], { positionOf }: YamlTree, add: Add): readonly PlacedLine[] {
   const first = new Map<string, PlacedLine>();
   for (const placed of lines) {
@@ -59,7 +58,7 @@ export function uniqueLines(lines: readonly PlacedLine[], { positionOf }: YamlTr
   return [...first.values()];
 }
 
-/** Lines name declared environments only, where any are declared. */
+/** If the plan declares environments, lines may use only those. */
 export function judgeEnvironments(lines: readonly PlacedLine[], declared: readonly string[] | undefined, { positionOf }: YamlTree, add: Add): void {
   if (declared === undefined) return;
   const known = new Set(declared);
@@ -75,7 +74,7 @@ export function judgeEnvironments(lines: readonly PlacedLine[], declared: readon
   }
 }
 
-/** `from` and `depends_on` name lines of the file. `ids` are all that stand there, those of broken lines too. */
+/** Checks that `from` and `depends_on` refer to existing lines. `ids` includes malformed lines, to avoid follow-on errors. */
 export function judgeNeeds(lines: readonly PlacedLine[], ids: ReadonlySet<string>, { positionOf }: YamlTree, add: Add): void {
   for (const { line, index } of lines) {
     const depended = line.dependsOn.map((id, item) => ({ line: id, path: ['depends_on', item] as PlanPath }));

@@ -1,6 +1,6 @@
 import type { CodeHost, FileAnswer, Repository } from '../ports/code-host.ts';
 
-/** The paths at which a plan is looked for, in order: `release.plan.yml` is read where there is no `release.plan.yaml`. */
+/** Paths to try, in order. `release.plan.yml` is the fallback for `release.plan.yaml`. */
 export const planSpellings = (path: string): string[] => (/(^|\/)release\.plan\.yaml$/.test(path) ? [path, path.replace(/yaml$/, 'yml')] : [path]);
 
 /** The policy's plan that a file belongs to. */

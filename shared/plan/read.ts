@@ -5,7 +5,7 @@ import { draftPlan, type Parsed } from './parse.ts';
 import { scalarReading } from './scalar-reading.ts';
 import { passwordWarnings, secretAddressWarnings } from './url-warnings.ts';
 
-/** Parses and checks a plan file in one go, so that a person sees every mistake at once: those of the format and those of the ops. */
+/** Parses a plan file and validates it against the ops, so that the user sees all errors at once. */
 export function readPlan(bytes: Uint8Array | string, file: string, registry: OpRegistry): Parsed {
   const { draft, problems, warnings } = draftPlan(bytes, file, scalarReading(registry));
   if (draft === undefined) return { problems, warnings };

@@ -1,14 +1,14 @@
 import { outputsInText } from './text-parts.ts';
 import { isFrom, isKeep, isSecret, isText, type Params, type PlanLine, type PlanPath, type PlanValue } from './types.ts';
 
-/** An output that a line's parameters name, by `{ from }` or in a text: the line, the output (everything after the first dot), and where it stands. */
+/** A reference to another line's output, from `{ from }` or `${lines.…}`. `path` locates it in the parameters. */
 export interface Reference {
   readonly line: string;
   readonly output: string;
   readonly path: PlanPath;
 }
 
-/** Every output that the parameters of a plan file name, in the order of the file. */
+/** Lists the output references in uninterpolated parameters, in file order. */
 export function referencesIn(params: Params): readonly Reference[] {
   const found: Reference[] = [];
   eachValue(params, (value, path) => {
@@ -18,7 +18,7 @@ export function referencesIn(params: Params): readonly Reference[] {
   return found;
 }
 
-/** Every output that the parameters of an active line name. Its texts are what they are, whatever they look like. */
+/** Lists the output references of an active line. Its strings are already interpolated and are not parsed again. */
 export function outputsIn(params: Params): readonly Pick<Reference, 'line' | 'output'>[] {
   const found: Pick<Reference, 'line' | 'output'>[] = [];
   eachValue(params, (value) => {
@@ -28,13 +28,13 @@ export function outputsIn(params: Params): readonly Pick<Reference, 'line' | 'ou
   return found;
 }
 
-/** `line.output`, at its first dot. */
+/** Splits `line.output` at the first dot. */
 export function splitReference(from: string): Pick<Reference, 'line' | 'output'> {
   const dot = from.indexOf('.');
   return { line: from.slice(0, dot), output: from.slice(dot + 1) };
 }
 
-/** The secrets the parameters name, sorted, each once. */
+/** Returns the unique secret addresses, sorted. */
 export function secretsIn(params: Params): readonly string[] {
   const found = new Set<string>();
   eachValue(params, (value) => {
@@ -43,12 +43,12 @@ export function secretsIn(params: Params): readonly string[] {
   return [...found].sort();
 }
 
-/** Ids of the lines a line needs, by reference or `depends_on`: sorted, each once. */
+/** Returns the unique, sorted ids of a line's dependencies, from references and `depends_on`. */
 export function needsOf(line: PlanLine): readonly string[] {
   return [...new Set([...line.dependsOn, ...referencesIn(line.params).map((reference) => reference.line)])].sort();
 }
 
-/** The parameters with every text replaced: literals and the addresses of secrets, never a reference. */
+/** Applies `change` to every string literal and secret address. `{ from }` references are left unchanged. */
 export function mapTexts(params: Params, change: (text: string, path: PlanPath) => PlanValue): Params {
   const mapped = (value: PlanValue, path: PlanPath): PlanValue => {
     if (typeof value === 'string') return change(value, path);
@@ -61,11 +61,11 @@ export function mapTexts(params: Params, change: (text: string, path: PlanPath) 
   return mapEntries(params, []);
 }
 
-/** Calls `visit` for each value below the parameters; value forms are values, not maps. */
+/** Visits every nested value, without descending into value forms. */
 function eachValue(params: Params, visit: (value: PlanValue, path: PlanPath) => void): void {
   const walk = (value: PlanValue, path: PlanPath): void => {
     visit(value, path);
-    // A draft may hold null where a value was refused.
+    // A draft may contain null in place of an invalid value.
     if (typeof value !== 'object' || value === null || isFrom(value) || isSecret(value) || isKeep(value)) return;
     for (const [name, inside] of Object.entries(value)) walk(inside as PlanValue, [...path, Array.isArray(value) ? Number(name) : name]);
   };

@@ -1,4 +1,4 @@
-/** A registry for this folder's tests: ops with the parameters and outputs that the samples use, and nothing behind them. */
+/** Test registry whose ops have schemas and outputs but no implementation. */
 import { z } from 'zod';
 import type { Op, OpRegistry } from '../engine/op.ts';
 import { LockkeeperError } from '../errors/error.ts';

@@ -1,6 +1,6 @@
 /**
- * The shape of `release.plan.yaml`, as zod schemas. The parser judges shape with them and leaves values to `values.ts`;
- * the JSON Schema is generated from the same ones with the values filled in (`json-schema.ts`).
+ * Zod schemas for `release.plan.yaml`. The parser uses them for structure and `value-rules.ts` for values. `json-schema.ts` generates the JSON
+ * Schema from them.
  */
 import { z } from 'zod';
 import { unknownPlaceholderPattern } from './context-variables.ts';
@@ -13,7 +13,7 @@ export const idPattern = /^[a-z][a-z0-9_-]*$/;
 const environmentName = z.string().min(1);
 const environments = z.array(environmentName).min(1);
 
-/** One entry of `changes`; every further key is a parameter of its op, of the given shape. */
+/** One entry of `changes`. Additional keys are op parameters and must match `parameter`. */
 export function lineSchema(parameter: z.ZodType) {
   return z
     .object({
@@ -29,7 +29,7 @@ export function lineSchema(parameter: z.ZodType) {
     .catchall(parameter);
 }
 
-/** The whole file. `line` and `block` are the shapes of an entry of `changes` and of a provider block. */
+/** `line` is the schema of a `changes` entry, and `block` is the schema of a provider block. */
 export function fileSchema(line: z.ZodType, block: z.ZodType) {
   return z.strictObject({
     version: z.literal(1),
@@ -44,10 +44,10 @@ export function fileSchema(line: z.ZodType, block: z.ZodType) {
   });
 }
 
-/** Keys every line may have beside its op's parameters. */
+/** Keys common to all lines. Any other key is an op parameter. */
 export const lineKeys: readonly string[] = Object.keys(lineSchema(z.unknown()).shape);
 
-/** A map that is one of the value forms, by its keys. */
+/** JSON Schema that recognizes a value form by its keys. */
 const formLike = {
   anyOf: [
     { required: ['from'], properties: { from: { type: 'string' } } },
@@ -58,10 +58,13 @@ const formLike = {
 
 const text = z.string().meta({ not: { anyOf: [{ pattern: displayTextPattern.source }, { pattern: unknownPlaceholderPattern.source }] } });
 const noLiteral = { not: { type: ['string', 'number'], not: { type: 'string', pattern: publishableValuePattern.source } } };
-/** Under a secret-looking name stands no literal, nor in a list there. The name's pattern takes the key out of `additionalProperties`, hence the reference. */
+/**
+ * Forbids literals, including list items, under secret-looking names. The `$ref` is needed because `patternProperties` exempts a key from
+ * `additionalProperties`.
+ */
 const secretNames = { patternProperties: { [secretNamePattern.source]: { allOf: [{ $ref: '#/$defs/value' }, { ...noLiteral, items: noLiteral }] } } };
 
-/** Any value of a parameter, with the rules that hold for all of them: forms exact, every `${…}` known, no literal under a secret-looking name, no pasted display text. */
+/** Any parameter value. Rejects malformed value forms, unknown `${…}`, literal secrets and placeholders pasted from plan output. */
 export const planValue: z.ZodType = z
   .union([
     text,
@@ -80,5 +83,5 @@ export const planValue: z.ZodType = z
   ])
   .meta({ id: 'value', description: 'A literal, `{ from: line.output }`, `{ secret: env://NAME }`, `{ keep: true }`, or a list or map of those.' });
 
-/** The whole file with its values, for the JSON Schema. The parser judges values by itself, with a place and a remedy for each. */
+/** Used only for the JSON Schema. The parser validates values separately to give better messages. */
 export const wholeFile = fileSchema(lineSchema(planValue).meta({ id: 'line', ...secretNames }), z.record(z.string(), planValue).meta(secretNames));

@@ -1,18 +1,17 @@
-/** Where a release belongs, as far as its scope goes. `defaultBranch` is undefined where the host cannot be asked. */
+/** Determines a run's scope. `defaultBranch` is undefined if the code host cannot be queried. */
 export interface Whereabouts {
   readonly pullRequest: number | undefined;
   readonly branch: string;
   readonly defaultBranch: string | undefined;
 }
 
-/** The scope of the default branch, whatever that is called. */
+/** The default branch's scope, regardless of the branch's name. */
 export const mainScope = 'main';
 
 /**
- * The scope's readable name: `pr-<n>` in a pull request, `main` on the default branch alone, else `branch-<name>`.
- *
- * Two branches never share a scope, since they would share ledger, lease and destroy: each byte outside `[A-Za-z0-9._-]`
- * becomes `~` and two hex digits (`feat/x` → `branch-feat~2Fx`). Git allows no `~` in a branch, URLs need not escape it.
+ * Returns `pr-<n>` for a pull request, `main` for the default branch, and otherwise `branch-<name>`.
+ * Branches must never share a scope, or they would share a ledger and lease. Each byte outside `[A-Za-z0-9._-]` is therefore escaped as `~`
+ * and two hex digits (`feat/x` → `branch-feat~2Fx`). Git forbids `~` in branch names, and it is safe in URLs.
  */
 export function scopeName({ pullRequest, branch, defaultBranch }: Whereabouts): string {
   if (pullRequest !== undefined) return `pr-${pullRequest}`;
@@ -25,12 +24,10 @@ function escapeCharacter(character: string): string {
   return Array.from(bytes, (byte) => `~${byte.toString(16).toUpperCase().padStart(2, '0')}`).join('');
 }
 
-/** What a scope belongs to, read back from its name; `main` belongs to the default branch, whatever that is called. */
+/** The pull request or branch that a scope belongs to. */
 export type ScopeOwner = { readonly pullRequest: number } | { readonly branch: string } | 'default branch';
 
-/**
- * Whose scope that is: the inverse of {@link scopeName}. Undefined for a name that it never makes.
- */
+/** Inverse of {@link scopeName}. Returns undefined for an invalid scope name. */
 export function scopeOwner(scope: string): ScopeOwner | undefined {
   if (scope === mainScope) return 'default branch';
   const number = /^pr-([1-9]\d*)$/.exec(scope)?.[1];

@@ -1,23 +1,22 @@
 /**
- * Text of the plan file with `${…}` in it, taken apart. `${ctx.…}` is a variable of the release, `${lines.<id>.<output>}` an output of
- * another line, and `$${` a `${` that is only text. Anything else that opens with `${` is a mistake.
+ * Tokenizes plan file strings. `${ctx.…}` is a variable, `${lines.<id>.<output>}` is another line's output, and `$${` is a literal `${`. Any
+ * other `${` is an error.
  */
 
-/** What every placeholder for a variable begins with, and one for an output. */
 const outputOpening = 'lines.';
-/** After the opening: a line's id, a dot, and the output's name, which may hold dots itself. */
+/** `<line id>.<output>`. The output name may contain dots. */
 const outputName = /^([a-z][a-z0-9_-]*)\.([^{}\s]+)$/;
-/** An escaped `${`, or a placeholder with what stands between its braces; without the closing one, up to the end. */
+/** Matches an escaped `${` or a placeholder. An unclosed placeholder extends to the end of the string. */
 const opening = /\$\$\{|\$\{([^}]*)(\}?)/g;
 
-/** A piece of a text. `name` is what stands between the braces. */
+/** `name` is the text between the braces. */
 export type TextPart =
   | { readonly is: 'text'; readonly text: string }
   | { readonly is: 'placeholder'; readonly name: string }
   | { readonly is: 'output'; readonly name: string; readonly from: string }
   | { readonly is: 'unclosed' };
 
-/** The pieces of a text, in order. Linear in its length. */
+/** Splits a string into literals and placeholders, in linear time. */
 export function textParts(text: string): readonly TextPart[] {
   const parts: TextPart[] = [];
   let plain = '';
@@ -46,12 +45,12 @@ function placeholderPart(name: string): TextPart {
   return outputName.test(from) ? { is: 'output', name, from } : { is: 'placeholder', name };
 }
 
-/** The outputs that a text names, as `line.output`, each as often as it stands there. */
+/** Lists the referenced outputs as `line.output`, including duplicates. */
 export const outputsInText = (text: string): readonly string[] =>
   text.includes('${') ? textParts(text).flatMap((part) => (part.is === 'output' ? [part.from] : [])) : [];
 
-/** Plain text as it is written in a template, so that it is read back as itself. */
+/** Escapes `${` so that a template treats it as literal text. */
 export const escapeText = (text: string): string => text.replaceAll('${', () => '$${');
 
-/** How an output is written in a template. */
+/** Formats `line.output` as a template placeholder. */
 export const outputText = (from: string): string => `\${${outputOpening}${from}}`;

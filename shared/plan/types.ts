@@ -1,20 +1,20 @@
-/** The plan file after parsing: what `release.plan.yaml` says, before anything is resolved. */
+/** Types for a parsed `release.plan.yaml`, before references and secrets are resolved. */
 
 import type { Position } from '../errors/error.ts';
 import type { Path, PositionOf } from '../yaml/place.ts';
 
 export type Scalar = string | number | boolean;
 
-/** One value of a line, in the forms the file allows. `null` is allowed nowhere. */
+/** A parameter value. `null` is never allowed. */
 export type PlanValue = Scalar | FromForm | TextForm | SecretForm | KeepForm | readonly PlanValue[] | { readonly [key: string]: PlanValue };
 
-/** `{ from: line.output }`: another line's output; implies order. */
+/** `{ from: line.output }`: another line's output. Creates a dependency on that line. */
 export interface FromForm {
   readonly from: string;
 }
 /**
- * Text with outputs in it, as a run works on it: made of a text with `${lines.…}` when its line is activated. `from` is the text as it is
- * written, with every variable filled in. No file can hold one: there, nothing stands beside `from`.
+ * A string containing `${lines.…}`, parsed when its line is activated. `from` is the template with variables substituted. Users cannot write
+ * this form, because a plan file allows no other key next to `from`.
  */
 export interface TextForm {
   readonly from: string;
@@ -24,12 +24,12 @@ export interface TextForm {
 export interface SecretForm {
   readonly secret: string;
 }
-/** `{ keep: true }`: whatever is live stays. */
+/** `{ keep: true }`: leaves the live value unchanged. */
 export interface KeepForm {
   readonly keep: true;
 }
 
-/** `TextForm`s have a `from` as well: ask {@link isText} first where there may be one. */
+/** Also matches a `TextForm`, so check {@link isText} first where one can occur. */
 export const isFrom = (value: unknown): value is FromForm => isMap(value) && typeof value['from'] === 'string';
 export const isText = (value: unknown): value is TextForm => isFrom(value) && Array.isArray((value as Partial<TextForm>).parts);
 export const isSecret = (value: unknown): value is SecretForm => isMap(value) && typeof value['secret'] === 'string';
@@ -38,11 +38,11 @@ const isMap = (value: unknown): value is Record<string, unknown> => typeof value
 
 export type Params = { readonly [name: string]: PlanValue };
 
-/** A provider block without value forms: what it names lies in the file as it is. */
+/** Provider blocks contain only literals, never value forms. */
 export type BlockValue = Scalar | readonly BlockValue[] | { readonly [key: string]: BlockValue };
 export type ProviderBlock = { readonly [key: string]: BlockValue };
 
-/** A way through the file, as in `['changes', 3, 'values', 'DATABASE_URL']`. */
+/** A path into the file, such as `['changes', 3, 'values', 'DATABASE_URL']`. */
 export type PlanPath = Path;
 
 /** One entry of `changes`. */
@@ -50,7 +50,7 @@ export interface PlanLine {
   readonly id: string;
   readonly adapter: string;
   readonly op: string;
-  /** Absent: every environment. */
+  /** Defaults to all environments. */
   readonly environments?: readonly string[];
   readonly dependsOn: readonly string[];
   readonly params: Params;
@@ -68,11 +68,11 @@ export interface Plan {
   readonly lines: readonly PlanLine[];
   /** SHA-256 of the file's bytes, hex. */
   readonly hash: string;
-  /** `changes` is counted as `lines` is. */
+  /** Indexes under `changes` refer to positions in `lines`. */
   readonly positionOf: PositionOf;
 }
 
-/** What `${ctx.…}` and the ops' defaults draw on. */
+/** Values available to `${ctx.…}` and to op defaults. */
 export interface ReleaseContext {
   readonly environment: string;
   /** The scope's readable name: `pr-42`, `branch-x`, `main`. */
@@ -82,20 +82,20 @@ export interface ReleaseContext {
   readonly pullRequest: number | undefined;
 }
 
-/** A line as one run will work on it: filtered, interpolated, ordered, its op known to exist. */
+/** A line selected for a run, with variables interpolated and op defaults applied. */
 export interface ActiveLine {
   readonly id: string;
   readonly adapter: string;
   readonly op: string;
   readonly params: Params;
-  /** Provider block of the adapter, interpolation not applied; narrowed to what this line uses of it, where its op can (R1.76). */
+  /** The adapter's provider block, not interpolated. Some ops narrow it to the part this line uses. */
   readonly provider: Params;
   /** Ids of the lines this one needs: references and `depends_on`, sorted. */
   readonly needs: readonly string[];
-  /** Of a stack: its `depends_on`, unless empty. */
+  /** For Terraform and Pulumi lines only: the explicit `depends_on`, if not empty. */
   readonly dependsOn?: readonly string[];
   /** Secret references the line uses, sorted. */
   readonly secrets: readonly string[];
-  /** Variables whose values its provider block names as credentials. */
+  /** Names of the credential variables that the provider block refers to. */
   readonly credentials?: readonly string[];
 }

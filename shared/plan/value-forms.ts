@@ -1,17 +1,14 @@
-/**
- * The forms a value may take in the plan file, as zod schemas. Ops build their `params` from `value(…)`;
- * the parser and the JSON Schema use the same forms, so that the three cannot drift apart.
- */
+/** Zod schemas for the value forms. Ops, the parser and the JSON Schema share them to stay consistent. */
 import { z } from 'zod';
 import { schemes } from '../secrets/reference.ts';
 
-/** `<line>.<output>`: a line's id, a dot, and the output's name, which may hold dots itself. */
+/** `<line id>.<output>`. The output name may contain dots. */
 export const referencePattern = /^[a-z][a-z0-9_-]*\..+$/;
-/** `<scheme>://<rest>`, as in `env://DATABASE_URL`. The rest belongs to the secret source, and may hold `${ctx.…}`. */
+/** `<scheme>://<rest>`, such as `env://DATABASE_URL`. The rest is scheme-specific and may contain `${ctx.…}`. */
 const secretPattern = new RegExp(`^(${Object.keys(schemes).join('|')})://.+$`);
-/** Text with a `${ctx.…}` in it: judged by the literal's own schema only after it is filled in. */
+/** Strings containing `${ctx.…}` are validated against the literal's schema only after interpolation. */
 export const variablePattern = /\$\{ctx\.[^}]*\}/;
-/** The same with a `${lines.…}` in it: what comes of it is known when the other line is done. */
+/** Also matches `${lines.…}`, whose value is known only after the referenced line finishes. */
 const templatePattern = /\$\{(ctx|lines)\.[^}]*\}/;
 
 export const fromForm = z
@@ -39,12 +36,11 @@ export const templateText = z.string().regex(templatePattern, { abort: true }).m
     'Text with variables as `${ctx.scope}`, or outputs of other lines as `${lines.<id>.<output>}` in it. Those lines run first; the text is as sensitive as what stands in it.',
 });
 
-/** A literal of the given shape, or text with `${ctx.…}` in it: for parameters that take no value form, since they decide what else is read. */
+/** A literal or a string with `${ctx.…}`. Use it for parameters that determine what the op reads, and so cannot be value forms. */
 export function templated<T extends z.ZodType>(literal: T) {
   return z.union([literal, variableText]);
 }
 
-/** Any literal: string, number or boolean. */
 export const scalar = z.union([z.string(), z.number(), z.boolean()]);
 
 /**

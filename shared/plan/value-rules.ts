@@ -1,7 +1,4 @@
-/**
- * What every value of the file keeps to, wherever it stands: nothing empty, every `${…}` known, no secret written out,
- * no text pasted back from a plan's output, value forms exact (`form-rules.ts`).
- */
+/** Rules for all plan values: no nulls, unknown `${…}`, literal secrets, placeholders pasted from plan output, or malformed value forms. */
 
 import { isPlainMap, quoted } from '../errors/quoted.ts';
 import { brokenForm, isFormLike } from './form-rules.ts';
@@ -10,7 +7,7 @@ import type { PlanPath, Scalar } from './types.ts';
 
 const anyOf = (...words: string[]): string => `(${words.map(inAnyCase).join('|')})`;
 
-/** Keys that ship to browsers: by a framework's prefix or the provider's name for them, unless the name also says otherwise. */
+/** Names of keys meant for browsers, recognized by a framework prefix or a word such as PUBLISHABLE. A word such as SECRET overrides both. */
 const publicName = `(?!.*${anyOf('SECRET', 'PRIVATE', 'PASS', 'SERVICE_ROLE', 'ADMIN')})${anyOf(
   '((NEXT_|NUXT_|EXPO_)?PUBLIC|VITE|REACT_APP|VUE_APP|GATSBY)_',
   '(.*(_|:|/))?(PUBLISHABLE|PUBLIC|ANON|SITE)(_API)?_(KEY|TOKEN)$',
@@ -24,14 +21,14 @@ const secretValuePattern = /^([sr]k_(test|live)|sb_secret)_/;
 export const secretNamePattern = new RegExp(
   `^(?!${publicName})[\\s\\S]*${anyOf('_KEY', '_SECRET', '_TOKEN', 'PASSWORD', '_PASS', 'PASSWD', 'API_KEY', 'PRIVATE')}$`,
 );
-/** How a plan's output shows what it does not know or does not tell. */
+/** Matches the placeholders that plan output shows for unknown or hidden values. */
 export const displayTextPattern = /^\s*(\((pending|secret|sensitive|kept)( ←|\))|<(pending|secret|sensitive)[:>])/;
 
 function inAnyCase(ending: string): string {
   return ending.replace(/[A-Z]/g, (letter) => `[${letter}${letter.toLowerCase()}]`);
 }
 
-/** Every rule that a map's keys or values break, at any depth. `path` is where the map stands. */
+/** Validates a map's keys and values recursively. `path` is the map's location in the file. */
 export function brokenInMap(map: Readonly<Record<string, unknown>>, path: PlanPath, place: Place): readonly BrokenRule[] {
   return Object.entries(map).flatMap(([name, value]) => {
     const at = [...path, name];
@@ -71,7 +68,7 @@ function brokenInLiteral(value: Scalar, path: PlanPath, place: Place): readonly 
   ];
 }
 
-/** The name that tells is the last key on the way to the literal: an item of a list has the name of its list. */
+/** Uses the nearest key as the value's name, so list items inherit their list's name. */
 function secretWrittenOut(value: Scalar, path: PlanPath, place: Place): BrokenRule[] {
   const name = lastKey(path);
   if (typeof value === 'boolean' || publishableValuePattern.test(String(value))) return [];

@@ -1,6 +1,6 @@
 import type { ActiveLine } from './types.ts';
 
-/** Those lines and what they need, without whose outputs nobody can say what they want. In the plan's order; an id that is none is passed over. */
+/** Returns the requested lines and their transitive dependencies, in plan order. Unknown ids are ignored. */
 export function withNeeds(lines: readonly ActiveLine[], wanted: Iterable<string>): ActiveLine[] {
   const known = new Map(lines.map((line) => [line.id, line]));
   const taken = new Set<string>();

@@ -1,9 +1,9 @@
-/** What a pull request may have looked at of an environment that only its merge writes. Its plan file is nobody's word yet. */
+/** Limits what a pull request's unreviewed plan file may read in environments that are applied only after the merge. */
 import type { ActiveLine } from '../plan/types.ts';
 import { type EventRun, inEnvironment, runsFor } from './policy.ts';
 import type { Policy } from './types.ts';
 
-/** Whether policy lets anything of an environment be looked at before the merge: with what can only read, or with nothing at all. */
+/** Requires `read_credentials` or `plan_on_pull_request`. */
 export function isPlannedBefore(policy: Policy, environment: string): boolean {
   const { readCredentials, planOnPullRequest } = inEnvironment(policy, environment);
   return planOnPullRequest || Object.keys(readCredentials).length > 0;
@@ -18,11 +18,9 @@ export function mergeRuns(policy: Policy, defaultBranch: string): readonly Event
 }
 
 /**
- * Why a line is not looked at before the merge; undefined where it is. No secret is opened for it, and no credential but those that policy
- * names as able to read alone.
- *
- * @param variables the credentials its op takes.
- * @param isStack whether its op runs an infrastructure tool.
+ * Returns why a line cannot be planned before the merge, or undefined if it can. Such plans get no secrets and only read-only credentials.
+ * @param variables the credential variables that the op uses.
+ * @param isStack whether the op runs an infrastructure tool.
  */
 export function whyDeferred(policy: Policy, environment: string, line: ActiveLine, variables: readonly string[], isStack = false): string | undefined {
   const { readCredentials, planOnPullRequest } = inEnvironment(policy, environment);

@@ -1,6 +1,6 @@
 import { isPlainMap } from '../errors/quoted.ts';
 
-/** Whether a value is what is asked for: a map holds every key asked for, at any depth, and may hold more; a list is the same list; the rest is equal. */
+/** Deep partial match. Maps may have extra keys, lists must match item by item, and scalars must be equal. */
 export function blockHolds(value: unknown, asked: unknown): boolean {
   if (Array.isArray(asked)) return Array.isArray(value) && value.length === asked.length && asked.every((item, index) => blockHolds(value[index], item));
   // An unquoted `project: 123` is text in the plan, and a number here.

@@ -1,5 +1,3 @@
-/** What the rules of drift in the policy file must say to mean anything. */
-
 import { wayOf } from '../drift/readers/paths.ts';
 import { shownOf } from '../drift/readers/show.ts';
 import type { Problem } from '../errors/error.ts';
@@ -16,7 +14,7 @@ type Root = Readonly<Record<string, unknown>>;
 
 const rules = ['environments', '*', 'drift', 'ignore', '*'] as const;
 
-/** A rule that leaves everything, and a path that nothing has. */
+/** Rejects malformed attribute paths and ignore rules that match everything. */
 export function judgeDrift(root: Root, positionOf: PositionOf, add: Add): void {
   const refuse = (path: readonly (string | number)[], message: string) =>
     add(() => ({ code: 'POLICY_INVALID', message: `${quoted(path.join('.'))}: ${message}`, at: positionOf(path) }));
@@ -31,7 +29,7 @@ export function judgeDrift(root: Root, positionOf: PositionOf, add: Add): void {
   }
 }
 
-/** Keys are written as they are: a `*` would be one that is called so. */
+/** Keys are matched literally, so a bare `*` is rejected as a mistaken wildcard. */
 function judgePath(path: string, refuse: (message: string) => void): void {
   const way = wayOf(path);
   if (way === undefined) refuse(`${quoted(path)} is no path: write keys as \`a.b\` or \`a["b.c"]\`, and places in a list as \`a[0]\``);
@@ -41,7 +39,7 @@ function judgePath(path: string, refuse: (message: string) => void): void {
     );
 }
 
-/** Types of `show` that are nearly one of a line, or would be of an adapter that has no such op: other tools' types are called otherwise. */
+/** Warns about `drift.show` types that look like a misspelled `<adapter>.<op>`. Other tools' resource types use a different syntax. */
 export function doubtfulShown(root: Root, positionOf: PositionOf, types: readonly string[]): readonly Problem[] {
   const adapters = new Set(types.map((type) => type.split('.')[0]));
   return selectedTexts(root, ['environments', '*', 'drift', 'show', '*']).flatMap(({ value, path }): Problem[] => {
@@ -54,8 +52,8 @@ export function doubtfulShown(root: Root, positionOf: PositionOf, types: readonl
 }
 
 /**
- * Lines that the rules of an environment name and a plan does not have there: said of a run, since the policy file does not know the plan. Where
- * there are several plans a line may be another one's.
+ * Warns about drift rules that refer to lines missing from the plan. Checked during a run, when the plan is known. Skipped with several plans,
+ * because the line may belong to another one.
  */
 export function unknownLines(policy: Policy, environment: string, lines: readonly string[]): Problem[] {
   if (policy.plans.length > 1) return [];

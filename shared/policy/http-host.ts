@@ -3,8 +3,8 @@ import type { ActiveLine } from '../plan/types.ts';
 import { notPublicHost } from './public-address.ts';
 
 /**
- * The host a line reaches that names an API by its address: an `http` line, or a manual step that is looked at. In lower case, with the port where it is not the scheme's own: that of the API block its `api`
- * names. Undefined: it cannot be told from the plan alone.
+ * Returns the host called by an `http` line or a manual step's `verify`, in lower case and with any non-default port. Undefined if the plan
+ * alone does not determine it.
  */
 export function hostOf({ params, provider }: ActiveLine): string | undefined {
   const api = apiNameOf(params);
@@ -16,12 +16,12 @@ export function hostOf({ params, provider }: ActiveLine): string | undefined {
   return (protocol === 'https:' || protocol === 'http:') && host !== '' ? host : undefined;
 }
 
-/** The API that a line speaks to, by its name in the provider block; undefined for one that speaks to none. */
+/** The name of the API in the provider block that the line calls, if any. */
 export function apiNameOf({ api, verify }: ActiveLine['params']): unknown {
   return isPlainMap(verify) ? verify['api'] : api;
 }
 
-/** Why no policy can let a line reach its host, as far as the host's spelling tells: the kind of address it is. */
+/** Returns the address category, such as `loopback`, if the host is non-public without a DNS lookup. No policy can allow such a host. */
 export function neverReached(host: string): string | undefined {
   return notPublicHost(new URL(`http://${host}`).hostname);
 }

@@ -1,6 +1,6 @@
 /**
- * Holds the lines of a run to the lists of an environment, before any secret is read. What cannot be judged before the run (a host
- * behind a variable, a secret scheme nobody serves) is refused: a list that is passed by is no list.
+ * Checks a run's lines against the environment's allow-lists before any secret is read. Anything that cannot be checked in advance, such as a
+ * host taken from a variable, is denied.
  */
 import type { Problem } from '../errors/error.ts';
 import { listed, quoted } from '../errors/quoted.ts';
@@ -14,16 +14,15 @@ import { inEnvironment } from './policy.ts';
 import { policyPath } from './policy-file.ts';
 import type { EnvironmentPolicy, Policy } from './types.ts';
 
-/** A list of one environment, as it is called where a person changes it. */
+/** `called` formats a list's location in the policy file for error messages. */
 interface Lists extends EnvironmentPolicy {
   readonly environment: string;
   readonly called: (list: 'secrets' | 'credentials' | 'providers' | 'http_hosts' | 'stacks') => string;
 }
 
 /**
- * Everything the lines use that the environment does not allow: `POLICY_DENIED`, each naming its line. Empty: all is allowed.
- *
- * @param variablesOf the provider credentials that a line's op uses, by their variables.
+ * Returns a `POLICY_DENIED` problem for each violation.
+ * @param variablesOf the credential variables that a line's op uses.
  * @param isStack whether a line's op runs an infrastructure tool.
  */
 export function judgeLines(
@@ -48,23 +47,21 @@ export function judgeLines(
   );
 }
 
-/** Whether an environment allows one secret: what a line that names it would be told, if it does not. */
 export const isSecretAllowed = (policy: Policy, environment: string, reference: string): boolean =>
   deniedSecrets({ secrets: [reference] }, { ...inEnvironment(policy, environment), environment, called: () => '' }).length === 0;
 
-/** The first part of every secret's name, unless a stack was deployed with another. Its sources hold to their own (`own-names.ts`). */
+/** The default secret name prefix. Secret sources enforce the installation's actual prefix. */
 const prefix = 'lockkeeper';
 
 /**
- * `env://NAME` is looked for under the environment's own prefix and nowhere else, so that no other environment can be named. A name
- * written out could be anybody's: where nothing is listed, it must lie under that prefix, and whatever is listed opens nothing of
- * Lockkeeper's own and of other environments.
+ * `env://NAME` always resolves under the environment's prefix. Other addresses must be on the allow-list or, if there is none, under that
+ * prefix. Lockkeeper's internal secrets and other environments' secrets are always denied.
  */
 function deniedSecrets(
   { secrets, credentials = [] }: Pick<ActiveLine, 'secrets' | 'credentials'>,
   { environment, called, ...lists }: Lists,
 ): readonly string[] {
-  // What a block names as a credential is a secret that the plan names, too, unless it is listed as the credential it is.
+  // A credential named in the provider block counts as a secret, unless `credentials` allows it.
   const named = credentials.filter((variable) => !lists.credentials?.some((glob) => matchesGlob(glob, variable)));
   return [...secrets, ...named.map((variable) => `env://${variable}`)].flatMap((text) => {
     const reference = parseReference(text);
@@ -79,7 +76,7 @@ function deniedSecrets(
   });
 }
 
-/** Where credentials are listed, nothing else is used: an adapter's own, too. One that the block names is judged as a secret. */
+/** A `credentials` list also restricts an adapter's default credentials. `deniedSecrets` checks those named in the provider block. */
 function deniedCredentials(
   variables: readonly string[],
   { credentials = [] }: Pick<ActiveLine, 'credentials'>,
@@ -97,7 +94,7 @@ function standingIn(reference: SecretReference, environment: string): ReturnType
   return reference.scheme === 'ssm' ? standingOf(reference.name, prefix, environment) : 'outside';
 }
 
-/** A tool runs whatever code the commit has: nowhere but where policy says so. */
+/** Infrastructure tools execute code from the commit, so the policy must opt in. */
 const deniedTool = ({ environment, called, stacks }: Lists): readonly string[] =>
   stacks === undefined ? [`infrastructure tools may not be run in ${quoted(environment)}; add ${called('stacks')}, \`{}\` for one that needs nothing`] : [];
 

@@ -1,7 +1,7 @@
-/** Whether a name matches a pattern in which `*` stands for any characters, none included. Takes time of the order of both lengths' product at most. */
+/** `*` matches zero or more characters. Runs in O(pattern length × name length). */
 export function matchesGlob(pattern: string, name: string): boolean {
   let [at, here] = [0, 0];
-  /** The last `*` passed, and where in the name what it stands for ends so far. */
+  /** Backtracking point: the index of the last `*` and the end of its current match. */
   let star: { at: number; upTo: number } | undefined;
   while (here < name.length) {
     if (pattern[at] === '*') {

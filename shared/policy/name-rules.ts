@@ -1,4 +1,4 @@
-/** What the names in the policy file owe each other: told once, environments declared, production out of reach of a pull request. */
+/** Cross-field policy rules: names are unique, environments are declared, and pull requests never target production. */
 import type { Problem } from '../errors/error.ts';
 import { didYouMean, nearest } from '../errors/nearest.ts';
 import { isPlainMap, listed, quoted } from '../errors/quoted.ts';
@@ -51,8 +51,8 @@ export function judgeNames(root: Root, positionOf: PositionOf, add: Add): void {
 }
 
 /**
- * The secret that a variable is called by is what its environment writes with: one that is named as able to read alone would hand the write credential
- * to a plan that nobody has reviewed. That of another provider's variable is one as well.
+ * A secret named after a credential variable holds that provider's write credential. Using it as a read credential would expose it to
+ * unreviewed pull requests.
  */
 function judgeReadCredentials(root: Root, refuse: (at: SelectedText, message: string) => void): void {
   for (const { value, path } of selected(root, ['environments', '*', 'read_credentials'])) {
@@ -74,7 +74,7 @@ function eventLists(root: Root): readonly EventList[] {
   return maps.flatMap(({ path }) => ['pull_request', 'push'].map((event) => ({ event, names: selectedTexts(root, [...path, event, '*']) })));
 }
 
-/** A misspelt environment in an event would leave the one that was meant alone, and nobody would be told. */
+/** Without this check, a misspelled environment would silently never run. */
 function judgeEnvironments({ event, names }: EventList, declared: readonly string[], refuse: (at: SelectedText, message: string) => void): void {
   for (const name of names) {
     if (event === 'pull_request' && name.value === alwaysProtected) {
@@ -90,10 +90,10 @@ const environmentsOf = (root: Root): readonly string[] => [
   ...new Set([...usualEnvironments, ...selected(root, ['environments', '*']).map(({ path }) => String(path.at(-1)))]),
 ];
 
-/** What is said of decisions, and of nothing else. */
+/** Settings that apply only to protected environments. */
 const ofDecisions = ['approvers', 'required', 'approval_channels', 'allow_self', 'recheck', 'slack'] as const;
 
-/** What is allowed and still looks like a slip. */
+/** Warns about valid settings that are probably mistakes. */
 export function doubtful(root: Root, positionOf: PositionOf): readonly Problem[] {
   const doubts: Problem[] = [];
   for (const { path } of selected(root, ['environments', '*'])) {
@@ -120,7 +120,7 @@ export function doubtful(root: Root, positionOf: PositionOf): readonly Problem[]
   return doubts;
 }
 
-/** Adapters that nothing is known of: what is said of them holds for no line. */
+/** Provider rules for an unknown adapter match no line. */
 export function doubtfulAdapters(root: Root, positionOf: PositionOf, adapters: readonly string[]): readonly Problem[] {
   return selected(root, ['environments', '*', 'providers', '*']).flatMap(({ path }): Problem[] => {
     const name = String(path.at(-1));

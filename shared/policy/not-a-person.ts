@@ -1,7 +1,6 @@
 import { LockkeeperError } from '../errors/error.ts';
 import { principalPattern } from './principal.ts';
 
-/** A principal that nobody is mapped to, with the lines that map it. */
 export function notAPerson(principal: string): LockkeeperError {
   const message = `${principal} is mapped to nobody in lockkeeper.yaml on the default branch.`;
   const hint = principalPattern.test(principal)

@@ -1,4 +1,4 @@
-/** Numbers that only make sense beside others: more approvals than there are approvers, and a lease shorter than the work under it. */
+/** Rejects a `required` above the number of approvers, and a lease too short for the work it covers. */
 import { quoted } from '../errors/quoted.ts';
 import type { Add } from '../yaml/findings.ts';
 import type { PositionOf } from '../yaml/place.ts';
@@ -7,7 +7,7 @@ import { type Selected, selected, selectedTexts } from './selected.ts';
 
 type Root = Readonly<Record<string, unknown>>;
 
-/** No lease is shorter (P3), but on stacks whose own is. */
+/** Minimum lease duration (P3), unless the installation's own lease is shorter. */
 export const usualLeastLeaseMs = 5 * 60_000;
 
 export function judgeNumbers(root: Root, positionOf: PositionOf, add: Add, leastLeaseMs: number): void {
@@ -25,7 +25,7 @@ export function judgeNumbers(root: Root, positionOf: PositionOf, add: Add, least
   }
 }
 
-/** How many people the list names; undefined where a team is in it, or where there is none: nobody can tell from the file. */
+/** Returns undefined if the file does not determine the count: it lists a team, or no users. */
 function mostThatCanBeHad(root: Root, path: Selected['path']): number | undefined {
   const people = selectedTexts(root, [...path, 'approvers', '*', 'github']);
   const teams = selected(root, [...path, 'approvers', '*', 'team']);

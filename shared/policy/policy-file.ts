@@ -1,12 +1,12 @@
 import type { FileKind } from '../yaml/file-kind.ts';
 
-/** Where policy lies: at the root of the repository, read from its default branch alone, whatever commit a run is for. */
+/** Relative to the repository root. Always read from the default branch, never from the run's commit. */
 export const policyPath = 'lockkeeper.yaml';
 
-/** The name people expect beside the other one. Nothing reads it, and a policy that nothing reads is a mistake. */
+/** A likely misspelling. It is reported as an error, because the policy would otherwise be silently ignored. */
 export const misspeltPolicyPath = policyPath.replace(/yaml$/, 'yml');
 
-/** `lockkeeper.yaml` as a file: at most 256 KiB. Whatever is wrong with it stops the run, so its mistakes share one code. */
+/** Any policy error stops the run, so all errors share one code. */
 export const policyFile: FileKind = {
   noun: 'policy file',
   maxBytes: 256 * 1024,

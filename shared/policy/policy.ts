@@ -1,21 +1,20 @@
-/** What a policy says: the defaults where it is silent, and the answers runs ask for. */
+/** Policy defaults and queries. */
 import { durationMs } from './duration.ts';
 import { isPrincipal } from './principal.ts';
 import { type PolicyContent, usualExpires, usualLabel, usualScan, usualTimeLimit, usualTitle } from './schema.ts';
 import type { ApprovalChannel, Approver, DashboardPolicy, DriftPolicy, EnvironmentPolicy, PlanEvents, Policy, SlackPlace, StacksPolicy } from './types.ts';
 
-/** The environments there are without anybody declaring them. */
+/** These environments exist without being declared. */
 export const usualEnvironments: readonly string[] = ['preview', 'production'];
-/** The one environment that is protected whatever anybody configures. */
 export const alwaysProtected = 'production';
 
-/** Every environment there is: those everybody has, and those the file names. */
+/** The default environments plus those declared in the policy. */
 export const environmentsIn = (policy: Policy): readonly string[] => [...new Set([...usualEnvironments, ...Object.keys(policy.environments)])];
 
 const usualPlan: NonNullable<PolicyContent['plans']>[number] = { name: 'main', path: 'release.plan.yaml' };
 const usualEnvironment: EnvironmentPolicy = environmentOf({});
 
-/** The policy of a file's content; without a file, the policy of nothing said (`policyOf()`). */
+/** Applies defaults to a validated policy file. Without an argument, returns the default policy. */
 export function policyOf(content: PolicyContent = { version: 1 }): Policy {
   const everywhere = eventsOf(content.events, { pullRequest: ['preview'], push: ['production'] });
   return {
@@ -72,7 +71,7 @@ function stacksOf({ plan_role, apply_role, env = {}, secrets = {}, time_limit = 
   };
 }
 
-/** The people and the teams of one list. Where a team is listed nobody else may decide, even while no person is. */
+/** A list with only teams yields an empty `approvers`, which disables the fallback to repository maintainers. */
 function listedIn(approvers: readonly ApproverContent[]): Pick<EnvironmentPolicy, 'approvers' | 'teams'> {
   const people = approvers.flatMap((one) => ('github' in one ? [one] : []));
   const teams = approvers.flatMap((one) => ('team' in one ? [one.team] : []));
@@ -99,7 +98,6 @@ function driftOf({
   return { enabled, scheduleMs: durationMs(schedule), ...(lines && { lines }), notify, ignore: ignored, ...(show && { show }) };
 }
 
-/** Only what is there: a key without a value is another thing than no key. */
 const given = <T extends object>(of: T): { [K in keyof T]?: NonNullable<T[K]> } =>
   Object.fromEntries(Object.entries(of).filter(([, value]) => value !== undefined)) as { [K in keyof T]?: NonNullable<T[K]> };
 
@@ -107,23 +105,23 @@ function dashboardOf({ enabled, label = usualLabel, title = usualTitle, pictures
   return { ...(enabled !== undefined && { enabled }), label, title, ...(pictures !== undefined && { pictures: pictures.replace(/\/$/, '') }) };
 }
 
-/** Whether the repository has a dashboard issue: where it says so, or, with nothing said, where any environment is scanned for drift. */
+/** Defaults to true if any environment has drift scans enabled. */
 export const hasDashboard = ({ dashboard, environments }: Policy): boolean =>
   dashboard.enabled ?? Object.values(environments).some(({ drift }) => drift.enabled);
 
-/** What holds in an environment, whether the file names it or not. An environment may have any name, `constructor` too. */
+/** Returns an environment's settings, or the defaults. `Object.hasOwn` handles names such as `constructor`. */
 export const inEnvironment = (policy: Policy, environment: string): EnvironmentPolicy =>
   (Object.hasOwn(policy.environments, environment) ? policy.environments[environment] : undefined) ?? usualEnvironment;
 
-/** Whether a person decides before anything is written there. */
+/** Whether changes to the environment require approval. */
 export const isProtected = (policy: Policy, environment: string): boolean => environment === alwaysProtected || inEnvironment(policy, environment).protected;
 
-/** Who may decide there. Undefined: whoever has `maintain` or `admin` on the repository, looked up live. */
+/** Undefined means that anyone who currently has `maintain` or `admin` on the repository may approve. */
 export const approversOf = (policy: Policy, environment: string): readonly Approver[] | undefined => inEnvironment(policy, environment).approvers;
 
 /**
- * Whom people are told to ask: the logins, and the teams as `team acme/releases`, that may decide in every one of these environments as
- * far as the file tells; undefined where it lists nobody. Who is in a team the file does not tell.
+ * For display: the logins and teams (`team acme/releases`) that may approve in all these environments, without resolving team membership.
+ * Undefined if none lists approvers.
  */
 export function approversOfAll(policy: Policy, environments: readonly string[]): readonly string[] | undefined {
   const lists = environments.flatMap((environment) => {
@@ -137,7 +135,7 @@ export function approversOfAll(policy: Policy, environments: readonly string[]):
   return lists.length === 0 ? undefined : named.filter(may);
 }
 
-/** What people are told of how many must approve, and whether one's own counts: the strictest of these environments. */
+/** For display: the strictest `required` and `allow_self` among these environments. */
 export const quorumOf = (policy: Policy, environments: readonly string[]): { readonly required: number; readonly allowSelf: boolean } => ({
   required: Math.max(1, ...environments.map((environment) => inEnvironment(policy, environment).required)),
   allowSelf: environments.every((environment) => inEnvironment(policy, environment).allowSelf),
@@ -149,13 +147,10 @@ export function channelsOf(policy: Policy, environments: readonly string[]): rea
   return limits[0]?.filter((channel) => limits.every((limit) => limit.includes(channel)));
 }
 
-/** The teams whose active members may decide there, too. */
+/** Teams whose active members may approve or reject. */
 export const teamsOf = (policy: Policy, environment: string): readonly string[] => inEnvironment(policy, environment).teams ?? [];
 
-/**
- * Whether a run of these environments looks at every line again after the decision (R4.16): what the file says wins in either
- * direction, else yes where runs come from CI alone. Of several environments, one that is rechecked has the run rechecked.
- */
+/** Whether live state is checked again after approval. `recheck` defaults to the value of `ci_only`. One environment that requires it is enough. */
 export const recheckIn = (policy: Policy, environments: readonly string[]): boolean =>
   environments.some((environment) => {
     const { recheck, ciOnly } = inEnvironment(policy, environment);
@@ -164,42 +159,35 @@ export const recheckIn = (policy: Policy, environments: readonly string[]): bool
 
 export const resolveRecheck = (explicit: boolean | undefined, ciOnly: boolean): boolean => explicit ?? ciOnly;
 
-/** How long a question of that environment stays open, ms. */
+/** Lifetime of an approval request, in milliseconds. */
 export const expiresOf = (policy: Policy, environment: string): number => inEnvironment(policy, environment).expiresMs;
 
-/**
- * The GitHub login of the person behind an AWS principal, as `sts:GetCallerIdentity` names it; undefined for one that nobody is
- * mapped to. A principal is one person in the whole file. Whether that person may decide here is another question.
- */
+/** Maps a caller's ARN, as `sts:GetCallerIdentity` reports it, to a GitHub login. The mapping applies to all environments and does not authorize the user. */
 export function personBehind(policy: Policy, caller: string): string | undefined {
   const approvers = Object.values(policy.environments).flatMap((environment) => environment.approvers ?? []);
   return approvers.find(({ aws }) => aws !== undefined && isPrincipal(aws, caller))?.github;
 }
 
-/**
- * The GitHub login of the person a Slack member is; undefined for one that nobody is mapped to. A member is one person in the whole
- * file. Whether that person may decide here is another question.
- */
+/** Maps a Slack member id to a GitHub login. The mapping applies to all environments and does not authorize the user. */
 export function personInSlack(policy: Policy, member: string): string | undefined {
   const approvers = Object.values(policy.environments).flatMap((environment) => environment.approvers ?? []);
   return approvers.find(({ slack }) => slack === member)?.github;
 }
 
-/** Where in Slack the questions of a run of these protected environments are put: the first that says so. A run has one card. */
+/** A run has one Slack card, so the first environment with Slack settings determines the channel. */
 export const slackOf = (policy: Policy, environments: readonly string[]): SlackPlace | undefined =>
   environments.map((environment) => inEnvironment(policy, environment).slack).find((place) => place !== undefined);
 
-/** What happened in the repository, as far as policy asks. */
 export type PolicyEvent = { readonly kind: 'pull_request' } | { readonly kind: 'push'; readonly branch: string; readonly defaultBranch: string };
 
-/** One run that an event starts: name and path of the plan, and the environment it touches. */
+/** A plan and environment that an event triggers. */
 export interface EventRun {
   readonly plan: string;
   readonly path: string;
   readonly environment: string;
 }
 
-/** Every run an event starts, in the order of the file. A push to any branch but the default one starts none. */
+/** Lists an event's runs in file order. Pushes to non-default branches start none. */
 export function runsFor(policy: Policy, event: PolicyEvent): readonly EventRun[] {
   if (event.kind === 'push' && event.branch !== event.defaultBranch) return [];
   return policy.plans.flatMap(({ name, path, events }) =>

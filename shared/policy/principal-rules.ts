@@ -7,11 +7,11 @@ import { type SelectedText, selected, selectedTexts } from './selected.ts';
 interface Mapped {
   readonly login: string;
   readonly arn: SelectedText;
-  /** Undefined: the role, which is every one of its sessions. */
+  /** The session or user name. Undefined for a role, which matches all its sessions. */
   readonly one: string | undefined;
 }
 
-/** One AWS principal is one person in the whole file: whoever calls through it must not be able to be two people. */
+/** Each AWS principal must map to one user across the file, or one caller could count as two approvers. */
 export function judgePrincipals(root: Readonly<Record<string, unknown>>, positionOf: PositionOf, add: Add): void {
   const families = new Map<string, Mapped[]>();
   for (const { path } of selected(root, ['environments', '*', 'approvers', '*'])) {
@@ -37,7 +37,7 @@ function twoPeople({ arn }: Mapped, other: Mapped, positionOf: PositionOf): stri
   return `${quoted(arn.path.join('.'))}: ${who}: give each person a principal of their own`;
 }
 
-/** One Slack member is one person in the whole file, for the same reason. */
+/** Each Slack member must map to one user across the file. */
 export function judgeMembers(root: Readonly<Record<string, unknown>>, positionOf: PositionOf, add: Add): void {
   const first = new Map<string, { readonly login: string; readonly slack: SelectedText }>();
   for (const { path } of selected(root, ['environments', '*', 'approvers', '*'])) {

@@ -1,7 +1,7 @@
 /**
- * AWS principals as policy names them, and as `sts:GetCallerIdentity` tells who calls: the two differ for roles. A role is
- * `arn:aws:iam::<account>:role/<path>/<name>`; whoever assumed it is `arn:aws:sts::<account>:assumed-role/<name>/<session>`, without
- * the path, which is no loss: a role's name is unique in its account (IAM user guide, "IAM identifiers").
+ * Matches policy ARNs to callers. A role is `arn:aws:iam::<account>:role/<path>/<name>`, but STS reports its callers as
+ * `arn:aws:sts::<account>:assumed-role/<name>/<session>`. Ignoring the path is safe, because role names are unique within an account (IAM user
+ * guide, "IAM identifiers").
  */
 
 const part = '[\\w+=,.@-]';
@@ -12,17 +12,14 @@ const principalForms = {
   federated: new RegExp(`^arn:(aws[a-z-]*):sts::(\\d{12}):federated-user/(${part}{2,32})$`),
 } as const;
 
-/** Any principal that policy may name: one user or session, or a role for all its sessions. Never a root user, a group or a wildcard. */
+/** ARNs allowed in a policy: a user, a session, or a role (all its sessions). Root, groups and wildcards are not allowed. */
 export const principalPattern = new RegExp(
   Object.values(principalForms)
     .map((form) => form.source)
     .join('|'),
 );
 
-/**
- * The principal taken apart: `family` is equal for a role and all its sessions and for nobody else, `one` tells the members of a
- * family apart and is missing for the role itself. Undefined: no principal that policy may name.
- */
+/** A role and its sessions share a `family`. `one` is the session or user name, and is absent for a role. Returns undefined for an unsupported ARN. */
 export function principalOf(arn: string): { readonly family: string; readonly one?: string } | undefined {
   for (const [kind, form] of Object.entries(principalForms)) {
     const [, partition, account, name] = form.exec(arn) ?? [];
@@ -34,7 +31,7 @@ export function principalOf(arn: string): { readonly family: string; readonly on
   return undefined;
 }
 
-/** Whether `caller`, as STS names it, is the principal that policy names, or a session of the role that it names. */
+/** Whether `caller` is the configured principal or a session of the configured role. */
 export function isPrincipal(named: string, caller: string): boolean {
   const [wanted, found] = [principalOf(named), principalOf(caller)];
   if (wanted === undefined || found?.one === undefined) return false;

@@ -1,6 +1,6 @@
 import { BlockList, isIP } from 'node:net';
 
-/** IPv4 ranges that are not the public internet, with the word for each (IANA special-purpose registry, and where clouds keep their metadata). */
+/** Non-public IPv4 ranges and their labels: the IANA special-purpose registry plus cloud metadata addresses. */
 const ranges: readonly (readonly [string, number, string])[] = [
   ['0.0.0.0', 8, 'this host'],
   ['10.0.0.0', 8, 'private'],
@@ -20,7 +20,7 @@ const ranges: readonly (readonly [string, number, string])[] = [
   ['240.0.0.0', 4, 'reserved'],
 ];
 
-/** What of 2000::/3, the one public part of IPv6, carries something else: tunnels, which hold an IPv4 address, and documentation. */
+/** Tunnel and documentation ranges inside 2000::/3, the public IPv6 range. */
 const tunnels: readonly (readonly [string, number, string])[] = [
   ['2001::', 23, 'reserved'],
   ['2001:db8::', 32, 'documentation'],
@@ -48,10 +48,9 @@ const named6 = listOf('ipv6', [
 const [public6] = listOf('ipv6', [['2000::', 3, 'public']]);
 
 /**
- * Why an address may not be reached: the kind of what it is; undefined for a public one. Of IPv6 only what is known to be public is, so
- * that no address with another one inside (mapped, translated, tunnelled) passes.
- *
- * @param address an IP address as `net.isIP` takes it, without brackets.
+ * Returns the category of a non-public address, or undefined for a public one. IPv6 is denied by default, which blocks mapped, translated and
+ * tunneled IPv4 addresses.
+ * @param address an IP address without brackets.
  */
 export function notPublic(address: string): string | undefined {
   const [bare = ''] = address.split('%');
@@ -64,8 +63,8 @@ export function notPublic(address: string): string | undefined {
 }
 
 /**
- * The same for a host as a URL has it, as far as its spelling tells: an address in any notation that a URL knows (`0x7f.1`, `2130706433`,
- * `[::1]`), or a name that never leaves the machine. Undefined: only its name's resolution tells.
+ * Like {@link nonPublicKind} for a `URL.hostname`, where forms such as `0x7f.1` are already normalized. Also recognizes `localhost`. Other
+ * names must be checked after DNS resolution.
  */
 export function notPublicHost(hostname: string): string | undefined {
   const host = hostname.replace(/^\[|\]$/g, '');

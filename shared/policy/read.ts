@@ -1,7 +1,4 @@
-/**
- * From the bytes of `lockkeeper.yaml` to a policy, or to every mistake in it at once. A mistake stops the run: no default ever
- * stands in for a policy that somebody wrote.
- */
+/** Parses `lockkeeper.yaml` and reports all errors at once. An invalid policy stops the run and never falls back to the defaults. */
 
 import { LockkeeperError, type Problem } from '../errors/error.ts';
 import { isPlainMap, kindOf } from '../errors/quoted.ts';
@@ -20,20 +17,20 @@ import { sessionNameWarnings } from './session-names.ts';
 import { doubtfulTimeLimits } from './time-limit-rules.ts';
 import type { Policy } from './types.ts';
 
-/** `policy` is there exactly when `problems` is empty. Both lists are in the order of the file; every problem is `POLICY_INVALID`. */
+/** `policy` is set only if `problems` is empty. Both lists are in file order. Every problem is `POLICY_INVALID`. */
 export interface PolicyRead {
   readonly policy?: Policy;
   readonly problems: readonly Problem[];
   readonly warnings: readonly Problem[];
 }
 
-/** What a reader of the file may know beyond it. */
+/** Optional facts about the installation to validate against. */
 export interface PolicyLimits {
-  /** The adapters there are: names of others are doubted. */
+  /** Known adapters. Other names produce a warning. */
   readonly adapters?: readonly string[];
-  /** What lines make, as `<adapter>.<op>`: others like them are doubted. */
+  /** Known `<adapter>.<op>` types. Near misses produce a warning. */
   readonly types?: readonly string[];
-  /** The shortest lease of the stack that will run by this policy, ms: five minutes, or nine times its line time-out where that is longer (P3). */
+  /** The installation's minimum lease: the longer of five minutes and nine line timeouts (P3). */
   readonly leastLeaseMs?: number;
 }
 
@@ -46,7 +43,7 @@ const scalarReading: ChooseReading = (scalar, path) => {
   return typeof scalar.value === 'number' ? 'text' : 'parsed';
 };
 
-/** Reads a policy file; `file` is its name in messages. Never throws: whatever the bytes are, the answer says what is wrong with them. */
+/** `file` is the name used in messages. Never throws: invalid input is reported in `problems`. */
 export function readPolicy(bytes: Uint8Array | string, file: string, { adapters, types, leastLeaseMs = usualLeastLeaseMs }: PolicyLimits = {}): PolicyRead {
   const read = readYaml(bytes, file, policyFile, scalarReading);
   if ('problems' in read) return { problems: read.problems, warnings: [] };
@@ -78,9 +75,8 @@ export function readPolicy(bytes: Uint8Array | string, file: string, { adapters,
 }
 
 /**
- * The policy a run keeps to: that of the default branch's file, or of nothing said where the branch has no such file (`undefined`).
- *
- * @throws LockkeeperError POLICY_INVALID with the first mistake; `details.problems` holds them all when there are more.
+ * Parses the policy file, or returns the default policy if `bytes` is undefined.
+ * @throws LockkeeperError POLICY_INVALID with the first error. If there are several, `details.problems` lists them all.
  */
 export function policyFrom(bytes: Uint8Array | string | undefined, limits: PolicyLimits = {}): Policy {
   if (bytes === undefined) return policyOf();

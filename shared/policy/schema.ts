@@ -1,4 +1,4 @@
-/** The shape of `lockkeeper.yaml`. The reader judges with it, and JSON Schema and reference page are generated from it (`json-schema.ts`). */
+/** Zod schema of `lockkeeper.yaml`. The JSON Schema and the reference page are generated from it. */
 
 import { z } from 'zod';
 import { isCredentialName } from '../redact/credentials.ts';
@@ -6,20 +6,19 @@ import { durationMs, durationPattern, leasePattern } from './duration.ts';
 import { principalPattern } from './principal.ts';
 import { approvalChannels } from './types.ts';
 
-/** How long a question stays open where nothing is said. */
+/** Default lifetime of an approval request. */
 export const usualExpires = '24h';
-/** The longest that a question may stay open: a decision about an older plan is a decision about another world. */
+/** An older plan is unlikely to match the live state. */
 export const longestExpires = '14d';
-/** How many people may have to approve at most: beyond that a release waits for absences. */
+/** With more required approvals, absent approvers would block releases. */
 export const mostRequired = 10;
-/** The longest that a lease may stand without renewal: for as long a scope is shut after its worker died. */
+/** Bounds how long a scope stays locked after a worker crashes. */
 export const longestLease = '24h';
-/** How often a scan of drift may come at most, which is how often the schedule looks, and at least. */
+/** The schedule runs every 15 minutes, so scans cannot be more frequent. */
 export const shortestScan = '15m';
 export const longestScan = '30d';
-/** How often where nothing is said. */
 export const usualScan = '24h';
-/** How long one run of an infrastructure tool may take where nothing is said, and at most. */
+/** Time limit for one run of an infrastructure tool. */
 export const usualTimeLimit = '1h';
 export const longestTimeLimit = '7h';
 
@@ -148,7 +147,7 @@ const ignored = z
   })
   .meta({ id: 'ignored' });
 
-/** A resource type and a path in it, as `lockkeeper drift ingest --show` takes them. */
+/** `<type>#<path>`, in the same syntax as `lockkeeper drift ingest --show`. */
 const attribute = written(
   /^(?:\*|[^\s#\p{Cc}]+#(?:[^\s.[\]"#]+|\[(?:\d{1,9}|"(?:[^"\\]|\\.)*")\])(?:\.[^\s.[\]"#]+|\[(?:\*|\d{1,9}|"(?:[^"\\]|\\.)*")\])*)$/u,
   'write a resource type, a `#` and a path in it, as in `aws_instance#tags.Name`; or `*` for everything that is not sensitive',
@@ -213,7 +212,7 @@ const timeLimit = written(durationPattern, `${whole} \`1h\``, usualTimeLimit).re
   `a tool runs for \`${longestTimeLimit}\` at most: write that, or less`,
 );
 
-/** What the job sets itself: its own folders, and the way to the tools. */
+/** The tool job sets these variables itself. */
 const ownVariables: ReadonlySet<string> = new Set(['PATH', 'HOME', 'TMPDIR']);
 const toolVariable = variable.refine((name) => !ownVariables.has(name), 'the job sets this variable itself: leave it out');
 
@@ -312,7 +311,6 @@ const environment = z
   })
   .meta({ id: 'environment' });
 
-/** What the dashboard issue carries where nothing is said. */
 export const usualLabel = 'lockkeeper';
 export const usualTitle = 'Lockkeeper dashboard';
 
@@ -366,5 +364,5 @@ export const policySchema = z.strictObject({
 
 export type PolicyContent = z.infer<typeof policySchema>;
 
-/** The maps of the file, for whoever documents their keys. */
+/** Sections of the generated reference page. */
 export const policyParts = { file: policySchema, plan, events, environment, approver: person, team, slack, drift, ignored, stacks, dashboard } as const;

@@ -1,7 +1,6 @@
 import { isPlainMap } from '../errors/quoted.ts';
 import type { Path } from '../yaml/place.ts';
 
-/** Something in the file and the way to it. */
 export interface Selected {
   readonly value: unknown;
   readonly path: Path;
@@ -11,8 +10,8 @@ export interface SelectedText extends Selected {
 }
 
 /**
- * Everything at the places a pattern names, in the order of the file; `*` is any key or item. What is not there, or is shaped
- * otherwise, is left out: rules that compare places go on beside what else is wrong.
+ * Finds values by path, in file order. `*` matches any key or index. Missing or malformed parts are skipped, so cross-field rules also work on
+ * an invalid file.
  */
 export function selected(root: unknown, pattern: Path): readonly Selected[] {
   let found: readonly Selected[] = [{ value: root, path: [] }];

@@ -1,7 +1,7 @@
-/** What `lockkeeper.yaml` comes to, defaults filled in: plain data. Ask it through the functions beside this file, not by its keys. */
+/** The parsed `lockkeeper.yaml` with defaults applied. Query it through the functions in `policy.ts`. */
 import type { Params } from '../plan/types.ts';
 
-/** The ways to approve or reject a plan on a deployed stack. */
+/** The ways to approve or reject a plan on an installation. */
 export const approvalChannels = ['aws', 'check', 'comment', 'dashboard', 'slack'] as const;
 export type ApprovalChannel = (typeof approvalChannels)[number];
 
@@ -10,12 +10,12 @@ export interface Policy {
   readonly stack?: string;
   /** At least one; names and paths are unique. */
   readonly plans: readonly PolicyPlan[];
-  /** Whether a check is put where there is no plan file, too. */
+  /** Publishes a check even for commits without a plan file. */
   readonly checks?: 'always';
   /** Authors whose pull requests start no run: every bot, or these logins. */
   readonly excludeBots?: boolean | readonly string[];
   readonly dashboard: DashboardPolicy;
-  /** What is said of environments. One that is not here keeps to the defaults. */
+  /** Unlisted environments use the defaults. */
   readonly environments: Readonly<Record<string, EnvironmentPolicy>>;
 }
 
@@ -26,73 +26,73 @@ export interface PolicyPlan {
   readonly events: PlanEvents;
 }
 
-/** The environments that an event touches. */
+/** The environments that each event applies to. */
 export interface PlanEvents {
   readonly pullRequest: readonly string[];
-  /** Of the default branch alone. */
+  /** Pushes to the default branch only. */
   readonly push: readonly string[];
 }
 
 export interface EnvironmentPolicy {
   readonly protected: boolean;
-  /** The people who may decide. This and `teams` absent: whoever may maintain or administer the repository. */
+  /** If this and `teams` are absent, repository maintainers and admins may approve. */
   readonly approvers?: readonly Approver[];
-  /** The teams whose active members may decide, as `organization/slug`. With teams alone `approvers` is there and empty. */
+  /** Teams whose active members may approve, as `organization/slug`. If only teams are listed, `approvers` is an empty array. */
   readonly teams?: readonly string[];
-  /** Absent: every channel. */
+  /** Defaults to all channels. */
   readonly approvalChannels?: readonly ApprovalChannel[];
   /** How many people must approve. */
   readonly required: number;
-  /** Whether the author of the commit and whoever triggered the run may approve it. */
+  /** Whether the commit's author and the user who triggered the run may approve it. */
   readonly allowSelf: boolean;
-  /** What the file says; whether it is done tells `recheckIn`. */
+  /** The configured value. Use `requiresRecheck` for the effective one. */
   readonly recheck?: boolean;
-  /** Its runs are CI's, which repeats one at no cost. */
+  /** Runs come from CI and are cheap to repeat. Sets the default for `recheck`. */
   readonly ciOnly: boolean;
-  /** How long a question stays open, ms. */
+  /** Lifetime of an approval request. */
   readonly expiresMs: number;
-  /** Globs over addresses, as `env://NAME`. Absent: every name under the environment's own prefix. */
+  /** Globs of allowed secret addresses. Defaults to everything under the environment's prefix. */
   readonly secrets?: readonly string[];
-  /** Globs over the variables of provider credentials. Absent: every adapter's own. */
+  /** Globs of allowed credential variables. Defaults to each adapter's own. */
   readonly credentials?: readonly string[];
-  /** Variable of a provider credential → name of the secret, under this environment, that can only read. */
+  /** Maps a credential variable to the name of a read-only secret in this environment. */
   readonly readCredentials: Readonly<Record<string, string>>;
-  /** Adapter → blocks, one of which the plan's own must hold. Absent: every block of every adapter. */
+  /** Allowed provider blocks by adapter. The plan's block must match one. Unrestricted if absent. */
   readonly providers?: Readonly<Record<string, readonly Params[]>>;
-  /** Hosts, with the port where it is not the scheme's own. */
+  /** Allowed hosts, with any non-default port. */
   readonly httpHosts: readonly string[];
-  /** Absent: questions of this environment are not put in Slack. */
+  /** If absent, approval requests are not posted to Slack. */
   readonly slack?: SlackPlace;
-  /** How long a lease stands without renewal, ms. Absent: as the stack was deployed. */
+  /** Lease duration without renewal. Defaults to the installation's setting. */
   readonly leaseTtlMs?: number;
   readonly drift: DriftPolicy;
-  /** Whether a pull request's plan of this environment may reach hosts, verify steps and run tools. */
+  /** Whether a pull request's preview may call HTTP hosts, verify manual steps and run tools. */
   readonly planOnPullRequest: boolean;
-  /** Absent: no line may run an infrastructure tool. */
+  /** If absent, infrastructure tools are not allowed. */
   readonly stacks?: StacksPolicy;
 }
 
-/** What infrastructure tools are given in an environment. */
+/** An environment's settings for Terraform, OpenTofu and Pulumi. */
 export interface StacksPolicy {
-  /** ARNs. Absent: without rights in AWS. */
+  /** IAM role ARNs. Without a role the tool has no AWS access. */
   readonly planRole?: string;
   readonly applyRole?: string;
-  /** Variables of the tool's environment, in clear. */
+  /** Plaintext environment variables for the tool. */
   readonly env: Readonly<Record<string, string>>;
-  /** Variable → address of the secret that it is set to. */
+  /** Maps an environment variable to a secret address. */
   readonly secrets: Readonly<Record<string, string>>;
-  /** How long one run of a tool may take, ms. */
+  /** Time limit for one tool run. */
   readonly timeLimitMs: number;
 }
 
 export interface Approver {
-  /** GitHub login; case has no meaning. */
+  /** GitHub login, compared case-insensitively. */
   readonly github: string;
-  /** The AWS principal this person uses through a deployed stack: a user, a session, or a role for all its sessions. */
+  /** ARN of the approver's IAM user, session, or role (all its sessions). */
   readonly aws?: string;
   /** IAM lets only this person use the session name in `aws`. */
   readonly awsNameEnforced?: true;
-  /** The Slack member this person decides as. */
+  /** Slack member id. */
   readonly slack?: string;
 }
 
@@ -106,22 +106,22 @@ export interface SlackPlace {
 /** Scheduled scans of an environment. */
 export interface DriftPolicy {
   readonly enabled: boolean;
-  /** How often, ms. */
+  /** Interval between scans. */
   readonly scheduleMs: number;
-  /** Only these lines, with those they need. Absent: every line. */
+  /** Lines to scan, along with their dependencies. Defaults to all lines. */
   readonly lines?: readonly string[];
-  /** Whether new drift is told. */
+  /** Whether new drift triggers a notification. */
   readonly notify: boolean;
   readonly ignore: readonly { readonly line?: string; readonly resource?: string; readonly path?: string; readonly reason: string }[];
-  /** Attributes whose live values may be shown: `<adapter>.<op>#<path>` of lines, `<type>#<path>` of other tools' resources. Absent: none. */
+  /** Attributes whose live values may be shown: `<adapter>.<op>#<path>`, or `<type>#<path>` for other tools' resources. Defaults to none. */
   readonly show?: readonly string[];
 }
 
-/** The dashboard issue; whether there is one tells `hasDashboard`. */
+/** Use `hasDashboard` for the effective value of `enabled`. */
 export interface DashboardPolicy {
   readonly enabled?: boolean;
   readonly label: string;
   readonly title: string;
-  /** The address below which the header's pictures lie, without a slash at its end. Absent: words. */
+  /** Base URL of the header images, without a trailing slash. If absent, the header is text. */
   readonly pictures?: string;
 }

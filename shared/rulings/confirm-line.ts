@@ -12,20 +12,20 @@ import type { ControlWorld, JobWorld } from '../run/world.ts';
 import { after, type Ruler, readRuling, rule } from './ruling.ts';
 import { judgeRuler } from './who-may-rule.ts';
 
-/** What waits for a person's word about a line: the run, and exactly what was shown of it. */
+/** A manual step waiting for confirmation, with the instructions shown to the user. */
 export interface AskedStep {
   readonly run: Run;
   readonly line: RunLine;
   readonly manual: NonNullable<LineResult['manual']>;
 }
 
-/** The step was done before: a word about it changes nothing, and is no mistake. */
+/** A step that was already confirmed. Confirming it again has no effect. */
 export interface DoneStep {
   readonly run: string;
   readonly done: NonNullable<Entry['manual']>;
 }
 
-/** A person's word: who, with what it was said, and when (ISO 8601). */
+/** `start` is the id of the event or command. `at` is in ISO 8601. */
 export interface Word {
   readonly by: Ruler;
   readonly start: string;
@@ -33,9 +33,8 @@ export interface Word {
 }
 
 /**
- * The run of the scope that shows a step, or its undoing, to be done by a person: one that waits, or that is still at work on other lines.
- *
- * @throws LockkeeperError USAGE for a line that is no manual step, and for one that no run has asked for.
+ * Finds the unfinished run that is waiting for this manual step, or its undo, to be confirmed. The run may still be applying other lines.
+ * @throws LockkeeperError USAGE if the line is not a manual step or no run is waiting for it.
  */
 export async function findStep(world: Pick<JobWorld, 'table' | 'clock' | 'timing' | 'ids'>, scope: string, line: string): Promise<AskedStep | DoneStep> {
   const head = await readHead(world.table, scope);
@@ -66,15 +65,13 @@ const notManual = (line: string, { adapter, op }: { readonly adapter: string; re
   });
 
 /**
- * Records a person's word about what they were shown, and lets the run go on that waits for it. The word is noted on the head before the
- * run is looked at, so that a run that is about to wait finds it (P5).
- *
- *     rule ─▶ note ─▶ resume      a death between any two: said again with the same start, the rest is done
+ * Records the confirmation, notes it on the scope head, then resumes the run. In this order, a run that is about to pause still sees it (P5).
+ * After a crash, repeating the call with the same `start` completes the remaining steps.
  */
 export async function confirmStep(world: JobWorld, scope: string, { run, line, manual }: AskedStep, { by, start, at }: Word): Promise<void> {
   const before = await readRuling(world.table, scope, 'confirm', line.spec.id);
   const isAgain = before?.said.endsWith(`#${start}`) === true;
-  // Said again after a death, it is about what was shown then: never about what is asked now.
+  // A retry must not confirm instructions that changed since the first attempt.
   if (isAgain && before.shown?.mac !== manual.shown.mac) return;
   if (!isAgain) await rule(world, scope, start, { kind: 'confirm', line: line.spec.id, by, at: after(before, at), shown: manual.shown });
   await noteEvent(world, scope, `confirmed ${line.spec.id} ${start}`);
@@ -83,11 +80,10 @@ export async function confirmStep(world: JobWorld, scope: string, { run, line, m
 }
 
 /**
- * The same for what reached a stack: whoever says it is judged first, by the policy of this moment, for every environment that the line
- * writes or wrote. An approver confirms what is done in a protected one.
- *
- * @returns the run that goes on, or the one that recorded the step before.
- * @throws LockkeeperError USAGE, NOT_AN_APPROVER, APPROVER_NOT_A_PERSON; what the host throws.
+ * Authorizes the user under the current policy, for every environment that the line writes or wrote, then confirms the step. Protected
+ * environments require an approver.
+ * @returns the id of the resumed run, or of the run that already recorded the step.
+ * @throws LockkeeperError USAGE, NOT_AN_APPROVER, APPROVER_NOT_A_PERSON, or a code host error.
  */
 export async function confirmLine(world: ControlWorld, scope: string, line: string, word: Word): Promise<string> {
   const found = await findStep(world, scope, line);

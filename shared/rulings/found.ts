@@ -9,24 +9,23 @@ const found = z.array(
   z.object({
     /** Hash of the resource's identity. */
     identity: z.string(),
-    /** Its provider's id, where it is kept: of what was edited. */
+    /** The provider's id. Recorded for drifted resources, if it may be stored. */
     id: z.string().optional(),
-    /** Keyed fingerprint of what it held. */
+    /** Keyed fingerprint of the resource's value. */
     held: z.object({ key: z.string(), mac: z.string() }),
   }),
 );
 
-/** What was refused to a line, each resource as it was seen: what exists and is in no ledger, or what was edited outside. */
+/** The resources that blocked a line, as observed: unmanaged ones, or ones changed outside Lockkeeper. */
 export type Found = Readonly<z.infer<typeof found>>;
 export const foundShape = found;
 
 const format = 1;
 
 /**
- * Keeps what a run is about to show of a line, so that a person's word afterwards is about that (R1.77). Unfenced, the last one stands:
- * a worker that comes late leaves an older sight, and a word bound to that lets nothing be taken over that has changed since.
- *
- * @param word what a person may say about it. @param until when nobody can read the run's report any more, epoch seconds.
+ * Stores the resource states that a run is about to report, so that a later override is bound to them. The write is unfenced. That is safe,
+ * because an override bound to a stale observation cannot cover a resource that has since changed. `until` is the run report's expiry time, in
+ * epoch seconds.
  */
 export async function keepFound(
   writer: Writer,
@@ -38,7 +37,7 @@ export async function keepFound(
   await write(writer, foundKey(scope, word, line), { put: { format, run, found: resources, ttl: until } }, always);
 }
 
-/** What was shown last of a line; undefined where nothing was, or nobody can read it any more. @throws LockkeeperError RECEIPT_VERSION for a newer format. */
+/** Returns the last reported resource states, or undefined if there are none or they expired. @throws LockkeeperError RECEIPT_VERSION for a newer format. */
 export async function readFound(table: Table, scope: string, word: 'accept' | 'lift', line: string): Promise<Found | undefined> {
   const item = await table.get(foundKey(scope, word, line));
   if (!item) return undefined;

@@ -12,14 +12,11 @@ import { judgeLine, rulingOfSaid } from './said.ts';
 import { judgeRuler } from './who-may-rule.ts';
 
 /**
- * Judges what a person said about a line of a plan at a commit, and records it in the scope. The run that shows what comes of it is the
- * caller's to make.
- *
- *     rule ──▶ crash here: said again with the same start it changes nothing, and the run is made
- *
- * @param start the intake's or command's id. @param at when it was said, ISO 8601.
- * @throws LockkeeperError USAGE for a line that is not there, or an acceptance that makes no sense; NOT_AN_APPROVER, APPROVER_NOT_A_PERSON;
- * the plan file's own mistakes; what the host throws.
+ * Validates and authorizes a line command, then stores its override. The caller creates the run. Safe to repeat with the same `start`.
+ * @param start id of the event or command.
+ * @param at when the command was given (ISO 8601).
+ * @throws LockkeeperError USAGE for an unknown line or invalid acceptance, NOT_AN_APPROVER, APPROVER_NOT_A_PERSON, or a plan file or code host
+ * error.
  */
 export async function ruleLine(world: ControlWorld, run: Planned, said: Said, by: Ruler, start: string, at: string): Promise<void> {
   const ruling = rulingOfSaid(said, by, at);
@@ -43,7 +40,6 @@ export async function ruleLine(world: ControlWorld, run: Planned, said: Said, by
   world.log.info('a person ruled on a line', { scope, line: said.line, kind: ruling.kind, through: by.through });
 }
 
-/** The options of the run that shows what comes of it. */
 export function optionsOfSaid(options: RunOptions, { verb, line }: Said): RunOptions {
   if (verb === 'reconcile' || verb === 'recreate') return { ...options, [verb]: [line] };
   if (verb === 'accept') return { ...options, accept: line };

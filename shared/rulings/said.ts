@@ -4,20 +4,16 @@ import { listed, quoted } from '../errors/quoted.ts';
 import type { NewRuling, Ruler } from './ruling.ts';
 import { untilOf } from './until.ts';
 
-/**
- * How long a lift that nothing has used up holds, ms. It names a line and not what the line would take over: one that its run had no need
- * of must not let a later one take over what nobody has seen.
- */
+/** An unused adoption override expires, so that it cannot later adopt a resource that the user never saw. */
 const liftLasts = 24 * 3_600_000;
 
 /**
- * What somebody said about a line as a ruling. `reconcile` and `recreate` are none: they are choices for the one run that they start. `confirm` is none
- * without the run that waits for it.
- *
- * @param at when it was said, ISO 8601. @throws LockkeeperError USAGE for an acceptance without a reason or an end, or with one that is past.
+ * Builds the override for `adopt` or `accept`. `reconcile` and `recreate` are run options and need none.
+ * @param at when the command was given (ISO 8601).
+ * @throws LockkeeperError USAGE if an acceptance lacks a reason or a future end time.
  */
 export function rulingOfSaid({ verb, line, until, reason }: Said, by: Ruler, at: string): NewRuling | undefined {
-  // A confirmation is bound to what was shown, which its run knows.
+  // `confirmStep` builds confirmations, because they are bound to the instructions that the run showed.
   if (verb === 'reconcile' || verb === 'recreate' || verb === 'confirm') return undefined;
   if (verb === 'adopt') return { kind: 'lift', line, by, at, until: new Date(Date.parse(at) + liftLasts).toISOString() };
   const why = reason?.trim() ?? '';
@@ -26,13 +22,12 @@ export function rulingOfSaid({ verb, line, until, reason }: Said, by: Ruler, at:
   return { kind: 'accept', line, by, at, until: untilOf(until, Date.parse(at)), reason: why };
 }
 
-/** @throws LockkeeperError USAGE, naming the lines there are. */
+/** @throws LockkeeperError USAGE, listing the valid line ids. */
 export function judgeLine(line: string, lines: readonly string[]): void {
   const problem = unknownLine(line, lines);
   if (problem) throw new LockkeeperError(problem);
 }
 
-/** The refusal of a name that no line has. */
 export function unknownLine(line: string, lines: readonly string[]): Problem | undefined {
   if (lines.includes(line)) return undefined;
   const there = lines.length === 0 ? 'there is none' : `there are ${listed(lines)}`;

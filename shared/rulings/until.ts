@@ -2,16 +2,16 @@ import { z } from 'zod';
 import { LockkeeperError } from '../errors/error.ts';
 import { durationMs, durationPattern } from '../policy/duration.ts';
 
-/** Whoever accepts an edit for longer makes it the plan. */
+/** A change that should last longer belongs in the plan file. */
 const longestAccepted = 90;
 
 const day = z.iso.date();
 const moment = z.iso.datetime({ offset: true });
 
 /**
- * The moment that a person names: a day (its beginning, UTC), a moment with its offset, or a duration from when it was said.
- *
- * @param now epoch ms. @returns ISO 8601, UTC. @throws LockkeeperError USAGE for none of the three, and for one that is past, or too far away.
+ * Parses a date (midnight UTC), a timestamp with an offset, or a duration from `now` (epoch ms).
+ * @returns an ISO 8601 time in UTC.
+ * @throws LockkeeperError USAGE if it is malformed, in the past, or more than `maxDays` ahead.
  */
 export function untilOf(written: string, now: number, longestDays = longestAccepted): string {
   const usage = (message: string) => refused(message, longestDays);

@@ -10,11 +10,10 @@ import type { Run } from '../run/items.ts';
 import { environmentsOf } from '../run/run-scope.ts';
 import type { Ruler } from './ruling.ts';
 
-/** What somebody speaks about, and what says who may. */
 export interface Ruled {
   readonly repository: Repository;
   readonly policy: Policy;
-  /** The run's environment, and whatever the op of each line says it writes. */
+  /** The run's environment and any others that its lines write to. */
   readonly environments: readonly string[];
 }
 
@@ -23,11 +22,9 @@ type RulingWorld = Pick<PeopleWorld, 'stack'> & { readonly codeHost: Omit<People
 const mayPush: ReadonlySet<Permission> = new Set(['write', 'maintain', 'admin']);
 
 /**
- * Whether somebody may say a word about what is written in these environments, looked up at this moment: in a protected one an approver of
- * it, judged exactly as an answer to a question there is; elsewhere whoever may push. Whose commit it is does not matter: what a word
- * lets a gated run do is put to people all the same, and one's own does not count there.
- *
- * @throws LockkeeperError APPROVER_NOT_A_PERSON, NOT_AN_APPROVER; what the host throws: whom nobody could look up has said nothing.
+ * Requires an approver in protected environments, and write access elsewhere, using current permissions. The commit's author is not excluded,
+ * because a protected run still needs its own approval.
+ * @throws LockkeeperError APPROVER_NOT_A_PERSON, NOT_AN_APPROVER, or a code host error if the lookup fails.
  */
 export async function judgeRuler(world: RulingWorld, by: Ruler, { repository, policy, environments }: Ruled): Promise<void> {
   const guarded = [...new Set(environments)].filter((environment) => isProtected(policy, environment));
@@ -45,10 +42,7 @@ function refusal(by: Ruler, guarded: readonly string[], { code, why }: Extract<S
   return new LockkeeperError({ code, message: guarded.length === 0 ? why : `In ${guarded.join(', ')}: ${why}` });
 }
 
-/**
- * The same for whoever asks for a removal: of what is protected of these lines. It is asked about all the same; what nobody protects whoever
- * may start a run may have removed.
- */
+/** Requires an approver if any removed line is in a protected environment. Otherwise anyone who can start a run may remove it. */
 export async function judgeRemover(
   world: RulingWorld,
   by: Ruler,

@@ -1,22 +1,20 @@
 import type { JobWorld } from '../run/world.ts';
 import { isOverdue, scanItemOf, scanStatus, slotAt } from './scan-item.ts';
 
-/** How often the schedule looks, ms. An event that comes later than the next one is worth nothing: that one has asked. */
+/** A schedule event delayed by more than this is dropped, because the next event covers it. */
 export const lookInterval = 15 * 60_000;
 
-/** What the schedule found. */
 export interface AskedScans {
-  /** Environments for whose scans the controller was asked. */
+  /** Number of environments queued for a scan. */
   readonly scans: number;
-  /** Environments no scan of which has ended for too long. */
+  /** Number of environments without a recently completed scan. */
   readonly scansOverdue: number;
 }
 
 /**
- * Asks the controller, which alone may read a policy, for the scans that are due at a scheduled time. The schedule itself reads the table alone.
- * Where nothing is scanned it finds nothing, and says nothing: undefined.
- *
- * @param scheduledAt when the event was scheduled, epoch ms: another event of the same time asks for the same scans, which are there.
+ * Queues due scans for the controller, since the schedule function cannot read policies. Returns undefined if no environment has scans
+ * enabled.
+ * @param scheduledAt epoch ms. Duplicate events have the same time and so produce the same run ids.
  */
 export async function askForScans(world: Pick<JobWorld, 'table' | 'queues' | 'clock' | 'log'>, scheduledAt: number): Promise<AskedScans | undefined> {
   const now = world.clock.now();

@@ -13,12 +13,8 @@ import { type ScanItem, slotAt } from './scan-item.ts';
 import { startScan } from './start-scan.ts';
 
 /**
- * Starts the scans of one scheduled time in one environment, by what policy says now. Create-only runs first, then the schedule moves on: a death
- * in between starts the same runs again, which are there. A message whose time has been seen to does nothing; one that comes later than a whole
- * interval is worth nothing, and the scan after it is as good.
- *
- *     runs of the slot ──▶ crash here: the same runs once more
- *     next = slot + interval
+ * Starts an environment's scans for one time slot under the current policy, then advances the schedule. Safe to repeat after a crash, because
+ * run ids are derived from the slot. Skips slots that were already handled or are more than one interval old.
  */
 export async function beginScans(world: ControlWorld, { group, environment, slot }: ScanMessage): Promise<void> {
   const item = await readScan(world, group, environment);
@@ -51,7 +47,7 @@ async function served(world: ControlWorld, { repository }: ScanItem): Promise<Re
   return found?.id === repository.id && world.serves(found) ? found : undefined;
 }
 
-/** One run for each plan file that releases there. Returns their plans. */
+/** Starts one scan per plan and returns the plan names. */
 async function start(world: ControlWorld, repository: Repository, policy: Policy, environment: string, slot: string): Promise<string[]> {
   const commit = await world.codeHost.defaultTip(repository);
   if (commit === undefined) return [];
@@ -64,7 +60,7 @@ async function start(world: ControlWorld, repository: Repository, policy: Policy
   return started;
 }
 
-/** The plans that a push releases in an environment, or that have released there. */
+/** Plans that a push applies to this environment, or that were applied there before. */
 export async function plansReleasedIn(
   { table }: Pick<ControlWorld, 'table'>,
   repository: Pick<Repository, 'id'>,

@@ -4,18 +4,17 @@ import type { LineFinding } from './findings.ts';
 import type { DriftFound } from './found.ts';
 import type { KnownResource, ScannedLine } from './scanned-line.ts';
 
-/** What a look at one line is judged by. */
 interface Looking {
   readonly run: Pick<Run, 'id' | 'startedAt'>;
   readonly line: Pick<RunLine, 'spec' | 'result'>;
-  /** What earlier looks found. */
+  /** Stored results of earlier scans. */
   readonly known: DriftFound | undefined;
   readonly ledger: LedgerLine | undefined;
 }
 
 /**
- * What a scan says of one line. A look that failed, or that a run was in the way of, takes nothing away and adds nothing: what was found
- * before stands, and how often it failed is counted (R2.9, R2.10). A newer look than this one has said more already. Pure.
+ * Combines a line's scan result with its stored drift. Keeps the earlier findings if the scan failed, overlapped a run, or is older than they
+ * are. Counts consecutive failures.
  */
 export function findingOf({ run, line, known, ledger }: Looking): LineFinding {
   const { id, adapter, op } = line.spec;
@@ -32,14 +31,14 @@ export function findingOf({ run, line, known, ledger }: Looking): LineFinding {
   return { ...base, looked: 'yes', ...seen(run, known, scanned) };
 }
 
-/** Which lines are stacks, the prepared line says: a look that failed may say nothing of it. */
+/** Uses the line's spec to recognize a stack, because a failed scan may have no result. */
 const stackOf = ({ spec, result }: Looking['line']): Pick<LineFinding, 'stack'> => {
   if (!spec.stack) return {};
   const look = result?.scanned?.stack;
   return { stack: look ? { look } : {} };
 };
 
-/** Of two looks the one that began later knows more; a look is not older than itself. */
+/** Whether the stored state comes from a different run that started later. */
 const isOlder = (run: Looking['run'], known: DriftFound | undefined): boolean => known !== undefined && known.run !== run.id && known.at > run.startedAt;
 
 const isFailed = ({ result }: Looking['line']): boolean => result?.status === 'error' || result?.status === 'blocked';
@@ -52,7 +51,7 @@ function failedAgain(
 ): NonNullable<LineFinding['failed']> {
   const before = known?.failed;
   const step = result?.status === 'error' ? ('check' as const) : ('preview' as const);
-  // A step that is repeated finds its own word there.
+  // A retried step must not count its own failure twice.
   const times = (before?.times ?? 0) + (before && known?.run === run.id ? 0 : 1);
   return { step, problem, times, since: before?.since ?? run.startedAt };
 }
@@ -67,7 +66,7 @@ function seen(run: Looking['run'], known: DriftFound | undefined, { resources }:
   return { resources: all, ...(cleanAt === undefined ? {} : { cleanAt }), ...(news.length > 0 ? { news } : {}) };
 }
 
-/** What the item of a line says after this look; undefined: it stays as it is. */
+/** Returns the line's new drift state, or undefined to leave it unchanged. */
 export function foundAfter(
   run: Pick<Run, 'id' | 'startedAt'>,
   finding: LineFinding,

@@ -7,35 +7,34 @@ import type { DriftItem } from '../run/report.ts';
 import type { ScanCause } from './scan-start.ts';
 import type { FailedLook, KnownResource, Looked, StackLook } from './scanned-line.ts';
 
-/** What a scan says of one line, with what earlier ones said where this one could not see. */
+/** A scan's result for one line. Carries earlier findings forward if the line could not be read. */
 export interface LineFinding {
   readonly id: string;
   readonly adapter: string;
   readonly op: string;
   readonly looked: Looked;
-  /** Where `looked` is `cannot`: the output that the line waits for, as a reference. */
+  /** If `looked` is `cannot`: the output reference that the line is waiting for. */
   readonly waits?: string;
-  /** Where `looked` is `failed`: how often in a row, and since when (ISO 8601). The resources are those of the last look that succeeded. */
+  /** If `looked` is `failed`: the number of consecutive failures and the time of the first (ISO 8601). `resources` then comes from the last successful scan. */
   readonly failed?: FailedLook & { readonly times: number; readonly since: string };
-  /** Every resource that a look which counted has seen: pending, drifted, both, accepted, or as it should be. */
+  /** All observed resources, whether pending, drifted, accepted or in sync. */
   readonly resources: readonly KnownResource[];
-  /** Steps for a person and requests to send, as effects. */
+  /** Pending one-time actions: manual steps and HTTP requests. */
   readonly deeds: readonly Effect[];
-  /** Last look that found nothing drifted, ISO 8601. */
+  /** Time of the last scan that found no drift (ISO 8601). */
   readonly cleanAt?: string;
   /** The run that wrote the line last. */
   readonly lastRun?: string;
-  /** Fingerprints of its drift that people have not been told of before. */
+  /** Fingerprints of drift that has not been notified yet. */
   readonly news?: readonly string[];
-  /** Of a line that is a stack: what its tool told, and what the box of its own row stands for. */
+  /** For a stack: the tool's result (`look`) and the effects of its dashboard checkbox (`box`). */
   readonly stack?: { readonly look?: StackLook; readonly box?: Boxed };
 }
 
 /**
- * What a scan hands to whoever shows it, once, when it ends. The order of the lines is the plan's.
- *
- * `apply` and `repair`: what a box on the dashboard binds to. A resource that both drifted and has something pending is in `apply` alone,
- * since one write is both (ADR 0066). Absent: there is nothing to apply, or to repair. Stacks are in neither: each has a row and a box of its own.
+ * The result of a scan, with lines in plan order.
+ * `apply` and `repair` are the effects behind the dashboard checkboxes, and are absent if empty. A resource with both drift and a pending
+ * change appears only in `apply`, because one write resolves both. Stacks appear in neither, since each has its own checkbox.
  */
 export interface Findings {
   readonly run: string;
@@ -48,22 +47,22 @@ export interface Findings {
   /** When the scan began and ended, ISO 8601. An older scan's findings never replace a newer one's. */
   readonly startedAt: string;
   readonly endedAt: string;
-  /** How far it knows the scope. */
+  /** The scope state on which the findings are based. */
   readonly asOf: AsOf;
-  /** Only some lines were looked at: of the others earlier findings stand. */
+  /** Only some lines were scanned. The others keep their earlier findings. */
   readonly partial?: true;
   readonly lines: readonly LineFinding[];
   readonly apply?: Boxed;
   readonly repair?: Boxed;
-  /** As a plan run tells them: orphans, and what nobody manages. */
+  /** Orphaned and unmanaged resources. */
   readonly beside: readonly DriftItem[];
-  /** Resources that rules of `drift.ignore` name and no line has. */
+  /** Resource names in `drift.ignore` that match no resource. */
   readonly unmatched?: readonly string[];
-  /** The plan could not be made at all: no line was looked at. */
+  /** Set if planning failed before any line was scanned. */
   readonly problem?: Problem;
 }
 
-/** What one box covers: effects by line, stored under their digest (`findEffects`). */
+/** The effects that one dashboard checkbox applies, stored under their digest. */
 export interface Boxed {
   /** SHA-256 in hex. */
   readonly digest: string;

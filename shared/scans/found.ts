@@ -4,23 +4,23 @@ import { driftFoundPrefix, scopePartition } from '../table/keys.ts';
 import type { FailedLook, KnownResource } from './scanned-line.ts';
 
 /**
- * What is known of one line's drift: the item `SCOPE#<scope>` / `DRIFT#<line>`. It is there only where scans are on, unfenced, and no part of
- * the ledger. An older look never writes over a newer one.
+ * A line's known drift, stored as `SCOPE#<scope>` / `DRIFT#<line>` where scans are enabled. It is unfenced and separate from the ledger. An
+ * older scan never overwrites a newer one.
  */
 export interface DriftFound {
   readonly line: string;
-  /** The run whose look stands here, and when that began, ISO 8601. */
+  /** The run that produced this state. `at` is the time of its observation (ISO 8601). */
   readonly run: string;
   readonly at: string;
-  /** When the line was last looked at and nothing of it had drifted, ISO 8601. */
+  /** When the line was last seen without drift (ISO 8601). */
   readonly cleanAt?: string;
-  /** What had drifted at the last look that counted. Absent: nothing. */
+  /** Drifted resources from the last successful scan, if any. */
   readonly drifted?: readonly KnownResource[];
-  /** Fingerprints of the drift that people were told of, as far as it is still there. */
+  /** Fingerprints of current drift that has already been notified. */
   readonly told?: readonly string[];
   /** The run that wrote the line last. */
   readonly lastRun?: string;
-  /** The last look failed; how often in a row, and since when. What was found before stands. */
+  /** Set if the last scan failed, with the number of consecutive failures and the time of the first. Earlier findings are kept. */
   readonly failed?: FailedLook & { readonly times: number; readonly since: string };
   readonly version: string;
 }
@@ -31,7 +31,7 @@ export function driftFoundOf(item: Item): DriftFound {
   return found as unknown as DriftFound;
 }
 
-/** Every line of a scope of which a scan knows anything, by line id. */
+/** Returns a scope's drift states by line id. */
 export async function readAllDriftFound(table: Table, scope: string): Promise<ReadonlyMap<string, DriftFound>> {
   const items = await table.query(scopePartition(scope), driftFoundPrefix);
   return new Map(items.map((item) => [String(item['line']), driftFoundOf(item)]));

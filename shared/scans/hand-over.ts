@@ -12,10 +12,8 @@ import { scanDocument, scanDocumentKey } from './scan-document.ts';
 import { tellNews } from './tell-news.ts';
 
 /**
- * Hands a scan's findings to the table and to people. Where scans are off, a person has asked to be shown something, and nothing is kept of it.
- * What was told is noted last: a death before that tells the same again, under the same id.
- *
- *     row ──▶ document ──▶ items ──▶ notices ──▶ told ──▶ scan ended
+ * Updates the dashboard and, where scans are enabled, stores the drift document and drift states and sends notifications. Drift is marked as
+ * notified afterwards, so a crash repeats the notification with the same id rather than losing it.
  */
 export async function handOver(world: ControlWorld, run: Run, findings: Findings): Promise<void> {
   await noteFindings(world, run, findings);
@@ -33,7 +31,7 @@ export async function handOver(world: ControlWorld, run: Run, findings: Findings
   await noteScanEnded(world, run, findings.endedAt);
 }
 
-/** What is there still and people were not told of meanwhile: another scan, or a run, may have looked since, and ended first. */
+/** Rereads the drift states, because a concurrent scan or run may have notified or resolved the drift. */
 async function untold(world: ControlWorld, scope: string, lines: readonly LineFinding[]): Promise<LineFinding[]> {
   if (lines.every(({ news }) => news === undefined)) return [];
   const now = await readAllDriftFound(world.table, scope);
@@ -44,7 +42,7 @@ async function untold(world: ControlWorld, scope: string, lines: readonly LineFi
   });
 }
 
-/** Lines that the plan does not have any more, of which an earlier look knew. */
+/** Deletes the drift state of lines that are no longer in the plan. */
 async function forgetOthers(world: ControlWorld, scope: string, known: ReadonlyMap<string, DriftFound>, { lines, startedAt }: Findings): Promise<void> {
   const here = new Set(lines.map(({ id }) => id));
   await inBatches(
@@ -53,7 +51,7 @@ async function forgetOthers(world: ControlWorld, scope: string, known: ReadonlyM
   );
 }
 
-/** That people were told is so whatever look stands there by now, as far as it has found the same. */
+/** Marks the fingerprints that are still present as notified, even if a newer scan wrote the state. */
 function toldOf({ news = [] }: LineFinding, before: DriftFound | undefined): Omit<DriftFound, 'line' | 'version'> | undefined {
   const here = new Set((before?.drifted ?? []).map(({ fingerprint }) => fingerprint));
   const more = news.filter((one) => here.has(one) && !before?.told?.includes(one));

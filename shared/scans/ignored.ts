@@ -3,20 +3,18 @@ import type { ResourceChange } from '../engine/op.ts';
 import type { DriftPolicy } from '../policy/types.ts';
 import type { ScannedResource } from './scanned-line.ts';
 
-/** What policy lets differ of one line: those of its rules that are about it. */
+/** A `drift.ignore` rule already matched to a line. */
 export type IgnoreRule = Omit<DriftPolicy['ignore'][number], 'line'>;
 
-/** The rules about a line, without its name. */
 export const rulesAbout = (line: string, rules: DriftPolicy['ignore']): IgnoreRule[] =>
   rules.filter((rule) => rule.line === undefined || rule.line === line).map(({ line: _line, ...rule }) => rule);
 
-/** Those of a line's rules that are about one of its resources. */
 export const rulesOf = (rules: readonly IgnoreRule[], { key, label }: Pick<ResourceChange, 'key' | 'label'>): IgnoreRule[] =>
   rules.filter(({ resource }) => resource === undefined || resource === key || resource === label);
 
 /**
- * What of a drifted resource is not looked at, why, and which fields are left. `all`: nothing of its drift is left. A rule with a path says
- * nothing of a resource that is gone, or that is another one by now.
+ * Applies ignore rules to a drifted resource. Returns the reasons, the remaining fields (`left`), and whether all drift is ignored (`all`).
+ * Path rules do not apply to missing or replaced resources.
  */
 export function ignoredPaths(
   rules: readonly IgnoreRule[],
@@ -36,20 +34,20 @@ export function ignoredPaths(
   return { reasons, left, all: reasons.length > 0 && left.length === 0 };
 }
 
-/** Whether a path is another, or lies below it, however either is written: `a.b` and `a["b"]` are one. */
+/** Compares parsed paths, so `a.b` equals `a["b"]`. */
 export function isAtOrBelow(path: string, at: string): boolean {
   const [way, above] = [wayOf(path), wayOf(at)];
   if (!way || !above) return path === at;
   return above.length <= way.length && above.every((step, index) => String(step) === String(way[index]));
 }
 
-/** What a rule is judged by that names a resource: the rules of each line, and the resources that a look at it has seen; undefined: nobody could look. */
+/** `seen` lists the line's resources, and is undefined if the line could not be scanned. */
 export interface RuledLine {
   readonly rules: readonly IgnoreRule[];
   readonly seen: readonly Pick<ResourceChange, 'key' | 'label'>[] | undefined;
 }
 
-/** Resources that rules name and no line has. A rule about a line that nobody could look at says nothing of it. */
+/** Lists resource names in ignore rules that match nothing. Skips rules that cover a line that could not be scanned. */
 export function namesOfNothing(lines: readonly RuledLine[]): string[] {
   const named = new Set(lines.flatMap(({ rules }) => rules.flatMap(({ resource }) => (resource === undefined ? [] : [resource]))));
   return [...named].filter((name) => {

@@ -5,8 +5,8 @@ import type { ScannedLine, ScannedResource, StackLook } from './scanned-line.ts'
 type Masking = { readonly redactor: Redactor };
 
 /**
- * What a scan saw, as it may be stored. Effects, addresses and digests are compared letter by letter and stay as they are, so a resource whose
- * very name carries a secret is left out (I1).
+ * Masks a scan result for storage. Effects, addresses and digests are compared exactly and cannot be masked, so a resource whose name contains
+ * a secret is dropped (I1).
  */
 export function maskedScan(world: Masking, { looked, resources, deeds, waits, stack }: ScannedLine): ScannedLine {
   return {

@@ -3,14 +3,10 @@ import { driftFoundKey } from '../table/keys.ts';
 import { type Writer, write } from '../table/write.ts';
 import { type DriftFound, driftFoundOf } from './found.ts';
 
-/** What is to stand in the item; undefined: the item is to go, or to stay as it is. */
+/** Computes the new state, or returns undefined to skip the write. */
 type Next = (before: DriftFound | undefined) => Omit<DriftFound, 'line' | 'version'> | undefined;
 
-/**
- * Writes down what is known of a line, by compare-and-swap: two looks at one line end one after the other.
- *
- * @param next made of what stands there now, as often as somebody else was first. Undefined: nothing is written.
- */
+/** Updates a line's drift state by compare-and-swap. After a conflict, calls `next` again with the current state. */
 export async function noteFound(writer: Writer, scope: string, line: string, known: DriftFound | undefined, next: Next): Promise<void> {
   const content = next(known);
   if (content === undefined) return;
@@ -19,7 +15,6 @@ export async function noteFound(writer: Writer, scope: string, line: string, kno
   if (!result.won) await noteFound(writer, scope, line, result.found && driftFoundOf(result.found), next);
 }
 
-/** Takes away what is known of a line that is not looked at any more. */
 export async function forgetFound(writer: Writer, scope: string, { line, version }: DriftFound): Promise<void> {
   await write(writer, driftFoundKey(scope, line), { delete: true }, equal('version', version));
 }

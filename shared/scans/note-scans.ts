@@ -13,10 +13,8 @@ export async function readScan(writer: Pick<Writer, 'table'>, repository: string
 }
 
 /**
- * Writes down which environments of a repository are scanned, whenever its policy has been read: turned on, the first scan is due at once, and
- * a shorter interval counts from now. What is turned off is found by the scan that would come next; where nothing is on, nothing is read.
- *
- * A host that tells nobody of events is a person's own machine: nothing is scanned there that nobody asks for.
+ * Creates or updates scan schedules from the policy. A new schedule is due immediately, and a shorter interval counts from now. A disabled
+ * schedule is deleted when it is next due. Local runs have no scheduled scans.
  */
 export async function noteScans(world: Pick<ControlWorld, 'table' | 'ids' | 'clock' | 'codeHost'>, repository: Repository, policy: Policy): Promise<void> {
   if (!world.codeHost.deliveries) return;
@@ -34,11 +32,11 @@ async function noteScan(world: Parameters<typeof noteScans>[0], repository: Repo
   const same = owner === repository.owner && name === repository.name && defaultBranch === repository.defaultBranch;
   if (same && known.scheduleMs === scheduleMs) return;
   const next = new Date(Math.min(Date.parse(known.next), now + scheduleMs)).toISOString();
-  // Where somebody else was first, whoever reads the policy next says it again.
+  // If this write loses a race, the next policy read repeats it.
   await change(world, known, { repository: { ...repository }, scheduleMs, next, since: next });
 }
 
-/** A schedule's times are whole seconds: what begins within one is due in it. */
+/** Schedule times have one-second precision, so round down to be due in the current second. */
 const startOfSecond = (at: number): string => new Date(Math.floor(at / 1000) * 1000).toISOString();
 
 async function begin(writer: Writer, repository: Repository, environment: string, scheduleMs: number, at: string): Promise<void> {
@@ -47,17 +45,15 @@ async function begin(writer: Writer, repository: Repository, environment: string
   await write(writer, scanKey(repository.id, environment), put, absent);
 }
 
-/** By compare-and-swap. False: it is another item by now, or none. */
+/** Compare-and-swap. Returns false if the item was changed or deleted. */
 async function change(writer: Writer, known: ScanItem, set: Record<string, unknown>): Promise<boolean> {
   const key = scanKey(known.repository.id, known.environment);
   return (await write(writer, key, (version) => ({ set: { ...set, version } }), equal('version', known.version))).won;
 }
 
-/** The scans of a slot have been started: the next one is due. */
 export const moveOn = (writer: Writer, known: ScanItem, next: string, set: Partial<Pick<ScanItem, 'plans' | 'scheduleMs'>> = {}): Promise<boolean> =>
   change(writer, known, { ...set, next, since: next });
 
-/** Scans are turned off here. */
 export async function endScans(writer: Writer, { repository, environment, version }: ScanItem): Promise<void> {
   await write(writer, scanKey(repository.id, environment), { delete: true }, equal('version', version));
 }

@@ -9,8 +9,8 @@ import { type DriftFound, readAllDriftFound } from './found.ts';
 import { noteFound } from './note-found.ts';
 
 /**
- * An apply has read every line right before it wrote it: what it left as the plan wants it has not drifted, and is not read again (R2.3, R2.4). Of
- * lines that it refused, left as a person accepted, or did not come to, earlier findings stand.
+ * Clears the drift state of applied and unchanged lines. No new scan is needed, because an apply reads each line just before writing it.
+ * Blocked, accepted and skipped lines keep their findings.
  */
 export async function noteWritten(world: ControlWorld, run: Run, report: RunReport, ledger: readonly LedgerLine[]): Promise<void> {
   if (!run.watched || report.kind !== 'apply') return;
@@ -27,16 +27,13 @@ export async function noteWritten(world: ControlWorld, run: Run, report: RunRepo
 
 const isDone = ({ status }: LineReport): boolean => status === 'applied' || status === 'unchanged';
 
-/** A stack whose tool plans from its state alone has seen nothing of what is live, unless it was asked to look (R2.10). */
+/** A tool that plans from its state file reads live state only for a dashboard request. */
 function hasSeen({ registry }: Pick<ControlWorld, 'registry'>, { options }: Run, { adapter, op }: LineReport): boolean {
   const stack = registry.find(adapter, op)?.stack;
   return stack === undefined || stack.readsLive || options.ticked !== undefined;
 }
 
-/**
- * Addresses that a run which a tick started was about: what else of their lines was left as it is, edited or not. Undefined: it was about all of
- * every line.
- */
+/** A dashboard request changes only these addresses, so other drift on the same lines remains. Undefined for runs that cover whole lines. */
 async function putBack({ table }: Pick<ControlWorld, 'table'>, run: Run): Promise<ReadonlySet<string> | undefined> {
   if (!run.options.ticked) return undefined;
   const lines = await readLinesOfRound(table, run);

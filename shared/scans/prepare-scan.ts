@@ -15,8 +15,8 @@ import { noteScans } from './note-scans.ts';
 import { handOverFailure } from './settle-scan.ts';
 
 /**
- * The first step of a scan: a plan without a lease, of the lines it is about and those they need. What policy says now counts, not what it said
- * when the scan became due: one that nobody wants any more looks at nothing.
+ * Prepares a scan as a plan without a lease, for the selected lines and their dependencies. Uses the current policy, so an automatic scan ends
+ * early if scans have since been disabled.
  */
 export async function prepareScan(world: ControlWorld, begun: Run): Promise<void> {
   let run = begun;
@@ -32,7 +32,7 @@ export async function prepareScan(world: ControlWorld, begun: Run): Promise<void
     return closeEarly(world, run, 'superseded', `${run.environment} is not scanned any more: the policy of ${run.repository.defaultBranch} says so.`);
   await noteScans(world, run.repository, loaded.policy);
   const wanted = scan?.lines ?? wantedBy(loaded.policy, run);
-  // Written down: what the other lines say, if anything, is not known to have been looked at.
+  // Store the selection, so that the findings are treated as partial.
   if (scan && wanted && !scan.lines) run = await saveOrAgain(world, run, { options: { ...run.options, scan: { ...scan, lines: wanted } } });
   const lines = wanted === undefined ? loaded.lines : withNeeds(loaded.lines, wanted);
   const predecessor = await predecessorOf(world, run);
@@ -53,6 +53,6 @@ export async function prepareScan(world: ControlWorld, begun: Run): Promise<void
   );
 }
 
-/** A person who asks is shown everything, whatever a schedule leaves out. */
+/** A scan requested by a user ignores `drift.lines`. */
 const wantedBy = (policy: Policy, { environment, options }: Run): readonly string[] | undefined =>
   options.scan?.by === 'person' ? undefined : inEnvironment(policy, environment).drift.lines;

@@ -13,11 +13,9 @@ import type { KnownResource, Looked, ScannedResource } from './scanned-line.ts';
 type Told = Pick<Findings, 'plan' | 'endedAt' | 'lines' | 'beside'>;
 
 /**
- * What a scan found, as drift records (R3.1): the engine is `lockkeeper`, the member is the plan, and the address is the line with the key of its
- * resource, as `web-env["env:preview:NAME"]`; of a line of which no resource is known, the line. A stack is told by its tool's own records, whose member
- * is the line. Pure.
- *
- * @param findings masked: values stand in them only where they may be shown.
+ * Converts findings to drift records. The engine is `lockkeeper`, the member is the plan, and the address is the line and resource key
+ * (`web-env["env:preview:NAME"]`), or just the line if no resource is known. A stack uses its tool's records, with the line as the member.
+ * @param findings must already be masked.
  */
 export function recordsOfFindings({ plan, endedAt, lines, beside }: Told): DriftRecord[] {
   const record = recordingOf(plan, 'live-read', endedAt);
@@ -31,7 +29,7 @@ export function recordsOfFindings({ plan, endedAt, lines, beside }: Told): Drift
   ];
 }
 
-/** What the tool told. Where it told nothing, the line is one record, in the engine's name that it would have. */
+/** Returns the tool's records, or one `not-observed` record if the stack could not be scanned. */
 function ofStack(line: LineFinding, observedAt: string): DriftRecord[] {
   const { id: member, adapter, looked, failed, resources, stack } = line;
   const { engine = adapter === 'pulumi' ? 'pulumi' : 'terraform', read = engine === 'pulumi' ? 'refresh' : 'plan', version, records = [] } = stack?.look ?? {};
@@ -51,7 +49,7 @@ function ofStack(line: LineFinding, observedAt: string): DriftRecord[] {
   return [driftRecord({ ...of, address: member, node: null, status: 'not-observed', unobserved: unobservedAs(looked, line), ...evidence })];
 }
 
-/** An orphan is ours still; what nobody manages is nobody's, as far as anybody knows. */
+/** Lockkeeper still owns an orphan. The owner of an unmanaged resource is unknown. */
 const undeclared = ({ kind }: DriftItem): Said => ({
   status: 'undeclared',
   ownership: kind === 'orphan' ? { verdict: 'owned', by: 'record' } : { verdict: 'unknown', by: 'record' },
@@ -78,7 +76,7 @@ function unobservedAs(looked: Exclude<Looked, 'yes'>, { failed, waits }: LineFin
   return failed ? { reason, detail: failed.problem.message } : { reason };
 }
 
-/** Something is where a line's resource would be, and it is not the line's: a plan refuses to touch it. */
+/** Describes an existing resource that blocks the line because the line does not own it. */
 function unclaimed({ code, details }: Problem): { key: string; said: Said } | undefined {
   const key = details?.['key'];
   if (typeof key !== 'string' || key === '') return undefined;
@@ -97,12 +95,12 @@ function seen(resource: KnownResource, line: LineFinding): Said {
     ...ignored.map(({ path, reason }) => (path === undefined ? `ignored, ${reason}` : `${path} ignored, ${reason}`)),
   ];
   const passedOver = left.length === 0 ? {} : { attributesUnobserved: { reason: 'filtered', detail: left.join('; ') } as const };
-  // Nobody expects it there, and nothing of it was compared: it is neither in sync nor missing (R3.20).
+  // A deleted resource whose drift is ignored counts as neither in sync nor missing.
   if (gone) return { status: 'not-observed', unobserved: { reason: 'filtered', detail: left.join('; ') } };
   if (drifted === undefined) return pending && change?.kind === 'create' ? { status: 'pending' } : { status: 'in-sync', ...passedOver };
   const known = { ...drifting(resource, line), ...(pending ? { pending } : {}), ...(drifted === 'replaced' ? { engineCode: 'replaced' } : {}) };
   const evidence = Object.keys(known).length === 0 ? {} : { evidence: known };
-  // It tells an edit from the next one where no value may be shown, and is made of keyed fingerprints.
+  // The keyed fingerprint distinguishes successive changes without revealing their values.
   const which = resource.fingerprint === undefined ? {} : { fingerprint: resource.fingerprint };
   if (drifted === 'missing') return { status: 'missing', ...evidence, ...which };
   return {
@@ -114,7 +112,7 @@ function seen(resource: KnownResource, line: LineFinding): Said {
   };
 }
 
-/** Since when it has drifted, when the line was clean last, and which run wrote it last: facts about the read, and no part of what was found. */
+/** History belongs in `evidence`, because it is not part of the drift itself. */
 const drifting = ({ firstSeen }: KnownResource, { cleanAt, lastRun }: LineFinding): object => ({
   ...(firstSeen === undefined ? {} : { firstSeen }),
   ...(cleanAt === undefined ? {} : { cleanAt }),
@@ -126,12 +124,13 @@ type Field = NonNullable<ScannedResource['change']>['fields'][number];
 const isSecret = ({ state }: Field['before']): boolean => state === 'secret' || state === 'sensitive';
 
 /**
- * The key of a variable is its name. A scan's `before` is what is live and its `after` what is wanted; a record's are what was expected and what was
- * found. Where it has something pending, too, what the plan wants never was there, and what was is recorded nowhere in clear (ADR 0066).
+ * A scan's `before` and `after` are live and desired. A record's are expected and found, so they are swapped. With a pending change the
+ * expected value is omitted: the desired value was never applied, and the applied one is not stored in plaintext. `key` includes a variable's
+ * name, so it is checked for sensitivity.
  */
 function attributeOf(key: string, { path, before: live, after: wanted }: Field, isPending: boolean): Attribute {
   if (isSensitivePath(key) || isSecret(wanted) || (isSecret(live) && wanted.state !== 'literal')) return { path, sensitive: true };
-  // The plan says its value in clear: nothing says that what is live is a secret. It is none of what policy lists.
+  // The desired value is a literal, so the attribute is not sensitive. The live value is hidden only because `drift.show` does not list it.
   if (isSecret(live)) return { path };
   return {
     path,

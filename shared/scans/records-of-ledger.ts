@@ -3,20 +3,16 @@ import type { DriftFields, DriftRecord } from '../drift/record.ts';
 import { type Entry, isIntent, isOrphan, type LedgerLine } from '../ledger/entry.ts';
 import { recordingOf } from './own-record.ts';
 
-/** What the ledger of a scope says, and which lines the plan declares. */
 export interface Recorded {
   readonly plan: string;
   readonly ledger: readonly Pick<LedgerLine, 'line' | 'entries'>[];
-  /** Of the environment, with the op of each. */
+  /** The plan's lines in this environment. */
   readonly declared: readonly { readonly id: string; readonly adapter: string; readonly op: string }[];
   /** RFC 3339. */
   readonly observedAt: string;
 }
 
-/**
- * What is recorded of a plan's resources, without a look at any provider (read `state`): what the ledger holds is `recorded`, whatever became of
- * it since, and a line that it holds nothing of is `pending` (R3.9, R3.19). Pure.
- */
+/** Builds drift records from the ledger without calling any provider. Entries are `recorded`, and declared lines without entries are `pending`. */
 export function recordsOfLedger({ plan, ledger, declared, observedAt }: Recorded): DriftRecord[] {
   const record = recordingOf(plan, 'state', observedAt);
   const holding = new Set(ledger.flatMap(({ line, entries }) => (entries.length > 0 ? [line] : [])));
@@ -28,7 +24,7 @@ export function recordsOfLedger({ plan, ledger, declared, observedAt }: Recorded
   ];
 }
 
-/** What was begun and never recorded may be there or not. */
+/** An unresolved intent means that the resource may or may not exist. */
 function entrySaid(entry: Entry): Pick<DriftFields, 'status'> & Partial<DriftFields> {
   if (isIntent(entry))
     return { status: 'not-observed', unobserved: { reason: 'in-motion', detail: 'Its creation was begun, and what came of it is not recorded.' } };

@@ -9,10 +9,7 @@ import { plansReleasedIn } from './begin-scans.ts';
 import { readAllDriftFound } from './found.ts';
 import { startScan } from './start-scan.ts';
 
-/**
- * A push reads again what is known to have drifted, and what could not be looked at the last time, and nothing else (R2.6): without that, what
- * its commit changes would stand beside an old sight of the same lines.
- */
+/** After a push, rescans only the lines that had drifted or failed to scan, so that their findings reflect the new commit. */
 export async function rereadDrifted(world: ControlWorld, repository: Repository, policy: Policy, commit: string): Promise<void> {
   for (const environment of Object.keys(policy.environments)) {
     if (!inEnvironment(policy, environment).drift.enabled) continue;

@@ -3,11 +3,11 @@ import { scopePath } from '../table/keys.ts';
 import type { Findings } from './findings.ts';
 import { recordsOfFindings } from './records-of-findings.ts';
 
-/** Where the bucket keeps the drift document of a scan. */
+/** S3 key of a scan's drift document. */
 export const scanDocumentKey = ({ run, repository, plan, environment, scope, startedAt }: Omit<Findings, 'lines' | 'beside'>): string =>
   `drift/${scopePath({ repository: repository.id, plan, environment, scope })}/${startedAt}-${run.slice(0, 12)}.json`;
 
-/** The drift document of a scan. The findings are masked by now. */
+/** `findings` must already be masked. */
 export function scanDocument(findings: Findings, lockkeeper?: string): ReadDocument {
   const { run, plan, environment, scope, commit } = findings;
   return readDocument({ member: plan, lockkeeper }, recordsOfFindings(findings), { environment, scope, commit, run });

@@ -3,21 +3,21 @@ import type { Item } from '../ports/table.ts';
 import { isNumber, isRecord, isText, refuseDamaged } from '../table/damaged.ts';
 
 /**
- * When an environment of a repository is scanned next: the item `ENV#<repository>#<environment>` / `SCAN`. It is there once a policy that turns
- * scans on has been read, and goes with the first scan that finds them turned off. `status` and `since` place it in the sparse index.
+ * An environment's scan schedule, stored as `ENV#<repository>#<environment>` / `SCAN` while scans are enabled. The item's `status` and `since`
+ * attributes put it in the `due` index.
  */
 export interface ScanItem {
   readonly repository: Repository;
   readonly environment: string;
-  /** How often, ms, as the policy that was read last says. */
+  /** Scan interval from the most recently read policy. */
   readonly scheduleMs: number;
-  /** The scheduled time of the next scan, ISO 8601: with plan and environment, what its id is made of. */
+  /** Time of the next scan (ISO 8601). Part of the scan's run id. */
   readonly next: string;
-  /** Since when scans are due here, ISO 8601. */
+  /** When scans were enabled (ISO 8601). */
   readonly began: string;
-  /** Plans whose scans were started last. */
+  /** Plans included in the most recent scheduled scan. */
   readonly plans: readonly string[];
-  /** When a scan of each plan last ended, ISO 8601, by plan. */
+  /** Last completion time by plan (ISO 8601). */
   readonly ended: Readonly<Record<string, string>>;
   readonly version: string;
 }
@@ -26,7 +26,7 @@ export interface ScanItem {
 export const scanStatus = 'scan';
 
 const endedPrefix = 'ended_';
-/** The attribute that says when a plan's scan last ended: each is written by itself, beside whoever moves the schedule on. */
+/** Each plan has its own completion attribute, so concurrent writes do not conflict. */
 export const endedAttribute = (plan: string): string => `${endedPrefix}${plan}`;
 
 /** @throws LockkeeperError RECEIPT_VERSION, RECEIPT_CORRUPT. */
@@ -52,16 +52,15 @@ export function scanItemOf(item: Item): ScanItem {
   };
 }
 
-/** The newest scheduled time that is not after `until`: what was missed in between is not made up for. */
+/** Returns the latest slot at or before `until`. Missed slots are skipped. */
 export function slotAt({ next, scheduleMs }: Pick<ScanItem, 'next' | 'scheduleMs'>, until: number): string {
   const missed = Math.max(0, Math.floor((until - Date.parse(next)) / scheduleMs));
   return new Date(Date.parse(next) + missed * scheduleMs).toISOString();
 }
 
-/** How many intervals may pass without a scan that ended before somebody should know. */
+/** Intervals without a completed scan before the schedule counts as overdue. */
 export const mostMissed = 3;
 
-/** Whether a scan of any of its plans has not ended for too long. */
 export function isOverdue({ plans, ended, began, scheduleMs }: ScanItem, now: number): boolean {
   const last = plans.length === 0 ? [began] : plans.map((plan) => ended[plan] ?? began);
   return last.some((at) => now - Date.parse(at) > mostMissed * scheduleMs);

@@ -5,14 +5,14 @@ import type { Problem } from '../errors/error.ts';
 import type { DriftItem } from '../run/report.ts';
 
 /**
- * Whether a line was looked at. `busy`: a run held the lease, or wrote the line, while it was read, so that what was read counts for nothing;
- * `cannot`: what it stands for cannot be read (a person's work, a request that is sent once).
+ * Whether a line was scanned. `busy`: a run held the lease or wrote the line during the read, so the result is discarded. `cannot`: there is
+ * nothing to read, as with a manual step or one-time request.
  */
 export type Looked = 'yes' | 'busy' | 'cannot' | 'failed';
 
 /**
- * One resource of a line as a scan found it. Drift and what the plan has pending are two things: `drifted`: what is live is not what the ledger
- * recorded; `pending`: the plan wants something else than what was recorded. Both may hold, and then one write is both (ADR 0066).
+ * A resource as a scan found it. `drifted` means the live state differs from the ledger. `pending` means the plan differs from the ledger. If
+ * both are set, one write resolves both.
  */
 export interface ScannedResource {
   readonly key: string;
@@ -23,58 +23,55 @@ export interface ScannedResource {
   readonly address: string;
   readonly drifted?: 'changed' | 'missing' | 'replaced';
   readonly pending?: true;
-  /** A person has it left as it is until then. It is not counted as drift. */
+  /** A user accepted the difference for a limited time, so it does not count as drift. */
   readonly accepted?: NonNullable<DriftItem['accepted']>;
-  /** Policy lets these paths, or the whole resource where there is no path, differ. A resource of which all is ignored is not drifted. */
+  /** Paths ignored by the policy. An entry without a path covers the whole resource. A fully ignored resource does not count as drifted. */
   readonly ignored?: readonly { readonly path?: string; readonly reason: string }[];
-  /** Of one of which all is ignored: nothing is there. */
+  /** The resource is fully ignored and no longer exists. */
   readonly gone?: true;
-  /**
-   * Before: what is live. After: what the plan wants. Values stand in it only where the op may show them. Ignored paths are left out, and all of
-   * it where nothing differs.
-   */
+  /** Live values (`before`) and desired values (`after`), where they may be shown. Excludes ignored paths, and is absent if nothing differs. */
   readonly change?: ShownChange;
-  /** What writing it would do: of drift alone, its repair. Absent where nothing would be written. */
+  /** The write that would apply or repair this resource, if any. */
   readonly effect?: Effect;
-  /** Of exactly this drift, SHA-256 in hex: another edit has another one, and the plan's own wishes have no part in it. */
+  /** Hex SHA-256 that identifies this particular drift. Independent of the plan's desired values. */
   readonly fingerprint?: string;
 }
 
-/** The same with what earlier looks knew of it. */
+/** A scanned resource with its history from earlier scans. */
 export interface KnownResource extends ScannedResource {
-  /** Of one that has drifted: since when, without a clean look in between, ISO 8601. */
+  /** When the current period of drift was first seen (ISO 8601). */
   readonly firstSeen?: string;
 }
 
-/** What a scan's job yields of its line, beside the status and the changes that a plan of it shows. */
+/** The scan-specific part of a line job's result. */
 export interface ScannedLine {
   readonly looked: Extract<Looked, 'yes' | 'busy' | 'cannot'>;
   readonly resources: readonly ScannedResource[];
-  /** What an apply would do beside resources: a step for a person, a request to send. */
+  /** Pending one-time actions: manual steps and HTTP requests. */
   readonly deeds?: readonly Effect[];
-  /** The output it waits for, as a reference: until that is known, nobody knows what to look for. */
+  /** An output reference that must be known before the line can be read. */
   readonly waits?: string;
-  /** Of a stack. Where the tool's plan failed, what it told all the same. */
+  /** For a stack. May hold partial results if the tool's plan failed. */
   readonly stack?: StackLook;
 }
 
-/** What a stack's tool told of all of its resources, and the effect of the stack as a whole where there is anything to do. */
+/** The tool's report on a stack's resources. `head` is the effect for the whole stack, present if there are changes. */
 export interface StackLook {
   readonly engine?: Engine;
   readonly read?: Read;
-  /** Of the tool. */
+  /** The tool's version. */
   readonly version?: string;
   readonly records: readonly ToldRecord[];
-  /** How many more there are that are as they should be. */
+  /** Number of in-sync resources omitted from `records`. */
   readonly more?: number;
   readonly head?: Effect;
 }
 
-/** A record without what is the same of all of them. */
+/** A drift record without the fields common to the whole stack. */
 export type ToldRecord = Pick<DriftFields, 'address' | 'status'> &
   Partial<Pick<DriftFields, 'resourceType' | 'unobserved' | 'attributes' | 'attributesUnobserved' | 'ownership' | 'fellBackFrom'>>;
 
-/** Why a line that was to be looked at was not: its preview failed, or its provider could not be asked. */
+/** `preview` means that planning the line failed. `check` means that reading from the provider failed. */
 export interface FailedLook {
   readonly step: 'preview' | 'check';
   readonly problem: Problem;

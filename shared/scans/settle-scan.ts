@@ -23,8 +23,8 @@ import { namesOfNothing } from './ignored.ts';
 import { readFindings, storeFindings } from './store-findings.ts';
 
 /**
- * Ends a scan: its report, its findings, and whoever they are for. No lease, no chain, no ledger (I4). Every part may run twice; the findings
- * that were stored first are the ones that are handed on.
+ * Stores and publishes a scan's report and findings. Takes no lease and changes neither the ledger nor the receipt chain (I4). Safe to repeat:
+ * the first stored findings are the ones published.
  */
 export async function settleScan(world: ControlWorld, run: Run): Promise<void> {
   const { lines: planned } = await openRun(world, run);
@@ -39,16 +39,13 @@ export async function settleScan(world: ControlWorld, run: Run): Promise<void> {
   await close(world, run, report, key);
 }
 
-/** A scan that could not be made at all says so where its findings would stand: what was found before stays. */
+/** Publishes the error of a scan that could not start. Earlier findings are kept. */
 export async function handOverFailure(world: ControlWorld, run: Run, problem: Problem): Promise<void> {
   const findings = { ...aboutScan(run, new Date(world.clock.now()).toISOString()), lines: [], beside: [], problem };
   await handOver(world, run, (await readFindings(world, run)) ?? (await storeFindings(world, findings)));
 }
 
-/**
- * What no line wants any more. A scan of some lines does not know, and neither does one beside a run: that one's own lines would look as if
- * nobody wanted them.
- */
+/** Skipped for partial scans and scans that overlapped a run, where managed resources would look like orphans. */
 async function orphansBeside(world: ControlWorld, run: Run, lines: readonly RunLine[]): Promise<readonly DriftItem[]> {
   const scope = runScope(run);
   if (isPartial(run)) return [];
@@ -107,7 +104,7 @@ async function findingsOf(world: ControlWorld, run: Run, looked: readonly RunLin
 
 type Picked = (resource: LineFinding['resources'][number]) => boolean;
 
-/** What one box stands for, by the lines' own effects. */
+/** Stores the effects behind one dashboard checkbox. */
 async function boxed({ objects }: ControlWorld, found: readonly LineFinding[], picked: Picked, deeds: boolean): Promise<Findings['apply']> {
   const lines = found
     .map(({ id, resources, ...line }) => ({ id, effects: [...resources.filter(picked).flatMap(({ effect }) => effect ?? []), ...(deeds ? line.deeds : [])] }))
@@ -116,10 +113,7 @@ async function boxed({ objects }: ControlWorld, found: readonly LineFinding[], p
   return digest === undefined ? undefined : { digest, lines };
 }
 
-/**
- * The box of a stack's own row: all that its tool would do, since it does all of it or nothing (R2.16, R2.25), with the effect of the stack as a whole, which
- * names no saved plan.
- */
+/** A stack's checkbox covers all its effects, because the tool cannot apply a subset. The stack-level effect is not tied to a saved plan. */
 async function withBox({ objects }: ControlWorld, line: LineFinding): Promise<LineFinding> {
   const { id, stack, resources } = line;
   const head = stack?.look?.head;

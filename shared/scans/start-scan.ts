@@ -4,7 +4,7 @@ import { createRun } from '../run/create-run.ts';
 import type { JobWorld } from '../run/world.ts';
 import type { ScanOptions } from './scan-start.ts';
 
-/** A scan of one plan file in one environment, of what the default branch has released. */
+/** A scan of one plan and environment in the default branch's scope. */
 export interface NewScan {
   readonly repository: Repository;
   readonly plan: { readonly name: string; readonly path: string };
@@ -14,10 +14,7 @@ export interface NewScan {
   readonly scan: ScanOptions;
 }
 
-/**
- * Starts a scan: a run of kind `drift` of the scope `main`, create-only under what started it, so that the same event, slot or request never
- * starts two. It takes no lease and waits for nobody.
- */
+/** Creates a `drift` run in the `main` scope. Its id is derived from the trigger, so duplicates create one run. It takes no lease and never waits. */
 export function startScan(
   world: Pick<JobWorld, 'table' | 'ids' | 'queues' | 'clock'>,
   { repository, plan, environment, commit, scan }: NewScan,

@@ -11,10 +11,9 @@ import type { Findings, LineFinding } from './findings.ts';
 const purpose = 'drift';
 
 /**
- * Tells what a scan found anew, once: an event on the bus under the scan's id, and one message to people, in the channel that policy names, else
- * below the dashboard. Whoever takes the event twice knows it by its id.
- *
- * @returns whether it got anywhere. What did not is news to the next scan, too.
+ * Publishes a `drift.found` event, which consumers can deduplicate by the scan's id. Also notifies users in Slack or, without a channel, on
+ * the dashboard issue.
+ * @returns whether delivery succeeded. If not, the next scan reports the drift again.
  */
 export async function tellNews(world: ControlWorld, run: Run, findings: Findings, news: readonly LineFinding[]): Promise<boolean> {
   const heard = await announce(world, run, findings, news);
@@ -44,7 +43,7 @@ async function announce(
   }
 }
 
-/** Undefined: there is no place where people could be told. */
+/** Returns undefined if there is no Slack channel and no dashboard issue. */
 async function tellPeople(world: ControlWorld, run: Run, findings: Findings, news: readonly LineFinding[]): Promise<boolean | undefined> {
   const { chat } = world;
   const channel = run.slack?.channel;

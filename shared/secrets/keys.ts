@@ -1,51 +1,43 @@
 import { createHash, createHmac } from 'node:crypto';
 import { LockkeeperError } from '../errors/error.ts';
 
-/** Key of the stored fingerprints (HMAC-SHA256). `id` tells it from the key before it, and says nothing about either. */
+/** HMAC-SHA256 key for fingerprints. `id` distinguishes rotated keys without revealing them. */
 export interface FingerprintKey {
   readonly id: string;
   readonly key: Uint8Array;
 }
 
-/** Key of what is sealed (AES-256-GCM). Every call of `nonce` gives 12 fresh random bytes. */
+/** AES-256-GCM key. `nonce` returns 12 new random bytes on each call. */
 export interface SealingKey {
   readonly id: string;
   readonly key: Uint8Array;
   nonce(): Uint8Array;
 }
 
-/** A shorter secret is one that somebody typed. */
+/** A shorter secret was probably typed by hand rather than generated. */
 const shortestSecret = 32;
 
-/**
- * The fingerprint key made of a secret's text: 32 bytes; the id is the first 8 hex digits of a hash of its own.
- *
- * @throws LockkeeperError KEY_INVALID for a text that is too short to be a key.
- */
+/** Derives a 32-byte key and an 8-digit hex id from a secret. @throws LockkeeperError KEY_INVALID if the secret is too short. */
 export function fingerprintKey(secret: string): FingerprintKey {
   return derive(secret, 'fingerprint');
 }
 
-/**
- * The sealing key made of a secret's text, as above. The same text gives two unrelated keys for the two uses.
- *
- * @throws LockkeeperError KEY_INVALID
- */
+/** Derives the encryption key. It is unrelated to a fingerprint key derived from the same secret. @throws LockkeeperError KEY_INVALID */
 export function sealingKey(secret: string, randomBytes: (count: number) => Uint8Array): SealingKey {
   return { ...derive(secret, 'sealing'), nonce: () => randomBytes(12) };
 }
 
-/** The part of a run's own key that lies beside the run. The other part is the stack's key: neither opens anything alone. */
+/** The salt is stored with the run. Decryption needs both the salt and the installation's key. */
 export const freshSalt = ({ nonce }: SealingKey): string => Buffer.concat([nonce(), nonce()]).toString('base64url');
 
-/** The key of one run's outputs. Once its salt is deleted, nothing that was sealed under it can be opened any more. */
+/** Derives the key for one run's outputs. Deleting the salt makes them unrecoverable. */
 export function keyOfRun(stack: SealingKey, salt: string): SealingKey {
   const key = createHmac('sha256', stack.key).update(`lockkeeper key of a run\n${salt}`).digest();
   const id = hashOf(`lockkeeper key of a run, id\n${salt}`).toString('hex').slice(0, 8);
   return { key, id, nonce: stack.nonce };
 }
 
-/** The key of one member's drift records, made of whoever reads it: what is the same in two members has no fingerprint in common. */
+/** Derives a key per drift document member, so that equal values in two members have different fingerprints. */
 export function keyOfMember({ id, key }: FingerprintKey, member: string): FingerprintKey {
   const own = createHmac('sha256', key).update(`lockkeeper key of a member\n${member}`).digest();
   return { key: own, id: hashOf(`lockkeeper key of a member, id\n${id}\n${member}`).toString('hex').slice(0, 8) };
@@ -61,7 +53,7 @@ function derive(secret: string, use: 'fingerprint' | 'sealing'): { id: string; k
   return { id, key };
 }
 
-/** The stack keeps `{ "id", "key" }`; a bare text does as well. Our id comes from the text, so that a replaced key never passes for the old one. */
+/** Accepts the installation's `{ "id", "key" }` JSON or plain text. The stored id is ignored and derived instead, so a replaced key always gets a new id. */
 function materialOf(secret: string): string {
   try {
     const parsed: unknown = JSON.parse(secret);

@@ -1,18 +1,18 @@
 import { listed, quoted } from '../errors/quoted.ts';
 
-/** A `{ secret: … }` of the plan file, taken apart. */
+/** A parsed `{ secret: … }` address. */
 export type SecretReference =
   | { readonly scheme: 'env'; readonly name: string }
-  /** `key`: of a secret that is a JSON object, that member alone. */
+  /** `key` selects one property of a JSON secret. */
   | { readonly scheme: 'aws-sm'; readonly id: string; readonly key?: string }
   | { readonly scheme: 'ssm'; readonly name: string }
   | { readonly scheme: 'doppler'; readonly project: string; readonly config: string; readonly name: string }
-  /** `address`: the whole text, which is how the command wants it. */
+  /** The 1Password CLI takes the full address. */
   | { readonly scheme: 'op'; readonly address: string };
 
 export type Scheme = SecretReference['scheme'];
 
-/** How a reference of each scheme is written, and where it is served (ADR 0034). */
+/** Each scheme's syntax and availability. `terminal` means local runs only. */
 export const schemes: Readonly<Record<Scheme, { readonly form: string; readonly where: 'everywhere' | 'terminal'; readonly rest: RegExp }>> = {
   env: { form: 'env://NAME', where: 'everywhere', rest: /^[A-Za-z_][A-Za-z0-9_]*$/ },
   'aws-sm': { form: 'aws-sm://id#KEY', where: 'everywhere', rest: /^[\w/+=.@!:-]+(?:#[^#\s]+)?$/ },
@@ -26,8 +26,8 @@ const formsServed = (where: 'everywhere' | 'terminal') => Object.values(schemes)
 const served = `${formsServed('everywhere').join(', ')}; on a terminal also ${formsServed('terminal').join(' and ')}`;
 
 /**
- * The reference of a text. No segment starts with `-`, since some schemes are served by commands: it would be an option there.
- * Undefined: no reference of a known scheme, or not of its form ({@link brokenReference} says which).
+ * Returns undefined for an invalid address ({@link describeInvalidReference} explains why). Segments may not start with `-`, because a
+ * CLI-backed source would read them as options.
  */
 export function parseReference(text: string): SecretReference | undefined {
   const parts = partsOf(text);
@@ -55,16 +55,13 @@ function referenceOf(scheme: Scheme, rest: string, address: string): SecretRefer
   }
 }
 
-/** Of what follows the scheme nothing is known yet, not even that it is no secret. */
+/** `rest` is unvalidated and could be a secret value, so never print it. */
 function partsOf(text: string): { scheme: string; rest: string } | undefined {
   const [, scheme, rest] = /^([a-z][a-z0-9+.-]{0,19}):\/\/(.+)$/s.exec(text) ?? [];
   return scheme === undefined || rest === undefined ? undefined : { scheme, rest };
 }
 
-/**
- * What is wrong with a text that {@link parseReference} does not take, and what to write, for a person. What stands there may be the
- * secret itself: of the text nothing but its scheme is told.
- */
+/** Explains why {@link parseReference} rejected the text. Quotes only the scheme, in case the user pasted the secret itself. */
 export function brokenReference(text: string): string {
   const scheme = partsOf(text)?.scheme;
   if (scheme === undefined) return `a secret is named by its address: write \`{ secret: env://NAME }\`, or one of ${served}`;

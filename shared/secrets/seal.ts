@@ -1,10 +1,6 @@
 /**
- * The format of a sealed text, frozen by a golden test:
- *
- *     lk1.<key id>.<nonce>.<ciphertext and tag>      nonce and ciphertext in base64url
- *
- * AES-256-GCM. The first two parts and the caller's associated data are authenticated with it, so a sealed text opens only
- * where it was meant to lie.
+ * AES-256-GCM. A golden test freezes the format: `lk1.<key id>.<nonce>.<ciphertext and tag>`, with the last two parts in base64url.
+ * The version, key id and associated data are authenticated, so a value copied to another record does not decrypt.
  */
 import { createCipheriv, createDecipheriv } from 'node:crypto';
 import { LockkeeperError } from '../errors/error.ts';
@@ -13,10 +9,9 @@ import type { SealingKey } from './keys.ts';
 const version = 'lk1';
 const tagLength = 16;
 
-/** The id of the key that a text was sealed under. */
 export const sealedUnder = (sealed: string): string | undefined => sealed.split('.')[1];
 
-/** @param associatedData where the text belongs: a run's id, a resource's identity. Not secret, not stored with it. */
+/** @param associatedData binds the value to its owner, such as a run id or resource identity. It is not secret and is not stored in the result. */
 export function seal(key: SealingKey, plaintext: string, associatedData: string): string {
   const nonce = key.nonce();
   const cipher = createCipheriv('aes-256-gcm', key.key, nonce);
@@ -25,9 +20,7 @@ export function seal(key: SealingKey, plaintext: string, associatedData: string)
   return [version, key.id, Buffer.from(nonce).toString('base64url'), sealed.toString('base64url')].join('.');
 }
 
-/**
- * @throws LockkeeperError SEAL_UNREADABLE: another key, another place, an unknown format, or changed since.
- */
+/** @throws LockkeeperError SEAL_UNREADABLE for a wrong key, wrong associated data, unknown format or modified ciphertext. */
 export function open(key: SealingKey, sealed: string, associatedData: string): string {
   const [format, keyId, nonce, body, ...more] = sealed.split('.');
   if (format !== version || !keyId || !nonce || !body || more.length > 0) throw unreadable('its format is not known to this version');

@@ -13,16 +13,14 @@ const secretSet = z.strictObject({
 });
 
 /**
- * The secrets of one run, as they were when it was prepared: values by reference, why a reference has none, and the
- * providers' credentials by variable (one that is not there is left out: the provider's adapter says what is missing).
+ * A run's secrets as resolved when it was prepared: values by address, failure reasons by address, and provider credentials by variable.
+ * Missing credentials are omitted, and the adapter reports them.
  */
 export type SecretSet = Readonly<Record<keyof z.infer<typeof secretSet>, Readonly<Record<string, string>>>>;
 
 /**
- * Resolves everything a run needs, each name one time and a few at once, and registers what it found with `redactor`. A reference whose
- * source fails, or does not answer, has a reason in the place of a value: it blocks the lines that name it and no other (R1.32).
- *
- * @throws LockkeeperError STORE_UNREACHABLE when the source of the credentials does not answer.
+ * Resolves each secret once and registers the values with `redactor`. An address that fails to resolve blocks only the lines that use it.
+ * @throws LockkeeperError STORE_UNREACHABLE if the source of the credentials is unavailable.
  */
 export async function resolveSet(
   source: SecretSource,
@@ -55,7 +53,7 @@ async function answerFor(source: SecretSource, environment: string, text: string
   }
 }
 
-/** How many are asked for at once: some answers come from a command each. */
+/** Limited because some sources start a process per secret. */
 const atOnce = 8;
 
 async function answers(names: readonly string[], ask: (name: string) => Promise<Resolution>): Promise<[string, Resolution][]> {
@@ -68,16 +66,12 @@ async function answers(names: readonly string[], ask: (name: string) => Promise<
   return found;
 }
 
-/** The set as it lies beside the run; it opens only for the run of this id. */
+/** The result can be decrypted only with the same run id. */
 export function sealSet(key: SealingKey, runId: string, set: SecretSet): string {
   return seal(key, JSON.stringify(set), placeOf(runId));
 }
 
-/**
- * Opens the set of a run and registers every value in it with `redactor`, before the caller emits or stores anything.
- *
- * @throws LockkeeperError SEAL_UNREADABLE
- */
+/** Decrypts a run's secrets and registers them with `redactor` before the caller can log or store them. @throws LockkeeperError SEAL_UNREADABLE */
 export function openSet(key: SealingKey, runId: string, sealed: string, redactor: Redactor): SecretSet {
   const parsed = secretSet.safeParse(JSON.parse(open(key, sealed, placeOf(runId))));
   if (!parsed.success) throw new LockkeeperError({ code: 'SEAL_UNREADABLE', message: 'The secrets of the run were sealed by another version.' });

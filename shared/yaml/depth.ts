@@ -6,8 +6,8 @@ export const MAX_DEPTH = 64;
 type Nested = { readonly token: CST.Token; readonly depth: number };
 
 /**
- * The offset of the first map or list that nests deeper than `MAX_DEPTH`; undefined where none does.
- * Runs on the raw tokens with a stack of its own, since everything after it walks the document by recursion.
+ * Returns the offset of the first collection nested deeper than `MAX_DEPTH`, if any. Iterates over raw tokens, to protect the recursive code
+ * that runs afterwards.
  */
 export function tooDeepAt(tokens: readonly CST.Token[]): number | undefined {
   let first: number | undefined;

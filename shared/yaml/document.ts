@@ -1,4 +1,4 @@
-/** A file's text as one YAML 1.2 document, or every syntax error in it. The `yaml` library's own wording does not leave this file: it may quote a value. */
+/** Parses one YAML 1.2 document. The `yaml` library's error messages are replaced, because they can quote secret values. */
 import { Composer, type Document, isScalar, LineCounter, type ParsedNode, Parser, visit, type YAMLError } from 'yaml';
 import type { Position, Problem } from '../errors/error.ts';
 import { MAX_DEPTH, tooDeepAt } from './depth.ts';
@@ -13,7 +13,7 @@ export interface YamlDocument {
   position(offset: number): Position;
 }
 
-/** How many syntax errors are listed: after the first few, the rest are echoes. */
+/** Later errors are usually caused by the first few. */
 const MOST_ERRORS = 50;
 
 export function yamlDocument(text: string, file: string, kind: FileKind): { readonly document?: YamlDocument; readonly problems: readonly Problem[] } {
@@ -33,14 +33,14 @@ export function yamlDocument(text: string, file: string, kind: FileKind): { read
   const composer = new Composer({ version: '1.2', merge: true, uniqueKeys: false, prettyErrors: false, logLevel: 'silent' });
   const [document, second] = firstTwo(composer.compose(tokens, true, text.length));
   if (document === undefined) return { document: { text, root: null, kind, position }, problems: [] };
-  // The library warns of tags alone. What it would read such a value as is its guess.
+  // The library warns only about tags. Treat those as errors, because it would guess the value's type.
   const errors: readonly YAMLError[] = [...document.errors, ...document.warnings].slice(0, MOST_ERRORS);
   // A file in which no key is recognised parses as one long text.
   const firstError = errors.length === 0 && isScalar(document.contents) ? document.contents.range[0] : Math.min(...errors.map(({ pos }) => pos[0]));
   const cause = Number.isFinite(firstError) ? pasteMistake(text, firstError) : undefined;
   if (cause !== undefined) return refused(...cause);
   if (errors.length > 0) return { problems: errors.flatMap((error) => refused(...explained(error, document)).problems) };
-  // A `---` on the last line starts nothing.
+  // A trailing `---` does not count as a second document.
   if (second !== undefined && text.slice(second.range[0]).trim() !== '---') return refused('a second YAML document starts here: keep one', second.range[0]);
   return { document: { text, root: document.contents, kind, position }, problems: [] };
 }
@@ -54,7 +54,7 @@ function firstTwo<T>(items: Iterable<T>): T[] {
   return taken;
 }
 
-/** What the error means and what to write instead, and the offset that helps most. */
+/** Returns a message with a suggested fix, and the most useful offset. */
 function explained(error: YAMLError, document: Document): [message: string, offset: number] {
   const at = error.pos[0];
   const quote = error.code === 'MISSING_CHAR' ? unclosedQuote(document, at) : undefined;
@@ -81,7 +81,7 @@ const explanations: { readonly [code in YAMLError['code']]?: string } = {
   BLOCK_IN_FLOW: 'a block value stands inside `[ ]` or `{ }`: write it in brackets or quotes too',
 };
 
-/** The start of the quoted text that runs on to the error: where the quote was forgotten, not where the file ends. */
+/** Finds the opening quote, which is more useful than the end of the file where the parser reports the error. */
 function unclosedQuote(document: Document, end: number): number | undefined {
   let start: number | undefined;
   visit(document, {

@@ -1,16 +1,16 @@
 import type { Code } from '../errors/codes.ts';
 
-/** A kind of YAML file that people write for Lockkeeper: what it is called in messages, what it may weigh, and the codes of its mistakes. */
+/** A YAML file type's display name, size limit and error codes. */
 export interface FileKind {
-  /** As in `plan file`. */
+  /** For example, `plan file`. */
   readonly noun: string;
   readonly maxBytes: number;
   readonly codes: {
-    /** It is not YAML, or not the YAML that is read here. */
+    /** Invalid or unsupported YAML. */
     readonly syntax: Code;
-    /** It is YAML and breaks a rule of its format. */
+    /** Valid YAML that violates the file's schema. */
     readonly shape: Code;
-    /** It is larger than `maxBytes`, or its aliases expand too far. */
+    /** The file exceeds `maxBytes` or the alias expansion limit. */
     readonly size: Code;
   };
 }

@@ -1,17 +1,16 @@
 import type { Problem } from '../errors/error.ts';
 import { MOST_PROBLEMS } from './tree.ts';
 
-/** Adds a problem; it is only made where there is room for it, since suggestions cost time. */
+/** Takes a factory, so that expensive suggestions are not computed once the limit is reached. */
 export type Add = (problem: () => Problem) => void;
 
-/** The problems of one stage on top of those of the stages before it. */
 export interface Findings {
   readonly add: Add;
-  /** All, in the order of the file. */
+  /** Returns all problems in file order. */
   all(): readonly Problem[];
 }
 
-/** Starts a stage. A place where an earlier stage has found something is passed over: one mistake is told once. Ends at `MOST_PROBLEMS`. */
+/** Collects up to `MAX_PROBLEMS`. Skips positions that already have a problem in `earlier`, so that one mistake is reported once. */
 export function findings(earlier: readonly Problem[] = []): Findings {
   const found = [...earlier];
   const told = new Set(earlier.map(place));
@@ -25,7 +24,7 @@ export function findings(earlier: readonly Problem[] = []): Findings {
   };
 }
 
-/** The order of the file; problems without a place come first. */
+/** Sorts in file order. Problems without a position come first. */
 export function byPlace(a: Problem, b: Problem): number {
   return (a.at?.line ?? 0) - (b.at?.line ?? 0) || (a.at?.column ?? 0) - (b.at?.column ?? 0);
 }

@@ -1,15 +1,15 @@
-/** Keys, merges and aliases of YAML maps, as the files read here use them. */
+/** Resolves keys, merge keys and aliases in YAML maps. */
 import { type Alias, isAlias, isMap, isScalar, isSeq, type Node, type Pair, type ParsedNode, type YAMLMap } from 'yaml';
 import { MAX_DEPTH } from './depth.ts';
 
-/** What each alias stands for: the last anchor of its name above it. */
+/** Maps each alias to the closest preceding anchor with its name. */
 export type AliasTargets = ReadonlyMap<Alias, Node>;
 export type YamlPair = Pair<Node | null, Node | null>;
 
 export const pairsOf = (map: YAMLMap): readonly YamlPair[] => map.items as YamlPair[];
 export const startOf = (node: Node): number => node.range?.[0] ?? 0;
 
-/** Every alias with its target, found in one pass in the order of the text, and the first node that has an anchor. */
+/** Resolves all aliases in one pass. Also returns the first anchored node. */
 export function aliasTargets(root: ParsedNode | null): { readonly targets: AliasTargets; readonly firstAnchored: Node | undefined } {
   const targets = new Map<Alias, Node>();
   const anchors = new Map<string, Node>();
@@ -40,14 +40,14 @@ export function aliasTargets(root: ParsedNode | null): { readonly targets: Alias
 /** A plain `<<`: its value is merged into the map. In quotes it is an ordinary key. */
 export const isMergeKey = (key: Node | null): boolean => isScalar(key) && typeof key.value === 'symbol';
 
-/** The key's name: its text as typed, so `007` stays `007`. Undefined for nothing, maps and lists. */
+/** Returns the key as typed, so `007` stays `007`. Undefined for an empty, map or list key. */
 export function keyName(key: Node | null, targets: AliasTargets): string | undefined {
   const node = key !== null && isAlias(key) ? targets.get(key) : key;
   if (!isScalar(node) || typeof node.value === 'symbol' || (node.value === null && !/^null$/i.test(node.source ?? ''))) return undefined;
   return node.source ?? String(node.value);
 }
 
-/** The maps, or aliases of maps, that a merge key names, in the order of their precedence. Undefined where it names anything else. */
+/** Returns a merge key's maps or map aliases, in order of precedence. Undefined if it refers to anything else. */
 export function mergeSources(value: Node | null, targets: AliasTargets): readonly Node[] | undefined {
   const inside = followed(value, targets);
   const sources = isSeq(inside) ? (inside.items as Node[]) : value === null ? [] : [value];
@@ -58,10 +58,10 @@ export function followed(node: Node | null, targets: AliasTargets): Node | null 
   return node !== null && isAlias(node) ? (targets.get(node) ?? null) : node;
 }
 
-/** Finds the pair that gives a map its value for a name: its own, or the first that is merged in. */
+/** Finds a key in the map itself or, failing that, in the first merged map that has it. */
 export type PairFinder = (map: YAMLMap, name: string) => YamlPair | undefined;
 
-/** A finder that indexes each map when it is first asked about it: a map may have as many keys as the file has lines. */
+/** Indexes each map on first use, to avoid repeated linear searches of large maps. */
 export function pairFinder(targets: AliasTargets): PairFinder {
   const indexes = new Map<YAMLMap, ReadonlyMap<string, YamlPair>>();
   const indexOf = (map: YAMLMap): ReadonlyMap<string, YamlPair> => {

@@ -1,4 +1,4 @@
-/** What chat windows, web pages, word processors and merges do to a YAML file. The parser reports these as something else, often on another line. */
+/** Detects damage from copy and paste or from merge conflicts. The parser misreports it, often on another line. */
 import { codePointName } from '../errors/invisible.ts';
 
 interface Mistake {
@@ -12,7 +12,7 @@ const unseenMessage = (found: string): string =>
     ? `this is a non-breaking or other special space (${codePointName(found)}): replace it with a plain space`
     : `this is an invisible character (${codePointName(found)}): remove it`;
 
-/** Wrong wherever they are in the file. */
+/** These are errors anywhere in the file. */
 const foreignLines: readonly Mistake[] = [
   { pattern: /^(?:<{7}|>{7})(?= |$)/m, message: () => 'this is a git merge conflict marker: resolve the conflict' },
   { pattern: /^(?:```|~~~)/m, message: () => 'this is a Markdown code fence: remove the opening and closing fence lines' },
@@ -36,7 +36,7 @@ const inLine: readonly Mistake[] = [
 /** Bounds the work of the patterns on one line. */
 const longestLine = 500;
 
-/** The likely cause of a syntax error that the parser found at `errorAt`. Undefined: none of the known ones. */
+/** Returns the likely cause of the syntax error at `errorAt`, if it is a known mistake. */
 export function pasteMistake(text: string, errorAt: number): [message: string, offset: number] | undefined {
   const start = errorAt === 0 ? 0 : text.lastIndexOf('\n', errorAt - 1) + 1;
   const [line = '', next = ''] = text.slice(start).split('\n', 2);
@@ -62,7 +62,7 @@ export function pastedKeyMistake(key: string): string | undefined {
   return found ? unseenMessage(found[0]) : undefined;
 }
 
-/** An unquoted value that is valid, but probably holds more than its author sees. */
+/** Warns about curly quotes or invisible characters around an unquoted value. */
 export function pastedValueWarning(value: string): string | undefined {
   if (/^[“”‘’„].*[“”‘’]$/s.test(value)) return 'the curly quotes become part of this value: use straight quotes';
   const found = atEdge.exec(value);

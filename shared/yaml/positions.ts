@@ -3,7 +3,7 @@ import type { YamlDocument } from './document.ts';
 import { type AliasTargets, followed, pairFinder, startOf, type YamlPair } from './map.ts';
 import type { PositionOf } from './place.ts';
 
-/** The way from a path back to its place in the document. Looks when it is asked: most plans have no mistake to point at. */
+/** Looks up positions on demand, because most files have no errors to locate. */
 export function positionsIn(document: YamlDocument, targets: AliasTargets): PositionOf {
   const pairNamed = pairFinder(targets);
   return (path, of = 'value') => {

@@ -1,4 +1,4 @@
-/** From a file's bytes to plain data with a place for everything in it, or to why not: what every YAML file goes through before its own rules are asked. */
+/** Reads a YAML file into plain data with source positions. Shared by the plan and policy parsers. */
 import type { Problem } from '../errors/error.ts';
 import { yamlDocument } from './document.ts';
 import type { FileKind } from './file-kind.ts';
@@ -6,7 +6,7 @@ import { fileText } from './text.ts';
 import { type YamlTree, yamlTree } from './tree.ts';
 import type { ChooseReading } from './unquoted.ts';
 
-/** `tree` is missing where the bytes are no YAML; `problems` then say why. What is wrong inside a tree stands in the tree. */
+/** Invalid YAML yields `problems`. Errors within a parsed document are in `tree.problems`. */
 export type YamlRead = { readonly tree: YamlTree; readonly hash: string } | { readonly problems: readonly Problem[] };
 
 /** Never throws. `file` is the name in messages; `hash` is the SHA-256 of the bytes, hex. */

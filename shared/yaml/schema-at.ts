@@ -1,14 +1,11 @@
 import { z } from 'zod';
 
-/**
- * The keys a schema takes at a path: what a misspelt key may have been meant as. Every branch of a union counts.
- * A path that leads nowhere, or to a map with free keys, has none.
- */
+/** Lists the keys allowed at a path, across all union branches, for spelling suggestions. Empty for records and unknown paths. */
 export function knownKeys(schema: z.ZodType, path: readonly PropertyKey[]): readonly string[] {
   return [...new Set(schemasAt(schema, path).flatMap((one) => (one instanceof z.ZodObject ? Object.keys(one.shape) : [])))];
 }
 
-/** How a value at a path may look: the first of the `examples` its schema was given. Undefined: none was. */
+/** Returns the first `examples` entry of the schema at a path, if any. */
 export function exampleAt(schema: z.ZodType, path: readonly PropertyKey[]): string | undefined {
   const [example] = schemasAt(schema, path).flatMap((one) => one.meta()?.['examples'] ?? []);
   return typeof example === 'string' ? example : undefined;
@@ -31,7 +28,7 @@ function below(schema: z.ZodType, step: PropertyKey): readonly z.ZodType[] {
   return [];
 }
 
-/** The schemas a wrapper stands for: optional, default, union and their like say nothing about keys themselves. */
+/** Unwraps optional, default, union and similar wrappers to their underlying schemas. */
 function unwrapped(schema: z.ZodType): readonly z.ZodType[] {
   if (schema instanceof z.ZodOptional || schema instanceof z.ZodNullable || schema instanceof z.ZodReadonly) return unwrapped(schema.unwrap() as z.ZodType);
   if (schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault || schema instanceof z.ZodLazy) return unwrapped(schema.unwrap() as z.ZodType);

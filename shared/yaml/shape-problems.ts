@@ -1,4 +1,4 @@
-/** What zod finds wrong with a part of the file, as problems with a place and a remedy. One renderer for every file and for the ops' parameters. */
+/** Converts zod issues to problems with a file position and a suggested fix. Used for all YAML files and op parameters. */
 import type { z } from 'zod';
 import type { Code } from '../errors/codes.ts';
 import type { Problem } from '../errors/error.ts';
@@ -7,19 +7,19 @@ import { isPlainMap, kindOf, listed, quoted } from '../errors/quoted.ts';
 import type { Path, PositionOf } from './place.ts';
 import { exampleAt, knownKeys } from './schema-at.ts';
 
-/** A part of the file and the schema it is held to. */
+/** A value from the file and the schema to validate it against. */
 export interface Judged {
   readonly code: Code;
   readonly schema: z.ZodType;
   readonly value: unknown;
-  /** Where in the file the part stands. */
+  /** The value's location in the file. */
   readonly path: Path;
   readonly positionOf: PositionOf;
-  /** Opens each message: `line \`db\`: `, or nothing. */
+  /** Prefix for each message, such as the line id. May be empty. */
   readonly opening: string;
-  /** Keys that are right here too, though the schema does not know them. */
+  /** Valid keys that are not in the schema, for suggestions. */
   readonly furtherKeys?: readonly string[];
-  /** Maps inside the part whose mistakes other rules have told; whoever passes this makes sure that they have. */
+  /** Selects nested maps to skip. The caller must have reported their errors already. */
   readonly toldBefore?: (map: Readonly<Record<string, unknown>>) => boolean;
 }
 
@@ -77,7 +77,7 @@ function problem(message: string, path: readonly PropertyKey[], of: 'key' | 'val
   return { code, message, at: positionOf([...base, ...steps], of) };
 }
 
-/** The branch of a union that the value was meant for: the first that agrees on the kind of value, and on its keys if one does. Undefined: none does. */
+/** Picks the first union branch that accepts the value's type, preferring one that also knows all its keys. */
 function meantBranch(branches: readonly (readonly Issue[])[]): readonly Issue[] | undefined {
   const agreeing = branches.filter((issues) => !issues.some(isOtherKind));
   const ofItsKeys = agreeing.find((issues) => !issues.some((issue) => issue.code === 'unrecognized_keys'));
@@ -86,7 +86,7 @@ function meantBranch(branches: readonly (readonly Issue[])[]): readonly Issue[] 
   return unknownKeys !== undefined && unknownKeys.length > 0 ? unknownKeys : agreeing[0];
 }
 
-/** The branch takes another kind of value altogether. */
+/** Whether the branch expects a different type of value. */
 function isOtherKind(issue: Issue): boolean {
   if (issue.path.length > 0) return false;
   return issue.code === 'invalid_type' || (issue.code === 'invalid_union' && issue.errors.every((branch) => branch.some(isOtherKind)));
@@ -97,7 +97,7 @@ function kindsTaken(issue: Issue): readonly string[] {
   return issue.code === 'invalid_union' ? issue.errors.flat().filter(isOtherKind).flatMap(kindsTaken) : [];
 }
 
-/** The rest of the sentence after the value's name: what is wrong, and what to write. */
+/** Returns the part of the message that follows the value's name. */
 function remedy(issue: Issue, path: readonly PropertyKey[], value: unknown, schema: z.ZodType): string {
   const absent = value === undefined || value === null;
   const last = path.at(-1);
@@ -135,7 +135,7 @@ function remedy(issue: Issue, path: readonly PropertyKey[], value: unknown, sche
   }
 }
 
-/** An op says it in its own words where it gives zod a message for a format, a key or a refinement. */
+/** Whether the schema supplied its own message for a format, key or refinement. */
 const isOwnWording = (issue: { readonly code?: string; readonly message: string }): boolean =>
   issue.code === 'custom' || (issue.code === 'invalid_format' && !issue.message.startsWith('Invalid '));
 

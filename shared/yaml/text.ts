@@ -4,7 +4,7 @@ import type { FileKind } from './file-kind.ts';
 
 export type FileText = { readonly text: string; readonly hash: string } | { readonly problem: Problem };
 
-/** The file's bytes as text, with the SHA-256 of the bytes. A byte order mark of UTF-8 at the start is passed over, as YAML allows. */
+/** Decodes the file and returns the SHA-256 of its bytes. Skips a UTF-8 byte order mark, which YAML allows. */
 export function fileText(bytes: Uint8Array | string, file: string, kind: FileKind): FileText {
   const raw = typeof bytes === 'string' ? new TextEncoder().encode(bytes) : bytes;
   const start = { file, line: 1, column: 1 };
@@ -39,7 +39,7 @@ function decoded(bytes: Uint8Array): string | undefined {
   }
 }
 
-/** Line and column of the first byte that is not UTF-8: lines before it decode, and so does what stands before it in its own. */
+/** Finds the first line that is not valid UTF-8, then decodes it byte by byte to find the column. */
 function firstBadByte(bytes: Uint8Array): { line: number; column: number } {
   let line = 1;
   let from = 0;
@@ -52,18 +52,18 @@ function firstBadByte(bytes: Uint8Array): { line: number; column: number } {
   try {
     for (let at = from; at < bytes.length; at += 1) column += decoder.decode(bytes.subarray(at, at + 1), { stream: true }).length;
   } catch {
-    // The decoder has met the bad byte: `column` counts what came before it.
+    // The decoder stopped at the invalid byte, so `column` is its position.
   }
   return { line, column };
 }
 
-/** The place after the line's break, or the end. */
+/** Returns the offset after the next line break, or the end of the file. */
 function lineEnd(bytes: Uint8Array, from: number): number {
   const at = bytes.indexOf(0x0a, from);
   return at === -1 ? bytes.length : at + 1;
 }
 
-/** YAML forbids them, and terminals and providers do strange things with them. */
+/** YAML forbids control characters, and terminals and providers handle them unpredictably. */
 function controlCharacter(text: string, file: string, kind: FileKind): Problem | undefined {
   const at = text.search(/[^\P{Cc}\t\n\r\u0085]/u);
   if (at === -1) return undefined;

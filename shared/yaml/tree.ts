@@ -1,6 +1,6 @@
 /**
- * The YAML document as plain data, with a way back from every path to its place in the file.
- * Aliases and merge keys are followed here, within a budget: what a document expands to is bounded, whatever it says.
+ * Converts a YAML document to plain data with source positions. Expands aliases and merge keys within fixed limits, so that a small file
+ * cannot exhaust memory.
  */
 import { type Alias, isAlias, isMap, isScalar, isSeq, type Node, type Scalar, type YAMLMap } from 'yaml';
 import type { Problem } from '../errors/error.ts';
@@ -14,28 +14,28 @@ import type { PositionOf } from './place.ts';
 import { positionsIn } from './positions.ts';
 import { type ChooseReading, mapUnquoted, type Reading, Unquoted } from './unquoted.ts';
 
-/** How many values there may be once aliases are followed. */
+/** Maximum number of values after alias expansion. */
 export const MAX_VALUES = 500_000;
-/** How many characters there may be once aliases are followed. */
+/** Maximum number of characters after alias expansion. */
 export const MAX_CHARACTERS = 8 * 1024 * 1024;
-/** The longest single text, in UTF-16 units: what providers take in one variable. */
+/** Maximum string length in UTF-16 units, based on providers' limits for one variable. */
 export const MAX_TEXT = 65_536;
-/** How many problems are listed; a file with more has one cause. */
+/** More problems than this usually share one cause. */
 export const MOST_PROBLEMS = 500;
-/** How many warnings of one kind are listed: they are stored in the run's item. */
+/** Limit per kind of warning, because warnings are stored in the run's item. */
 export const MOST_WARNINGS = 20;
 
 const TAGS = ['str', 'int', 'float', 'bool', 'null', 'map', 'seq'].map((name) => `tag:yaml.org,2002:${name}`);
 
 export interface YamlTree {
-  /** Maps, lists, text, numbers, booleans and null. What cannot stand is null, and a problem says why. */
+  /** Plain data. Invalid values become null and are reported in `problems`. */
   readonly value: unknown;
   readonly positionOf: PositionOf;
   readonly problems: readonly Problem[];
   readonly warnings: readonly Problem[];
 }
 
-/** Ends the reading early: the budget is spent, or enough is wrong. Never leaves this file. */
+/** Aborts reading when a limit is reached. Always caught in this file. */
 class Stopped extends Error {}
 
 export function yamlTree(document: YamlDocument, choose: ChooseReading = () => 'parsed'): YamlTree {
@@ -63,10 +63,10 @@ function readTree(
   choose: ChooseReading,
   { problems, warnings }: Record<'problems' | 'warnings', Problem[]>,
 ): unknown {
-  /** Anchored nodes that are being read through an alias, and the alias that stands in the text itself. */
+  /** Anchors currently being expanded, to detect cycles. Limit errors are reported at the `outermost` alias. */
   const open = new Set<Node>();
   let outermost: Alias | undefined;
-  /** Where something was refused: a node that is read through ten aliases is wrong once. */
+  /** Offsets already reported, so that a node reached through several aliases is reported once. */
   const told = new Set<number>();
   const warned = new Set<Node>();
   let values = 0;
@@ -185,7 +185,7 @@ function readTree(
     return undefined;
   };
 
-  /** `<<: *a`, `<<: { … }` or a list of those; the first that has a key gives it. */
+  /** Reads `<<: *a`, `<<: { … }` or a list of those. The first source with a key wins. */
   const readMerged = ({ key, value }: YamlPair, depth: number): readonly [string, unknown][] => {
     const sources = mergeSources(value, targets);
     if (sources !== undefined) return sources.flatMap((source) => Object.entries(read(source, depth) ?? {}));
