@@ -28,10 +28,13 @@ export const runRequest = commandIntake
     freeze: true,
   })
   .extend({ requestId, owner: repositoryPart, name: repositoryPart })
-  .refine(({ intent, freeze }) => (intent === 'freeze') === (freeze !== undefined), { path: ['freeze'], error: 'belongs to the intent freeze, which needs it' })
-  .refine(({ intent, restore }) => restore === undefined || intent === 'undo', { path: ['restore'], error: 'needs the intent undo' })
+  .refine(({ intent, freeze }) => (intent === 'freeze') === (freeze !== undefined), {
+    path: ['freeze'],
+    error: 'is required for the freeze intent and not allowed otherwise',
+  })
+  .refine(({ intent, restore }) => restore === undefined || intent === 'undo', { path: ['restore'], error: 'requires the undo intent' })
   // A plan needs no mapped caller, so it must not carry an override.
-  .refine(({ intent, said }) => said === undefined || intent === 'apply', { path: ['said'], error: 'needs the intent apply' });
+  .refine(({ intent, said }) => said === undefined || intent === 'apply', { path: ['said'], error: 'requires the apply intent' });
 export type RunRequest = z.infer<typeof runRequest>;
 
 const approvalRequest = { run: z.string().regex(/^[\w-]{1,128}$/), q: z.int().min(1), digest: z.string().regex(/^[0-9a-f]{64}$/) };

@@ -7,15 +7,15 @@ const most = 5;
 export function messageIn<M>(body: string, shape: z.ZodType<M>): M {
   const read = shape.safeParse(json(body));
   if (read.success) return read.data;
-  const mistakes = read.error.issues.slice(0, most).map(({ path, code }) => `${path.length > 0 ? path.join('.') : 'as a whole'} (${code})`);
-  throw unreadable(`The message is of no format that this version knows: ${mistakes.join(', ')}.`);
+  const mistakes = read.error.issues.slice(0, most).map(({ path, code }) => `${path.length > 0 ? path.join('.') : 'body'} (${code})`);
+  throw unreadable(`This version does not support the queue message’s format: ${mistakes.join(', ')}.`);
 }
 
 function json(body: string): unknown {
   try {
     return JSON.parse(body);
   } catch {
-    throw unreadable('The message is no JSON.');
+    throw unreadable('The queue message is not valid JSON.');
   }
 }
 

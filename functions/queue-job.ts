@@ -22,7 +22,7 @@ export interface QueueJob<M extends object, W extends Speaking> {
   readonly handBack: HandBack;
   readonly work: (world: W, message: M) => Promise<void>;
   /** Retry delay in seconds when another worker holds the claim. Defaults to the claim's remaining time. */
-  readonly away?: (claimEnds: number, receives: number) => number;
+  readonly claimDelay?: (claimEnds: number, receives: number) => number;
 }
 
 /**
@@ -30,7 +30,7 @@ export interface QueueJob<M extends object, W extends Speaking> {
  * other error, including an unreadable body, is retried after the visibility timeout until the message is dead-lettered. Every failure is
  * logged, but ordinary waits are not.
  */
-export function queueJob<M extends object, W extends Speaking>({ message, open, log, handBack, work, away = (claimEnds) => claimEnds }: QueueJob<M, W>) {
+export function queueJob<M extends object, W extends Speaking>({ message, open, log, handBack, work, claimDelay = (claimEnds) => claimEnds }: QueueJob<M, W>) {
   const one = async (record: SQSRecord): Promise<void> => {
     let read: M | undefined;
     let world: W | undefined;
@@ -40,13 +40,16 @@ export function queueJob<M extends object, W extends Speaking>({ message, open, 
       await work(world, read);
     } catch (error) {
       if (error instanceof Again && error.because !== 'unavailable') {
-        const seconds = error.because === 'claimed' ? away(error.seconds, Number(record.attributes.ApproximateReceiveCount)) : error.seconds;
+        const seconds = error.because === 'claimed' ? claimDelay(error.seconds, Number(record.attributes.ApproximateReceiveCount)) : error.seconds;
         await handBack(record, seconds);
         throw error;
       }
       const retrySeconds = redeliverySeconds(error, record, visibilitySeconds(world));
       const fields = { ...whose(record, read), ...why(error, world), retrySeconds };
-      (world?.log ?? log())[error instanceof Again ? 'warn' : 'error'](read ? 'a job failed: its message comes again' : 'a message cannot be read', fields);
+      (world?.log ?? log())[error instanceof Again ? 'warn' : 'error'](
+        read ? 'job failed; the message will be retried' : 'cannot parse the queue message',
+        fields,
+      );
       if (retrySeconds !== undefined) await handBack(record, retrySeconds);
       throw error;
     }

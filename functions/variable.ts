@@ -4,5 +4,5 @@ import type { Environment } from '../shared/platform/clients.ts';
 export function variable(environment: Environment, name: string): string {
   const value = environment[name];
   if (value !== undefined && value !== '') return value;
-  throw new Error(`the variable ${name} is not set: the template sets it for every function that needs it`);
+  throw new Error(`environment variable ${name} is not set: redeploy the CloudFormation template`);
 }

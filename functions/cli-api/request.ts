@@ -70,8 +70,8 @@ function parseJson(text: string): unknown {
 const invalid = (reason: string): LockkeeperError =>
   new LockkeeperError({
     code: 'USAGE',
-    message: `The stack refused the request: ${reason}.`,
-    hint: 'Check the arguments. `lockkeeper doctor --stack <name>` shows whether the CLI and the stack are the same version.',
+    message: `The installation rejected the request: ${reason}.`,
+    hint: 'Check the arguments. Run `lockkeeper doctor --stack <name>` to compare the CLI and installation versions.',
   });
 
 const json = (statusCode: number, body: object): CliApiResponse => ({

@@ -24,18 +24,18 @@ export async function admit(event: APIGatewayProxyEventV2, rules: AdmissionRules
 
   const bytes = Buffer.from(event.body ?? '', event.isBase64Encoded ? 'base64' : 'utf8');
   if (!isSignedBy(await rules.secret(), bytes, event.headers['x-hub-signature-256']))
-    return refused(401, 'the signature does not match: compare the webhook secret here and at GitHub');
+    return refused(401, 'the signature does not match: check that GitHub and Lockkeeper use the same webhook secret');
 
   const payload = parsed(bytes);
-  if (payload === undefined) return refused(400, 'the body is no JSON object: set the webhook’s content type to application/json');
+  if (payload === undefined) return refused(400, 'the body is not a JSON object: set the webhook’s content type to application/json');
 
   const name = event.headers['x-github-event'] ?? '';
   if (name === 'ping') return refused(200, 'pong');
   const happening = readEvent(name, payload);
-  if (happening === 'nothing') return refused(204, 'the event starts nothing');
+  if (happening === 'nothing') return refused(204, 'the event requires no action');
 
   const delivery = event.headers['x-github-delivery'] ?? '';
-  if (happening === undefined || !/^[\w-]{1,128}$/.test(delivery)) return refused(400, 'the event is not of the documented shape');
+  if (happening === undefined || !/^[\w-]{1,128}$/.test(delivery)) return refused(400, 'the payload does not match GitHub’s documented format');
 
   if (!rules.allows(happening.repository)) return refused(403, 'the repository is not on the allow-list: add it to REPOSITORIES');
   return { admitted: true, delivery, happening };

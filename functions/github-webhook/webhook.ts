@@ -14,11 +14,11 @@ type Answer = APIGatewayProxyStructuredResultV2;
 export function webhook(world: WebhookWorld): (event: APIGatewayProxyEventV2, context: Context) => Promise<Answer> {
   return (event) =>
     receive(world, event).catch((error: unknown) => {
-      world.log.error('webhook failed: deliver the event again once the cause is gone', {
+      world.log.error('webhook failed: fix the cause, then redeliver the event', {
         status: 503,
         error: error instanceof Error ? error.message : 'unknown',
       });
-      return answer(503, { message: 'not recorded, or recorded and not queued: deliver this event again' });
+      return answer(503, { message: 'the event could not be stored or queued: redeliver it' });
     });
 }
 
@@ -27,13 +27,13 @@ async function receive(world: WebhookWorld, event: APIGatewayProxyEventV2): Prom
   if (!verdict.admitted) {
     const { status, reason } = verdict;
     const [delivery, name] = [event.headers['x-github-delivery'], event.headers['x-github-event']];
-    world.log[status < 300 ? 'info' : 'warn'](`webhook answered ${status}: ${reason}`, { status, delivery, event: name });
+    world.log[status < 300 ? 'info' : 'warn'](`webhook returned ${status}: ${reason}`, { status, delivery, event: name });
     return answer(status, status === 204 ? undefined : { message: reason });
   }
   const { delivery, happening } = verdict;
   const intake = await recordAndQueue(world, delivery, happening);
   const action = 'action' in happening ? { action: happening.action } : {};
-  world.log.info('intake recorded and queued', { intake, delivery, event: happening.event, ...action, repository: happening.repository.id });
+  world.log.info('event recorded and queued', { intake, delivery, event: happening.event, ...action, repository: happening.repository.id });
   return answer(202, { intake });
 }
 

@@ -6,4 +6,4 @@ import { type HandBack, queueJob, soonThenLessOften } from '../queue-job.ts';
 
 /** Processes each control message with its own set of ports. */
 export const controlJob = (open: () => Promise<ControlWorld>, handBack: HandBack, log: () => Log) =>
-  queueJob({ message: controlMessage, open, log, handBack, work: controlStep, away: soonThenLessOften });
+  queueJob({ message: controlMessage, open, log, handBack, work: controlStep, claimDelay: soonThenLessOften });

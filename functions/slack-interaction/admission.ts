@@ -27,14 +27,14 @@ export async function admit(event: APIGatewayProxyEventV2, { signingSecret, cloc
   if (body.byteLength > MAX_BODY_BYTES) return refused(413, 'the body is too large');
 
   const secret = await signingSecret();
-  if (secret === undefined) return refused(404, 'Slack is not set up for this stack');
+  if (secret === undefined) return refused(404, 'Slack is not set up for this installation');
   if (!isSignedBySlack(secret, body, event.headers, clock.now()))
-    return refused(401, 'the signature does not match, or is older than five minutes: compare the signing secret here and at Slack');
+    return refused(401, 'the signature does not match or is older than five minutes: check that Slack and Lockkeeper use the same signing secret');
 
   const payload = payloadIn(body);
-  if (payload === undefined) return refused(400, 'the body is no form with a payload in JSON');
+  if (payload === undefined) return refused(400, 'the body is not a form with a JSON payload');
   const click = clickIn(payload);
-  return click === undefined ? refused(200, 'the interaction is none of a card’s buttons') : { admitted: true, body, click };
+  return click === undefined ? refused(200, 'the interaction is not a click on Approve or Reject') : { admitted: true, body, click };
 }
 
 function payloadIn(body: Buffer): unknown {

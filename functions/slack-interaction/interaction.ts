@@ -19,12 +19,12 @@ export async function interaction(world: InteractionWorld, event: APIGatewayProx
   try {
     const verdict = await admit(event, world);
     if (!verdict.admitted) {
-      world.log[verdict.status === 200 ? 'info' : 'warn'](`slack answered ${verdict.status}: ${verdict.reason}`, { status: verdict.status });
+      world.log[verdict.status === 200 ? 'info' : 'warn'](`slack interaction returned ${verdict.status}: ${verdict.reason}`, { status: verdict.status });
       return { statusCode: verdict.status };
     }
     const delivery = await recordAndQueue(world, verdict.body, verdict.click);
     const { question, verdict: said, user } = verdict.click;
-    if (delivery === undefined) world.log.warn('slack click refused: its body was seen before', { run: question.run, user });
+    if (delivery === undefined) world.log.warn('ignored a duplicate slack click', { run: question.run, user });
     else world.log.info('slack click recorded and queued', { delivery, run: question.run, verdict: said, user });
     return { statusCode: 200 };
   } catch (error) {

@@ -25,7 +25,7 @@ export async function answerComment(world: ControlWorld, intake: AnswerIntake, a
   const problem = await answer(world, intake, answered, repository);
   if (!problem) return;
   const { id, sender, comment } = intake;
-  world.log.info('a comment answered for nothing', { intake: id, code: problem.code });
+  world.log.info('refused a decision comment', { intake: id, code: problem.code });
   const asked = `${answered.verdict} ${answered.digest}`;
   const { marker, body } = renderRefusedAnswer(id, { author: sender.login, asked, problem: maskProblem(world, problem), stack: world.stackName });
   await world.codeHost.surfaces?.upsertComment(repository, comment.pullRequest, marker, body);
@@ -54,7 +54,7 @@ const personOf = ({ sender }: AnswerIntake) => ({ name: sender.login, through: '
 const decisionOf = (intake: AnswerIntake, verdict: Answered['verdict']) => ({ verdict, person: personOf(intake), at: intake.receivedAt });
 
 function ignored(world: ControlWorld, { id }: AnswerIntake): undefined {
-  world.log.info('a comment answered a question: its author may neither push here nor decide', { intake: id });
+  world.log.info('ignored a decision comment: the author has no write access and is not an approver', { intake: id });
 }
 
 /** Returns `answered` if the user already gave the same decision and the run has continued. */
@@ -87,8 +87,8 @@ async function askedLater({ table, timing }: ControlWorld, { run, q, digest }: O
   const from = isAnew ? askedAt + timing.skew : Math.floor(askedAt / second) * second;
   if (written >= from) return undefined;
   const [plan, short] = [digest.slice(0, 12), run.id.slice(0, 12)];
-  const message = `Run ${short} asks about plan ${plan} since ${utc(new Date(askedAt).toISOString())}, and the comment was written before that.`;
-  return { code: 'QUESTION_UNKNOWN', message, hint: 'Look at the plan as it is asked about now, and write the comment again.' };
+  const message = `The comment was written before run ${short} requested approval of plan ${plan} at ${utc(new Date(askedAt).toISOString())}.`;
+  return { code: 'QUESTION_UNKNOWN', message, hint: 'Review the current plan and post the comment again.' };
 }
 
 /** Refuses a decision on a different pull request, where readers cannot see the plan. */
@@ -100,6 +100,10 @@ async function askedElsewhere(
 ): Promise<Problem | undefined> {
   const at = run.pullRequest ?? (await world.codeHost.mergedPullRequest(repository, run.commit));
   if (at === comment.pullRequest) return undefined;
-  const where = at === undefined ? `on commit ${run.commit.slice(0, 7)}, which no pull request brought` : `on pull request #${at}`;
-  return { code: 'USAGE', message: `Plan ${digest.slice(0, 12)} is asked about ${where}, and not here.`, hint: 'Answer there, or by the check’s buttons.' };
+  const where = at === undefined ? `on commit ${run.commit.slice(0, 7)}, which has no pull request` : `on pull request #${at}`;
+  return {
+    code: 'USAGE',
+    message: `Plan ${digest.slice(0, 12)} is waiting for approval ${where}.`,
+    hint: 'Approve or reject it there, or use the buttons on its check.',
+  };
 }

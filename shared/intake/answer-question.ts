@@ -24,8 +24,8 @@ export async function answerAs(
   if (sender.type !== 'User')
     return {
       code: 'APPROVER_NOT_A_PERSON',
-      message: `${sender.login} is no person’s account on GitHub.`,
-      hint: 'Answer as a person: an app’s word never counts.',
+      message: `${sender.login} is not a personal GitHub account.`,
+      hint: 'Apps cannot approve or reject plans. Use a personal GitHub account.',
     };
   const stands = await giveAnswer(world, run, question, { verdict, person: { name: sender.login, through: 'github', via }, told: id, at: receivedAt });
   if ('code' in stands) return stands;

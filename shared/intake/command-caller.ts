@@ -14,10 +14,11 @@ import type { ControlWorld } from '../run/world.ts';
 export async function repositoryOfCommand(world: ControlWorld, { repository: asked }: CommandIntake): Promise<Repository> {
   const repository = await world.codeHost.repository({ ...asked, defaultBranch: '' });
   const called = `${asked.owner}/${asked.name}`;
-  if (!repository) throw new LockkeeperError({ code: 'NOT_FOUND', message: `GitHub has no repository ${called}.`, hint: 'Check the remote of this folder.' });
+  if (!repository)
+    throw new LockkeeperError({ code: 'NOT_FOUND', message: `Repository ${called} was not found on GitHub.`, hint: 'Check the remote with `git remote -v`.' });
   if (!world.serves(repository)) {
     const hint = 'Add it to the parameter `Repositories` and deploy again.';
-    throw new LockkeeperError({ code: 'POLICY_DENIED', message: `This stack does not serve ${called}.`, hint });
+    throw new LockkeeperError({ code: 'POLICY_DENIED', message: `Repository ${called} is not on this installation’s allow-list.`, hint });
   }
   await noteRepository(world, repository);
   return repository;

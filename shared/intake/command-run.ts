@@ -41,8 +41,8 @@ export async function runOfCommand(world: ControlWorld, repository: Repository, 
 export function planAt({ plans }: Policy, path: string): PolicyPlan {
   const plan = planWithPath(plans, path);
   if (plan) return plan;
-  const message = `lockkeeper.yaml on the default branch names no plan at ${quoted(path)}: it names ${listed(plans.map((one) => one.path))}.`;
-  throw new LockkeeperError({ code: 'PLAN_MISSING', message, hint: 'Name one of them with --plan, or add the file to `plans`.' });
+  const message = `lockkeeper.yaml on the default branch has no plan at ${quoted(path)}. It lists ${listed(plans.map((one) => one.path))}.`;
+  throw new LockkeeperError({ code: 'PLAN_MISSING', message, hint: 'Select a listed plan with --plan, or add the file to `plans`.' });
 }
 
 /** These run kinds use only the ledger and receipts, so they work after the branch is deleted. */
@@ -65,13 +65,13 @@ async function onPullRequest(world: ControlWorld, repository: Repository, { inte
   if (pull.head.fork)
     throw new LockkeeperError({
       code: 'POLICY_DENIED',
-      message: `${called} comes from a fork: it gets no secret and no apply.`,
+      message: `Cannot run ${called}: pull requests from forks cannot read secrets or apply changes.`,
       hint: 'Push the branch to the repository itself.',
     });
   const { branch } = pull.head;
   if (needsNoCommit.has(intent)) return { intent, branch, pullRequest: number };
   if (intent === 'apply' && !pull.open) {
-    throw new LockkeeperError({ code: 'USAGE', message: `${called} is closed: what it made is removed.`, hint: 'Open it again to have it applied.' });
+    throw new LockkeeperError({ code: 'USAGE', message: `Cannot apply ${called} because it is closed.`, hint: 'Reopen the pull request to apply it.' });
   }
   await judgePushed(world, repository, commit, pull.head.sha, called);
   return { intent: intent === 'apply' ? 'follow' : intent, branch, pullRequest: number };

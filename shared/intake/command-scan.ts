@@ -19,7 +19,7 @@ export async function scanOfCommand(
 ): Promise<string> {
   const plan = planAt(policy, path);
   const commit = await world.codeHost.defaultTip(repository);
-  if (commit === undefined) throw new LockkeeperError({ code: 'NOT_FOUND', message: `The host knows no branch ${repository.defaultBranch}.` });
+  if (commit === undefined) throw new LockkeeperError({ code: 'NOT_FOUND', message: `Branch ${repository.defaultBranch} was not found.` });
   // Scans are read-only, so the caller does not have to be mapped to a user.
   const name = personBehind(policy, person.principal);
   return startScan(world, {

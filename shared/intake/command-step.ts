@@ -31,7 +31,7 @@ import { scanOfCommand } from './command-scan.ts';
  */
 export async function commandStep(world: ControlWorld, id: string): Promise<void> {
   const item = await world.table.get(commandKey(id));
-  if (!item) return world.log.warn('a message names nothing that is recorded', { run: id });
+  if (!item) return world.log.warn('the message refers to an unknown record', { run: id });
   const { pk: _pk, sk: _sk, ...attributes } = item;
   const command = commandIntake.parse(attributes);
   if (command.status !== 'recorded') return;
@@ -75,7 +75,8 @@ async function start(world: ControlWorld, recorded: CommandIntake): Promise<stri
     return createRun(world, command.id, said ? await ruled(world, command, run, said) : run);
   }
   const again = await readRun(world.table, command.again ?? '');
-  if (again?.repository.id !== repository.id) throw new LockkeeperError({ code: 'NOT_FOUND', message: `There is no run ${command.again} of this repository.` });
+  if (again?.repository.id !== repository.id)
+    throw new LockkeeperError({ code: 'NOT_FOUND', message: `Run ${command.again} was not found in this repository.` });
   const by = rulerOf(command.person);
   if (intent === 'cancel') {
     await judgeRuler(world, by, { repository, policy, environments: environmentsAsked(again) });
@@ -112,7 +113,7 @@ async function frozen(
     start: id,
     at: receivedAt,
   });
-  world.log.info(freeze ? 'an environment was frozen' : 'a freeze was taken back', { environment, repository: repository.id, by: by.name });
+  world.log.info(freeze ? 'environment frozen' : 'environment unfrozen', { environment, repository: repository.id, by: by.name });
   return undefined;
 }
 

@@ -22,7 +22,7 @@ import { heardComment, newestOfEach } from './rerun.ts';
  */
 export async function commentAboutLine(world: ControlWorld, intake: IntakeOf<'issue_comment'>, said: Said, repository: Repository): Promise<void> {
   const heard = await heardComment(world, intake, repository, (body) => isDeepStrictEqual(saidIn(body), said), said.verb === 'confirm');
-  if ('ignored' in heard) return world.log.info(`a comment spoke of a line: ${heard.ignored}`, { intake: intake.id });
+  if ('ignored' in heard) return world.log.info(`ignored a line command comment: ${heard.ignored}`, { intake: intake.id });
   const refusals: { readonly run: Run; readonly problem: Problem }[] = [];
   let started = 0;
   for (const run of newestOfEach(heard.runs)) {
@@ -33,7 +33,7 @@ export async function commentAboutLine(world: ControlWorld, intake: IntakeOf<'is
   // A line is rarely in every plan, so ignore usage errors if another plan accepted the command.
   const [told] = started === 0 ? refusals : refusals.filter(({ problem }) => problem.code !== 'USAGE');
   if (started > 0 && !told) return;
-  const none: Problem = { code: 'USAGE', message: 'The head of this pull request has no run.', hint: 'Push to it, or re-run its checks.' };
+  const none: Problem = { code: 'USAGE', message: 'This pull request’s latest commit has no run.', hint: 'Push a commit or re-run the checks.' };
   const { pullRequest } = intake.comment;
   const { marker, body } = renderRefusedComment(
     intake.id,

@@ -25,12 +25,12 @@ type Wished = NonNullable<WishIntake['comment']['wished']>;
  */
 export async function commentWish(world: ControlWorld, intake: WishIntake, wished: Wished, repository: Repository): Promise<void> {
   const { id, sender, comment } = intake;
-  if (sender.type !== 'User') return world.log.info('a comment of a program asked for something', { intake: id });
+  if (sender.type !== 'User') return world.log.info('ignored a comment command from a bot', { intake: id });
   const written = await asWritten(world, intake, repository, (body) => isDeepStrictEqual(wishIn(body), wished));
   if (!written) return;
   const problem = await carryOut(world, intake, wished, repository, written);
   if (!problem) return;
-  world.log.info('a comment asked for something that is refused', { intake: id, code: problem.code });
+  world.log.info('refused a comment command', { intake: id, code: problem.code });
   if (!mayPush.has(await world.codeHost.permission(repository, sender.login))) return;
   const refused = { author: sender.login, asked: `${wished.verb} ${wished.of}`, problem: maskProblem(world, problem), stack: world.stackName };
   const { marker, body } = renderRefusedAnswer(id, refused);
@@ -61,6 +61,6 @@ async function aboutRun(world: ControlWorld, { id, sender, comment }: WishIntake
   await judgeRuler(world, { name: sender.login, through: 'github' }, { repository, policy, environments: environmentsAsked(run) });
   if (verb === 'undo') return void (await undoRun(world, run, { start: id, restore: comment.wished?.restore, triggeredBy: sender.login }));
   if ((await cancelRun(world, run, { name: sender.login })) === 'stopped') return;
-  const message = `Run ${run.id.slice(0, 12)} is on its way to its end already: nothing more of it starts, and nothing of it was stopped.`;
+  const message = `Run ${run.id.slice(0, 12)} was not cancelled because it is already finishing. It will start no more changes.`;
   throw new LockkeeperError({ code: 'RUN_OVER', message });
 }

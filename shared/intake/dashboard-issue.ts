@@ -8,6 +8,6 @@ import { issueKey } from '../table/keys.ts';
 /** Queues a dashboard refresh after the issue was edited, closed or removed. Only the stored issue number identifies the dashboard. */
 export async function dashboardIssue(world: ControlWorld, intake: IntakeOf<'issues'>, repository: Repository): Promise<void> {
   const item = issueItemOf(await world.table.get(issueKey(repository.id)));
-  if (item?.number !== intake.issue.number) return world.log.info('an issue that is not the dashboard starts nothing', { intake: intake.id });
+  if (item?.number !== intake.issue.number) return world.log.info('ignored an issue that is not the dashboard', { intake: intake.id });
   await markDashboard(world, repository);
 }

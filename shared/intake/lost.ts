@@ -11,14 +11,14 @@ export async function lookForLost(world: ControlWorld): Promise<void> {
   const until = world.clock.now() + world.timing.functionTimeout / 2;
   const failed = await looked(world, 'failed deliveries', () => askForFailedDeliveries(world, until));
   const untold = await looked(world, 'open pull requests', () => recordUntoldPullRequests(world, until));
-  world.log.info('looked for what was lost', { redelivered: failed, untold });
+  world.log.info('checked for missed events', { redelivered: failed, untold });
 }
 
 async function looked(world: ControlWorld, what: string, look: () => Promise<number>): Promise<number> {
   try {
     return await look();
   } catch (error) {
-    world.log.warn(`could not look for ${what}`, { code: problemOf(error).code });
+    world.log.warn(`could not check ${what}`, { code: problemOf(error).code });
     return 0;
   }
 }

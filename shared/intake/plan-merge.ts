@@ -41,7 +41,8 @@ async function showPlannedLater(world: ControlWorld, run: NewRun, policy: Policy
   );
   const later = lines.map((line): LaterLine => {
     const refused = denied.get(line.id);
-    const why = refused ?? whyDeferred(policy, environment, line, variables(line), isStack(world, line)) ?? 'policy lets nothing be looked at before';
+    const why =
+      refused ?? whyDeferred(policy, environment, line, variables(line), isStack(world, line)) ?? 'the policy does not allow planning before the merge';
     return { id: world.redactor.mask(line.id), why: world.redactor.mask(why), refused: refused !== undefined };
   });
   const check = renderPlannedLater(plan.name, environment, commit, later);

@@ -39,7 +39,7 @@ export const isPolicyCheck = (id: string, commit: string): boolean => id === ext
 
 /** Publishes a failed check with every policy error and its location. An invalid policy never falls back to the defaults. */
 export async function showBrokenPolicy(world: ControlWorld, repository: Repository, commit: string, broken: Problem): Promise<void> {
-  world.log.warn('a mistake in the policy: the event starts nothing', { repository: repository.id, commit, code: broken.code });
+  world.log.warn('no run started: the policy is invalid', { repository: repository.id, commit, code: broken.code });
   const check = renderBrokenPolicy(maskProblem(world, broken));
   await world.codeHost.surfaces?.upsertCheck(repository, { ...check, commit, externalId: externalId(commit), status: 'completed' });
 }

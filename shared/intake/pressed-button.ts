@@ -25,10 +25,10 @@ export type PressedIntake = IntakeOf<'check_run'> & { readonly check: { readonly
 export async function pressedButton(world: ControlWorld, intake: PressedIntake, repository: Repository): Promise<void> {
   const { sha, externalId, pressed, id } = intake.check;
   const run = await readRun(world.table, externalId);
-  if (run?.repository.id !== repository.id || run.commit !== sha) return world.log.warn('a button of a check that is none of ours', { intake: intake.id });
+  if (run?.repository.id !== repository.id || run.commit !== sha) return world.log.warn('ignored a button click on an unknown check', { intake: intake.id });
   const problem = pressed.verb === 'reconcile' ? await reconcile(world, intake, run) : await answer(world, intake, run, pressed);
   if (!problem) return;
-  world.log.info('a button was pressed for nothing', { intake: intake.id, run: run.id, verb: pressed.verb, code: problem.code });
+  world.log.info('refused a check button click', { intake: intake.id, run: run.id, verb: pressed.verb, code: problem.code });
   const asked = pressed.verb === 'reconcile' ? pressed.verb : `${pressed.verb} ${pressed.digest}`;
   // Reload the run, because the decision may have advanced it.
   const now = (await readRun(world.table, run.id)) ?? run;
@@ -51,9 +51,13 @@ async function answer(
   const question = about && questionTag({ run: run.id, q: about.q }) === tag ? about : undefined;
   if (question && (await openOf(world, run))) return answerAs(world, intake, run, question, verb, 'check');
   if (question && (await gaveIt(world, intake, run, question, verb))) return undefined;
-  const anew = about && !question ? `The button belongs to an earlier question. Plan ${digest} is asked about anew.` : undefined;
+  const anew = about && !question ? `This button belongs to an earlier approval request. Plan ${digest} has a new request.` : undefined;
   const became = anew ?? (await becameInRun(world, run, digest));
-  return { code: 'QUESTION_UNKNOWN', message: became ?? `Run ${run.id.slice(0, 12)} asks about no plan ${digest}.`, hint: 'Look at the check as it is now.' };
+  return {
+    code: 'QUESTION_UNKNOWN',
+    message: became ?? `Run ${run.id.slice(0, 12)} is not waiting for approval of plan ${digest}.`,
+    hint: 'Reload the check to see its current state.',
+  };
 }
 
 /** Detects a repeated click, which needs no reply. */
@@ -73,7 +77,7 @@ async function reconcile(world: ControlWorld, intake: PressedIntake, run: Run): 
   const lines = run.phase === 'done' ? editedLines(await readAsked(world, run)) : [];
   const start = `${intake.id}#${run.scope}`;
   if (lines.length === 0)
-    return { code: 'USAGE', message: 'No line of this run was refused because somebody edited what it holds.', hint: 'Re-run the check.' };
+    return { code: 'USAGE', message: 'Nothing to reconcile: no line in this run was blocked by a change made outside Lockkeeper.', hint: 'Re-run the check.' };
   try {
     for (const line of lines)
       await ruleLine(world, run, { verb: 'reconcile', line }, { name: intake.sender.login, through: 'github' }, start, intake.receivedAt);

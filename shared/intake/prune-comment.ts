@@ -24,7 +24,7 @@ type PruneIntake = IntakeOf<'issue_comment'>;
  */
 export async function pruneComment(world: ControlWorld, intake: IntakeOf<'issue_comment'>, repository: Repository): Promise<void> {
   const heard = await heardComment(world, intake, repository, (body) => isDeepStrictEqual(pruneIn(body), intake.comment.prune));
-  if ('ignored' in heard) return world.log.info(`a comment asked for a prune: ${heard.ignored}`, { intake: intake.id });
+  if ('ignored' in heard) return world.log.info(`ignored a prune comment: ${heard.ignored}`, { intake: intake.id });
   const { line, all } = intake.comment.prune ?? {};
   const told: Pick<RunOptions, 'only' | 'confirmed'> = line === undefined ? (all ? { confirmed: true } : {}) : { only: line, confirmed: true };
   const refused: Problem[] = [];

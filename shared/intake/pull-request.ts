@@ -28,7 +28,7 @@ export async function pullRequestHappened(world: ControlWorld, intake: IntakeOf<
   if (fork || pull?.head.fork) return fromFork(world, intake, repository);
   const at: At = { number, commit: headSha, branch: pull?.head.branch ?? headBranch };
   if (intake.action === 'closed') return closedPullRequest(world, causeOf(intake), repository, at);
-  if (!pull) return world.log.warn('the host has no such pull request', { intake: intake.id, repository: repository.id, pullRequest: number });
+  if (!pull) return world.log.warn('pull request not found on GitHub', { intake: intake.id, repository: repository.id, pullRequest: number });
   if (intake.action === 'edited') return planMergeOf(world, causeOf(intake), repository, pull, headSha);
   await openPullRequest(world, causeOf(intake), repository, pull, headSha);
 }
@@ -46,7 +46,7 @@ export const isForDefault = ({ defaultBranch }: Repository, { base }: PullReques
 
 /** Pull requests from forks get no run, only a check that explains why. */
 async function fromFork(world: ControlWorld, { id, action, pullRequest }: IntakeOf<'pull_request'>, repository: Repository): Promise<void> {
-  world.log.info('a pull request from a fork gets no secret and no apply', { intake: id });
+  world.log.info('skipped a pull request from a fork', { intake: id });
   if (action !== 'closed') await showFork(world, repository, pullRequest.headSha);
 }
 

@@ -15,7 +15,7 @@ import { showNothingToDo, showStillManaged } from './still-managed.ts';
 /** `repository` comes from GitHub's API, so the payload cannot choose the default branch. */
 export async function pushHappened(world: ControlWorld, intake: IntakeOf<'push'>, repository: Repository): Promise<void> {
   const { branch, sha } = intake.push;
-  if (branch !== repository.defaultBranch) return world.log.info('a push to another branch than the default one starts nothing', { intake: intake.id });
+  if (branch !== repository.defaultBranch) return world.log.info('ignored a push to a non-default branch', { intake: intake.id });
   await pushedDefaultBranch(world, causeOf(intake), repository, sha);
 }
 

@@ -27,7 +27,7 @@ export async function rerequestedCheck(world: ControlWorld, intake: IntakeOf<'ch
   if (isPlannedLaterCheck(externalId, sha)) return mergeAgain(world, intake, repository, sha);
   if (isStillManagedCheck(externalId, sha)) return commitAgain(world, intake, repository, sha);
   const run = await readRun(world.table, externalId);
-  if (run?.repository.id !== repository.id || run.commit !== sha) return world.log.warn('a check that is none of ours', { intake: intake.id });
+  if (run?.repository.id !== repository.id || run.commit !== sha) return world.log.warn('ignored a re-run of an unknown check', { intake: intake.id });
   await again(world, intake, run);
 }
 
@@ -41,9 +41,9 @@ export async function rerequestedSuite(world: ControlWorld, intake: IntakeOf<'ch
 /** Handles `/lockkeeper retry` from a user with write access by retrying the head commit's newest finished run. */
 export async function retryComment(world: ControlWorld, intake: IntakeOf<'issue_comment'>, repository: Repository): Promise<void> {
   const heard = await heardComment(world, intake, repository, isRetry);
-  if ('ignored' in heard) return world.log.info(`a comment asked for a retry: ${heard.ignored}`, { intake: intake.id, ...intake.comment });
+  if ('ignored' in heard) return world.log.info(`ignored a retry comment: ${heard.ignored}`, { intake: intake.id, ...intake.comment });
   const [run] = heard.runs.filter(({ phase }) => phase === 'done');
-  if (!run) return world.log.info('a comment asked for a retry: no run of its head is over', { intake: intake.id, ...intake.comment });
+  if (!run) return world.log.info('ignored a retry comment: the head commit has no finished run', { intake: intake.id, ...intake.comment });
   await again(world, intake, run);
 }
 
@@ -60,12 +60,12 @@ export async function heardComment(
 ): Promise<{ readonly runs: readonly Run[] } | { readonly ignored: string }> {
   const { sender, comment } = intake;
   const { pullRequest } = comment;
-  if (sender.type === 'Bot') return { ignored: 'a program wrote it' };
+  if (sender.type === 'Bot') return { ignored: 'the author is a bot' };
   const permission = await world.codeHost.permission(repository, sender.login);
-  if (!['write', 'maintain', 'admin'].includes(permission)) return { ignored: 'its author may not push here' };
+  if (!['write', 'maintain', 'admin'].includes(permission)) return { ignored: 'the author has no write access' };
   // Older versions did not store the comment id.
   const known = comment.id === undefined || (await asWritten(world, intake, repository, says));
-  if (!known) return { ignored: 'the host has another comment there' };
+  if (!known) return { ignored: 'the comment on GitHub does not match the event' };
   const pull = await world.codeHost.pullRequest(repository, pullRequest);
   if (!pull || !(pull.open || closedToo) || pull.head.fork) return { ignored: 'the pull request is not open, or comes from a fork' };
   return { runs: await runsOf(world, repository, (one) => one.commit === pull.head.sha && one.pullRequest === pullRequest) };
@@ -87,17 +87,17 @@ export const newestOfEach = (runs: readonly Run[]): Run[] => [
 /** Retries a finished run. For an unfinished run, only republishes its check. */
 async function again(world: ControlWorld, intake: Intake, run: Run): Promise<void> {
   if (run.intent !== 'follow' && !run.options.afterMerge)
-    return world.log.warn('a run from a terminal is run again from a terminal', { intake: intake.id, run: run.id });
+    return world.log.warn('ignored a re-run: retry CLI runs with `lockkeeper retry`', { intake: intake.id, run: run.id });
   // A dashboard request must be repeated on the current dashboard, so only republish its result.
   if (run.options.ticked && run.phase === 'done') return publish(world, run, await readAsked(world, run));
   const { start, by } = causeOf(intake);
   try {
     // Two pull requests can share a head commit. Including the scope keeps their run ids distinct.
     const id = await retryRun(world, run, `${start}#${run.scope}`, by);
-    world.log.info('run again', { intake: intake.id, run: run.id, again: id });
+    world.log.info('run retried', { intake: intake.id, run: run.id, again: id });
   } catch (error) {
     if (problemOf(error).code !== 'RUN_NOT_OVER') throw error;
-    world.log.info('not run again: it is not over', { intake: intake.id, run: run.id });
+    world.log.info('ignored a re-run: the run has not finished', { intake: intake.id, run: run.id });
     await (run.phase === 'awaiting' || run.phase === 'waiting' ? publish(world, run, await readAsked(world, run)) : publishStart(world, run));
   }
 }

@@ -25,7 +25,7 @@ import { passes } from './passes.ts';
  */
 export async function clickStep(world: ControlWorld, id: string): Promise<void> {
   const item = await world.table.get(deliveryKey(id));
-  if (!item) return world.log.warn('a message names nothing that is recorded', { run: id });
+  if (!item) return world.log.warn('the message refers to an unknown record', { run: id });
   const { pk: _pk, sk: _sk, ...attributes } = item;
   const click = slackClick.parse(attributes);
   if (click.status !== 'recorded') return;
@@ -37,21 +37,21 @@ export async function clickStep(world: ControlWorld, id: string): Promise<void> 
 async function handle(world: ControlWorld, chat: Chat, click: SlackClick): Promise<void> {
   const run = await readRun(world.table, click.question.run);
   const refusal = await refusalOf(world, chat, click, run);
-  if (refusal) world.log.info('a click in Slack came to nothing', { delivery: click.id, run: click.question.run, code: refusal.code });
+  if (refusal) world.log.info('refused a Slack click', { delivery: click.id, run: click.question.run, code: refusal.code });
   const text = refusal ? refusalText(maskProblem(world, refusal).message) : takenText(click.verdict, click.question.digest);
   try {
     await chat.whisper(click.channel, click.user, text);
   } catch (error) {
     // The reply is only feedback. The decision is valid without it.
-    world.log.warn('whoever clicked in Slack could not be told', { delivery: click.id, code: problemOf(error).code });
+    world.log.warn('could not reply to a Slack click', { delivery: click.id, code: problemOf(error).code });
   }
 }
 
 /** Records the decision. Returns the reason if it is refused or does not count. */
 async function refusalOf(world: ControlWorld, chat: Chat, click: SlackClick, run: Run | undefined): Promise<Problem | undefined> {
   const { q, digest } = click.question;
-  if (run?.repository.id !== click.repository.id) return unknown('This stack knows no such question.');
-  if ((await chat.team()) !== click.team) return notAPerson('You belong to another Slack workspace than the one that this stack asks in.');
+  if (run?.repository.id !== click.repository.id) return unknown('This approval request was not found.');
+  if ((await chat.team()) !== click.team) return notAPerson('Your account is not in the Slack workspace connected to this installation.');
   // mutation-point: slack.open-request
   const question = await openOf(world, run);
   // mutation-point: slack.match-request
@@ -62,7 +62,7 @@ async function refusalOf(world: ControlWorld, chat: Chat, click: SlackClick, run
   const name = personInSlack(policy, click.user);
   if (name === undefined) {
     return notAPerson(
-      `lockkeeper.yaml on ${run.repository.defaultBranch} maps your Slack account to nobody. Beside your GitHub login among the approvers it needs \`slack: ${click.user}\`.`,
+      `Your Slack account is not linked to an approver. Add \`slack: ${click.user}\` to your approver entry in lockkeeper.yaml on ${run.repository.defaultBranch}.`,
     );
   }
   const person = { name, through: 'slack', principal: click.user } as const;
@@ -74,14 +74,14 @@ async function refusalOf(world: ControlWorld, chat: Chat, click: SlackClick, run
 /** Also wakes the run, which may not have noticed the expiry yet. */
 async function ranOut(world: ControlWorld, run: Run, expiresAt: number): Promise<Problem> {
   await queueStep(world, run);
-  return unknown(`This question was open until ${utc(new Date(expiresAt).toISOString())}: nothing of it is applied any more.`);
+  return unknown(`This approval request expired at ${utc(new Date(expiresAt).toISOString())}. The plan will not be applied.`);
 }
 
 /** Also refreshes the stale card, in case its final update was lost. */
 async function overNow(world: ControlWorld, { channel, message, question }: SlackClick, run: Run): Promise<Problem> {
   await showFinal(world, run, { channel, ts: message });
   const became = await becameInRun(world, run, question.digest);
-  return unknown(became ?? 'This question is not open any more: look at the check run for what is asked now.');
+  return unknown(became ?? 'This approval request is no longer pending. See the GitHub check for the current state.');
 }
 
 /** Returns policy errors and rethrows transient ones. */
@@ -91,7 +91,7 @@ async function orProblem<T extends object>(read: () => Promise<T>): Promise<T | 
   } catch (error) {
     const problem = problemOf(error);
     if (passes(problem)) throw error;
-    return { ...problem, message: `While lockkeeper.yaml has a mistake in it nobody can decide. ${problem.message}` };
+    return { ...problem, message: `Plans cannot be approved or rejected until lockkeeper.yaml is fixed. ${problem.message}` };
   }
 }
 

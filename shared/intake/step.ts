@@ -27,19 +27,19 @@ export async function intakeStep(world: ControlWorld, item: Item): Promise<void>
   const repository = await repositoryOf(world, recorded);
   if (repository) {
     await noteRepository(world, repository);
-    const { noting, woken } = noted(world);
-    await happened(noting, recorded, repository);
+    const { tracked, woken } = noted(world);
+    await happened(tracked, recorded, repository);
     const { id, event } = recorded;
-    world.log.info(woken.length > 0 ? 'an intake is dealt with' : 'an intake is dealt with: it starts nothing', { intake: id, event, woken });
+    world.log.info(woken.length > 0 ? 'event processed' : 'event processed: nothing was started', { intake: id, event, woken });
   } else {
-    world.log.warn('the host has no such repository under that id', { intake: recorded.id, repository: recorded.repository.id });
+    world.log.warn('repository not found on GitHub, or its id does not match the event', { intake: recorded.id, repository: recorded.repository.id });
   }
   const open = any(equal('status', 'recorded'), equal('status', 'died'));
   await write(world, runKey(recorded.id), { set: { status: 'done' }, remove: ['since'] }, open);
 }
 
 /** Wraps the control queue to collect what the event queued, for the log. */
-function noted(world: ControlWorld): { readonly noting: ControlWorld; readonly woken: readonly string[] } {
+function noted(world: ControlWorld): { readonly tracked: ControlWorld; readonly woken: readonly string[] } {
   const woken: string[] = [];
   const queues: ControlWorld['queues'] = {
     lines: (messages, seconds) => world.queues.lines(messages, seconds),
@@ -48,7 +48,7 @@ function noted(world: ControlWorld): { readonly noting: ControlWorld; readonly w
       return world.queues.control(message, seconds);
     },
   };
-  return { noting: { ...world, queues }, woken };
+  return { tracked: { ...world, queues }, woken };
 }
 
 /**

@@ -54,7 +54,7 @@ async function untoldOrNone(world: ControlWorld, repository: Repository): Promis
   } catch (error) {
     const { code } = problemOf(error);
     if (isAway(code)) throw error;
-    world.log.warn('a repository cannot be asked for its pull requests', { repository: repository.id, code });
+    world.log.warn('cannot list the repository’s pull requests', { repository: repository.id, code });
     return [];
   }
 }
@@ -98,7 +98,7 @@ async function record(world: ControlWorld, repository: Repository, pull: OpenPul
   };
   const { won } = await write(world, runKey(intake.id), { put: { ...intake } }, absent);
   if (!won) return false;
-  world.log.warn('a pull request whose head was never told', { intake: intake.id, repository: repository.id, pullRequest: number });
+  world.log.warn('found a pull request with a missed webhook', { intake: intake.id, repository: repository.id, pullRequest: number });
   await world.queues.control({ format: 1, run: intake.id, group: repository.id });
   return true;
 }

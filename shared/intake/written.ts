@@ -14,6 +14,6 @@ export async function asWritten(
 ): Promise<Comment | undefined> {
   const written = comment.id === undefined ? undefined : await world.codeHost.comment(repository, comment.id);
   if (written?.login.toLowerCase() === sender.login.toLowerCase() && says(written.body)) return written;
-  world.log.warn('a comment is not what the host has', { intake: id });
+  world.log.warn('the comment on GitHub does not match the event', { intake: id });
   return undefined;
 }

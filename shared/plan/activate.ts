@@ -35,7 +35,7 @@ export function activateLines(plan: Plan, context: ReleaseContext, registry: OpR
   refuseAny(filtered);
 
   const { ids, circles } = orderLines(needs);
-  if (circles[0] !== undefined) throw new LockkeeperError({ code: 'REF_CYCLE', message: `lines need each other in a circle: ${circleText(circles[0])}` });
+  if (circles[0] !== undefined) throw new LockkeeperError({ code: 'REF_CYCLE', message: `dependency cycle between lines: ${circleText(circles[0])}` });
 
   const problems: Problem[] = [];
   const ready = new Map<string, ActiveLine>();
@@ -63,7 +63,7 @@ const runsIn = (line: PlanLine, environment: string): boolean => line.environmen
 function filteredNeeds(line: PlanLine, index: number, plan: Plan, active: ReadonlyMap<string, unknown>, environment: string): Problem[] {
   const filtered = (id: string, path: PlanPath): Problem[] => {
     if (active.has(id)) return [];
-    const message = `line ${quoted(line.id)}: it needs ${quoted(id)}, which does not run in ${quoted(environment)}: give both the same \`environments\``;
+    const message = `line ${quoted(line.id)}: depends on ${quoted(id)}, which does not run in ${quoted(environment)}: give both the same \`environments\``;
     return [{ code: 'REF_FILTERED', message, at: plan.positionOf(['changes', index, ...path]) }];
   };
   const depended = line.dependsOn.flatMap((id, item) => filtered(id, ['depends_on', item]));
@@ -108,7 +108,7 @@ function filledParams(line: PlanLine, index: number, op: Op, plan: Plan, context
     const value = fillIn(text, context);
     if (typeof value === 'string' || 'from' in value) filled.set(text, value);
     else {
-      const message = `${opening}${quoted(`\${${value.missing}}`)} has no value in this release: run it where it has one, or limit the line's \`environments\``;
+      const message = `${opening}${quoted(`\${${value.missing}}`)} has no value in this run: limit the line's \`environments\` to those where it is set`;
       problems.push({ code: 'CTX_NULL', message, at: plan.positionOf(['changes', index, ...path]) });
     }
     return text;

@@ -54,7 +54,7 @@ function unknownAdapter(registry: OpRegistry, adapter: string): string {
 function judgeParams(line: PlanLine, index: number, op: Op, plan: Plan, add: Add): void {
   const { positionOf } = plan;
   const judged = { code: 'PARAM_INVALID', schema: op.params, value: line.params, path: ['changes', index], positionOf } as const;
-  for (const problem of shapeProblems({ ...judged, opening: `line ${quoted(line.id)}: `, furtherKeys: lineKeys })) add(() => problem);
+  for (const problem of shapeProblems({ ...judged, opening: `line ${quoted(line.id)}: `, extraKeys: lineKeys })) add(() => problem);
 }
 
 /** Validates each provider block against the schema of every op that uses it. Unused blocks are validated too. */
@@ -108,7 +108,7 @@ function judgeOutputs(plan: Plan, ops: readonly (Op | undefined)[], add: Add): v
 
 function unknownOutput(op: Op, valid: readonly string[], line: string, output: string): string {
   const full = valid.map((name) => `${line}.${name}`);
-  const use = valid.length === 0 ? 'it has none' : `use ${listed(full, 'or')}`;
+  const use = valid.length === 0 ? 'this op has no outputs' : `use ${listed(full, 'or')}`;
   return `${quoted(`${op.adapter}.${op.name}`)} has no output ${quoted(output)}${didYouMean(output, valid)}: ${use}`;
 }
 
@@ -117,7 +117,7 @@ function judgeCircles(plan: Plan, add: Add): void {
   const lines = new Map(plan.lines.map((line) => [line.id, line]));
   for (const circle of circles) {
     const first = lines.get(circle[0] ?? '');
-    const message = `lines need each other in a circle: ${circleText(circle)}: take out one of these references`;
+    const message = `dependency cycle between lines: ${circleText(circle)}: remove one of these references`;
     add(() => ({ code: 'REF_CYCLE', message, ...(first && { at: first.at }), details: { circle: circle.slice(0, 100) } }));
   }
 }

@@ -33,10 +33,10 @@ export function brokenForm(form: Readonly<Record<string, unknown>>, path: PlanPa
   const name = formOf(form) ?? 'from';
   const at = [...path, name];
   const broken = (code: Code, message: string): BrokenRule[] => [{ code, message, path: at, of: 'value' }];
-  if (place === 'provider') return broken('PLAN_INVALID', `${examples[name]} has no meaning in a provider block: write the value out`);
+  if (place === 'provider') return broken('PLAN_INVALID', `${examples[name]} is not supported in a provider block: use a literal value`);
   const extra = Object.keys(form).filter((key) => key !== name);
   const beside = extra.map((key): BrokenRule => {
-    const message = `${quoted(key)} stands beside ${quoted(name)}, which is a whole value by itself: remove one of them`;
+    const message = `${quoted(key)} cannot be combined with ${quoted(name)}: remove one of them`;
     return { code: 'PLAN_INVALID', message, path: [...path, key], of: 'key' };
   });
   return [...beside, ...brokenContent(name, form[name], at, broken)];
@@ -56,5 +56,5 @@ function brokenContent(name: FormName, content: unknown, path: PlanPath, broken:
   }
   const placeholders = brokenPlaceholders(content, path, { outputs: 'in a reference', variables: 'in a reference' });
   if (placeholders.length > 0 || referencePattern.test(content)) return placeholders;
-  return broken('REF_UNKNOWN', `${quoted(content)} names no output of a line: write ${examples.from}, with the line's id before the dot`);
+  return broken('REF_UNKNOWN', `${quoted(content)} is not a valid output reference: write ${examples.from}, with the line's id before the dot`);
 }

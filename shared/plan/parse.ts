@@ -44,7 +44,7 @@ export function draftPlan(bytes: Uint8Array | string, file: string, choose?: Cho
   const { tree, hash } = read;
   if (isPlainMap(tree.value)) return draftFrom(tree, tree.value, hash);
   if (tree.problems.length > 0) return { problems: tree.problems.toSorted(byPlace), warnings: tree.warnings };
-  const what = tree.value === null ? 'the plan file is empty' : `a plan file is a map, not ${kindOf(tree.value)}`;
+  const what = tree.value === null ? 'the plan file is empty' : `a plan file must be a map, not ${kindOf(tree.value)}`;
   const message = `${what}: start it with \`version: 1\` and \`changes:\``;
   return { problems: [{ code: 'PLAN_INVALID', message, at: tree.positionOf([]) }], warnings: tree.warnings };
 }
@@ -115,7 +115,7 @@ function doubtfulEnvironments(placed: readonly { readonly line: PlanLine; readon
     const others = ['preview', 'production', ...named.filter((one) => one.index !== index).map((one) => one.name)];
     const guess = others.includes(name) ? '' : didYouMean(name, others);
     if (guess === '') return [];
-    const message = `line ${quoted(line.id)} runs in ${quoted(name)} alone of all lines${guess}`;
+    const message = `line ${quoted(line.id)} is the only line that runs in ${quoted(name)}${guess}`;
     return [{ code: 'PLAN_DOUBTFUL' as const, message, at: positionOf(['changes', index, 'environments', at]) }];
   });
 }

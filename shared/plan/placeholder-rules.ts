@@ -29,28 +29,28 @@ const known = [...variableNames.map((variable) => `\${${variable}}`), '${lines.<
 export function brokenPlaceholders(text: string, path: PlanPath, notFilled?: NotFilled): readonly BrokenRule[] {
   if (!text.includes('${')) return [];
   const messages = textParts(text).flatMap((part) => brokenPart(part, notFilled));
-  const escaped = notFilled?.variables !== undefined && text.includes('$${') ? [`\`$\${\` is not read ${notFilled.variables}: write the value out`] : [];
+  const escaped = notFilled?.variables !== undefined && text.includes('$${') ? [`\`$\${\` is not supported ${notFilled.variables}: use a literal value`] : [];
   return [...new Set([...messages, ...escaped])].map((message) => ({ code: 'CTX_NULL', message, path, of: 'value' }));
 }
 
 function brokenPart(part: TextPart, notFilled: NotFilled | undefined): string[] {
   if (part.is === 'text') return [];
-  if (part.is === 'unclosed') return [`a \`\${\` is never closed: write ${listed(known, 'or')}, or \`$\${\` for text`];
+  if (part.is === 'unclosed') return [`\`\${\` has no closing brace: write ${listed(known, 'or')}, or escape it as \`$\${\``];
   if (part.name.startsWith('{')) {
     return [`${quoted(`\${${part.name}}}`)} is GitHub Actions syntax, which is not evaluated here: ${remedy(part.name.slice(1).trim())}`];
   }
   const written = `\${${part.name}}`;
   const where = part.is === 'output' ? notFilled?.outputs : isVariable(part.name) ? notFilled?.variables : undefined;
-  if (where !== undefined) return [`${quoted(written)} is not filled in ${where}: write the value out`];
+  if (where !== undefined) return [`${quoted(written)} is not supported ${where}: use a literal value`];
   if (part.is === 'output' || isVariable(part.name)) return [];
-  return [`${quoted(written)} is not known${didYouMean(written, known)}: ${remedy(part.name)}`];
+  return [`unknown placeholder ${quoted(written)}${didYouMean(written, known)}: ${remedy(part.name)}`];
 }
 
 function remedy(name: string): string {
   const variable = /^(?:env|secrets?)[.:](?:\/\/)?([A-Za-z_][A-Za-z0-9_]*)$/.exec(name)?.[1];
   if (variable !== undefined || name.includes('://')) {
     const address = name.includes('://') ? name.replace(/^secrets?:(?=[a-z-]+:\/\/)/, '') : `env://${variable}`;
-    return `a secret is a whole value and never stands inside a text: write \`{ secret: ${address} }\`, and keep the whole text in it`;
+    return `secrets cannot be interpolated: store the whole string as a secret and write \`{ secret: ${address} }\``;
   }
-  return `write ${listed(known, 'or')}, or \`$\${\` for text`;
+  return `write ${listed(known, 'or')}, or escape it as \`$\${\``;
 }

@@ -51,7 +51,7 @@ export function uniqueLines(lines: readonly PlacedLine[], { positionOf }: YamlTr
     if (same === undefined) first.set(line.id, placed);
     else {
       const { line: row, column } = same.line.at;
-      const message = `the id ${quoted(line.id)} is taken by the line at ${row}:${column}: choose another`;
+      const message = `the id ${quoted(line.id)} is already used by the line at ${row}:${column}: choose another`;
       add(() => ({ code: 'PLAN_INVALID', message, at: positionOf(['changes', index, 'id']) }));
     }
   }
@@ -81,7 +81,7 @@ export function judgeNeeds(lines: readonly PlacedLine[], ids: ReadonlySet<string
     for (const { line: id, path } of [...depended, ...referencesIn(line.params)]) {
       if (ids.has(id)) continue;
       add(() => {
-        const message = `line ${quoted(line.id)}: no line is called ${quoted(id)}${didYouMean(id, ids)}: use the id of a line in this file`;
+        const message = `line ${quoted(line.id)}: refers to unknown line ${quoted(id)}${didYouMean(id, ids)}: use the id of a line in this file`;
         return { code: 'REF_UNKNOWN', message, at: positionOf(['changes', index, ...path]) };
       });
     }

@@ -5,7 +5,7 @@ import { LockkeeperError } from '../errors/error.ts';
 import { scalar, templated, value } from './value-forms.ts';
 
 const unused = (): never => {
-  throw new LockkeeperError({ code: 'INTERNAL', message: 'sample ops reach no provider' });
+  throw new LockkeeperError({ code: 'INTERNAL', message: 'sample ops cannot be executed' });
 };
 
 type Sample = Pick<Op, 'adapter' | 'name' | 'params' | 'provider'> & { readonly outputs: readonly string[]; readonly defaults?: Op['defaults'] };
@@ -31,7 +31,7 @@ function sampleOp({ outputs, defaults = (params) => params, ...sample }: Sample)
 }
 
 const project = z.strictObject({ project: z.string().min(1), team: z.string().min(1).optional() });
-const variableName = z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/, 'a variable has letters, digits and underscores, no digit first');
+const variableName = z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/, 'use letters, digits and underscores, and do not start with a digit');
 
 const ops: readonly Op[] = [
   sampleOp({

@@ -19,12 +19,12 @@ export function lineSchema(parameter: z.ZodType) {
     .object({
       id: z
         .string()
-        .regex(idPattern, 'an id is lower-case letters, digits, `_` and `-`, with a letter first')
-        .meta({ description: 'The name other lines refer to.' }),
-      adapter: z.string().min(1).meta({ description: 'The provider family, as in `neon`.' }),
-      op: z.string().min(1).meta({ description: 'What to do there, as in `branch`.' }),
-      environments: environments.optional().meta({ description: 'Where the line runs. Left out: everywhere.' }),
-      depends_on: z.array(z.string().min(1)).optional().meta({ description: 'Ids of lines that must be finished first.' }),
+        .regex(idPattern, 'an id must start with a letter and contain only lower-case letters, digits, `_` and `-`')
+        .meta({ description: 'Unique name of the line, used in references.' }),
+      adapter: z.string().min(1).meta({ description: 'Adapter name, such as `neon`.' }),
+      op: z.string().min(1).meta({ description: 'Operation of the adapter, such as `branch`.' }),
+      environments: environments.optional().meta({ description: 'Environments in which the line runs. Default: all.' }),
+      depends_on: z.array(z.string().min(1)).optional().meta({ description: 'Ids of lines that must finish first.' }),
     })
     .catchall(parameter);
 }
@@ -33,14 +33,13 @@ export function lineSchema(parameter: z.ZodType) {
 export function fileSchema(line: z.ZodType, block: z.ZodType) {
   return z.strictObject({
     version: z.literal(1),
-    environments: environments.optional().meta({ description: 'The environments there are. Left out: preview, production and whatever the lines name.' }),
-    providers: z.record(z.string(), block).optional().meta({ description: 'One block for each adapter: which project, team or account.' }),
-    rollback: z
-      .enum(['remove', 'restore'])
-      .optional()
-      .meta({ description: 'What a failed run undoes. `remove` (default): it removes what it created. `restore`: it first restores the values it updated.' }),
+    environments: environments.optional().meta({ description: 'Valid environment names. Default: `preview`, `production` and any name that a line uses.' }),
+    providers: z.record(z.string(), block).optional().meta({ description: 'Settings for each adapter, such as the project, team or account.' }),
+    rollback: z.enum(['remove', 'restore']).optional().meta({
+      description: 'How a failed run rolls back. `remove` (default) deletes the resources it created. `restore` first restores the values it updated.',
+    }),
     receipts: z.unknown().optional().meta({ description: 'Ignored: receipts always go to the bucket.', deprecated: true }),
-    changes: z.array(line).meta({ description: 'The lines. Order in the file matters only between lines that do not need each other.' }),
+    changes: z.array(line).meta({ description: 'The lines of the plan. Dependencies determine their order, then position in the file.' }),
   });
 }
 

@@ -3,4 +3,4 @@ import { type Judged, shapeProblems as problemsOfShape } from '../yaml/shape-pro
 import { isBrokenForm } from './form-rules.ts';
 
 /** Validates part of a plan against a schema. Skips invalid value forms, which `form-rules.ts` already reports. */
-export const shapeProblems = (judged: Omit<Judged, 'toldBefore'>): Problem[] => problemsOfShape({ ...judged, toldBefore: isBrokenForm });
+export const shapeProblems = (judged: Omit<Judged, 'alreadyReported'>): Problem[] => problemsOfShape({ ...judged, alreadyReported: isBrokenForm });

@@ -17,23 +17,23 @@ export const fromForm = z
 export const secretForm = z.strictObject({ secret: z.string().regex(secretPattern, { abort: true }) }).meta({
   id: 'secret',
   description:
-    'A secret by its address, as `env://NAME`: its source comes before `://`. The value is read when a run is prepared, and is stored nowhere in clear.',
+    'Address of a secret, such as `env://NAME`. The scheme selects the source. The value is read when a run is prepared and is never stored in plaintext.',
 });
 export const keepForm = z
   .strictObject({ keep: z.literal(true) })
-  .meta({ id: 'keep', description: 'Whatever is live stays: only existence and ownership are managed.' });
+  .meta({ id: 'keep', description: 'Leaves the live value unchanged. Only existence and ownership are managed.' });
 const variableText = z
   .string()
   .regex(/^(?![\s\S]*\$\{lines\.)[\s\S]*\$\{ctx\.[^}]*\}/, { abort: true })
   .meta({
     id: 'variables',
     description:
-      'Text with `${ctx.env}`, `${ctx.scope}`, `${ctx.slug}`, `${ctx.git.branch}`, `${ctx.git.sha}`, `${ctx.git.short_sha}` or `${ctx.pr.number}` in it.',
+      'Text containing `${ctx.env}`, `${ctx.scope}`, `${ctx.slug}`, `${ctx.git.branch}`, `${ctx.git.sha}`, `${ctx.git.short_sha}` or `${ctx.pr.number}`.',
   });
 export const templateText = z.string().regex(templatePattern, { abort: true }).meta({
   id: 'template',
   description:
-    'Text with variables as `${ctx.scope}`, or outputs of other lines as `${lines.<id>.<output>}` in it. Those lines run first; the text is as sensitive as what stands in it.',
+    'Text containing variables such as `${ctx.scope}`, or outputs as `${lines.<id>.<output>}`. Referenced lines run first. The result is sensitive if any referenced output is.',
 });
 
 /** A literal or a string with `${ctx.…}`. Use it for parameters that determine what the op reads, and so cannot be value forms. */

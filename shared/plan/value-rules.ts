@@ -34,7 +34,7 @@ export function brokenInMap(map: Readonly<Record<string, unknown>>, path: PlanPa
     const at = [...path, name];
     const broken = brokenInValue(value, at, place);
     if (!name.includes('${')) return broken;
-    return [{ code: 'CTX_NULL', message: '`${…}` is filled in values, not in keys: write the key out', path: at, of: 'key' } as const, ...broken];
+    return [{ code: 'CTX_NULL', message: '`${…}` is not supported in keys: use a literal key', path: at, of: 'key' } as const, ...broken];
   });
 }
 
@@ -58,7 +58,7 @@ function brokenInLiteral(value: Scalar, path: PlanPath, place: Place): readonly 
   const broken = secretWrittenOut(value, path, place);
   if (typeof value !== 'string') return broken;
   const display = displayTextPattern.exec(value);
-  const pasted = `text that starts with ${quoted(display?.[0].trim() ?? '')} is how a plan shows a value, not a value`;
+  const pasted = `text that starts with ${quoted(display?.[0].trim() ?? '')} is a placeholder copied from plan output`;
   return [
     ...broken,
     ...(display === null
@@ -73,8 +73,8 @@ function secretWrittenOut(value: Scalar, path: PlanPath, place: Place): BrokenRu
   const name = lastKey(path);
   if (typeof value === 'boolean' || publishableValuePattern.test(String(value))) return [];
   if (!secretNamePattern.test(name) && !(secretValuePattern.test(String(value)) && publicNamePattern.test(name))) return [];
-  const instead = place === 'line' ? 'write `{ secret: env://NAME }` and keep the value there' : 'name the variable that holds it instead';
-  return [{ code: 'SECRET_LITERAL', message: `${quoted(name)} looks like a secret, and its value is written out: ${instead}`, path, of: 'value' }];
+  const instead = place === 'line' ? 'store the value as a secret and write `{ secret: env://NAME }`' : 'name the variable that holds it instead';
+  return [{ code: 'SECRET_LITERAL', message: `${quoted(name)} looks like a secret but has a literal value: ${instead}`, path, of: 'value' }];
 }
 
 const lastKey = (path: PlanPath): string => String(path.findLast((step) => typeof step === 'string') ?? '');

@@ -24,10 +24,10 @@ export function mergeRuns(policy: Policy, defaultBranch: string): readonly Event
  */
 export function whyDeferred(policy: Policy, environment: string, line: ActiveLine, variables: readonly string[], isStack = false): string | undefined {
   const { readCredentials, planOnPullRequest } = inEnvironment(policy, environment);
-  if (isStack && !planOnPullRequest) return 'its tool would run the code of the pull request';
+  if (isStack && !planOnPullRequest) return 'planning it would run code from the pull request';
   const reaches = line.adapter === 'http' || (line.adapter === 'manual' && line.params['verify'] !== undefined);
-  if (reaches && !planOnPullRequest) return 'the plan file says where it reaches';
-  if (line.secrets.length > 0) return 'it takes a secret';
+  if (reaches && !planOnPullRequest) return 'it calls a URL chosen by the pull request';
+  if (line.secrets.length > 0) return 'it uses a secret';
   const missing = variables.find((variable) => !Object.hasOwn(readCredentials, variable));
-  return missing === undefined ? undefined : `policy names no credential that can only read for ${missing}`;
+  return missing === undefined ? undefined : `the policy has no read-only credential for ${missing}`;
 }

@@ -20,7 +20,7 @@ export function judgeDrift(root: Root, positionOf: PositionOf, add: Add): void {
     add(() => ({ code: 'POLICY_INVALID', message: `${quoted(path.join('.'))}: ${message}`, at: positionOf(path) }));
   for (const { value, path } of selected(root, rules)) {
     if (isPlainMap(value) && ['line', 'resource', 'path'].every((key) => value[key] === undefined))
-      refuse(path, 'this leaves whatever was edited, in every line: name a `line`, a `resource` or a `path`');
+      refuse(path, 'this rule would ignore all drift: set `line`, `resource` or `path`');
   }
   for (const { value, path } of selectedTexts(root, [...rules, 'path'])) judgePath(value, (message) => refuse(path, message));
   for (const { value, path } of selectedTexts(root, ['environments', '*', 'drift', 'show', '*'])) {
@@ -32,10 +32,10 @@ export function judgeDrift(root: Root, positionOf: PositionOf, add: Add): void {
 /** Keys are matched literally, so a bare `*` is rejected as a mistaken wildcard. */
 function judgePath(path: string, refuse: (message: string) => void): void {
   const way = wayOf(path);
-  if (way === undefined) refuse(`${quoted(path)} is no path: write keys as \`a.b\` or \`a["b.c"]\`, and places in a list as \`a[0]\``);
+  if (way === undefined) refuse(`${quoted(path)} is not a valid path: write keys as \`a.b\` or \`a["b.c"]\`, and list indexes as \`a[0]\``);
   else if (way.includes('*') && !path.includes('"*"'))
     refuse(
-      `there is no wildcard: a path is of all that is below it, so write ${way[0] === '*' ? 'the key' : quoted(path.slice(0, path.indexOf('*')).replace(/\.$/, ''))}`,
+      `wildcards are not supported: a path already includes everything below it, so write ${way[0] === '*' ? 'the key' : quoted(path.slice(0, path.indexOf('*')).replace(/\.$/, ''))}`,
     );
 }
 
@@ -46,7 +46,7 @@ export function doubtfulShown(root: Root, positionOf: PositionOf, types: readonl
     const [type = ''] = value.split('#');
     const isStrange = !types.includes(type) && type.includes('.') && (adapters.has(type.split('.')[0]) || nearest(type, types) !== undefined);
     if (!isStrange) return [];
-    const message = `no line makes a ${quoted(type)}${didYouMean(type, types)}: use ${listed(types, 'or')}, or the type of another tool’s resource`;
+    const message = `unknown resource type ${quoted(type)}${didYouMean(type, types)}: use ${listed(types, 'or')}, or another tool’s resource type`;
     return [{ code: 'POLICY_DOUBTFUL', message, at: positionOf(path) }];
   });
 }
@@ -59,12 +59,12 @@ export function unknownLines(policy: Policy, environment: string, lines: readonl
   if (policy.plans.length > 1) return [];
   const { drift } = inEnvironment(policy, environment);
   const asked = [
-    ...(drift.lines ?? []).map((line) => ({ line, what: 'drift.lines', so: 'nothing is looked at because of it' })),
-    ...drift.ignore.flatMap(({ line }) => (line === undefined ? [] : [{ line, what: 'drift.ignore', so: 'nothing is ignored because of it' }])),
+    ...(drift.lines ?? []).map((line) => ({ line, what: 'drift.lines', so: 'the entry has no effect' })),
+    ...drift.ignore.flatMap(({ line }) => (line === undefined ? [] : [{ line, what: 'drift.ignore', so: 'the rule has no effect' }])),
   ];
   const told = new Map(asked.filter(({ line }) => !lines.includes(line)).map((one) => [`${one.what} ${one.line}`, one]));
   return [...told.values()].map(({ line, what, so }) => ({
     code: 'POLICY_DOUBTFUL',
-    message: `${policyPath}: ${quoted(what)} of ${environment} names ${quoted(line)}, and the plan has no such line there${didYouMean(line, lines)}: ${so}.`,
+    message: `${policyPath}: ${quoted(what)} for ${environment} refers to ${quoted(line)}, which is not a line in that environment${didYouMean(line, lines)}: ${so}.`,
   }));
 }

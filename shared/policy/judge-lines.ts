@@ -32,7 +32,7 @@ export function judgeLines(
   variablesOf: (line: ActiveLine) => readonly string[] = () => [],
   isStack: (line: ActiveLine) => boolean = () => false,
 ): Problem[] {
-  const called: Lists['called'] = (list) => `${quoted(`environments.${environment}.${list}`)} of ${policyPath}`;
+  const called: Lists['called'] = (list) => `${quoted(`environments.${environment}.${list}`)} in ${policyPath}`;
   const lists = { ...inEnvironment(policy, environment), environment, called };
   return lines.flatMap((line) =>
     [
@@ -68,11 +68,13 @@ function deniedSecrets(
     if (reference === undefined) return [brokenReference(text)];
     const standing = standingIn(reference, environment);
     if (standing === 'forbidden')
-      return [`${quoted(text)} lies under ${quoted(`${prefix}/`)} and not under ${quoted(`${prefix}/${environment}/`)}: no policy can allow that`];
+      return [
+        `${quoted(text)} is under the reserved prefix ${quoted(`${prefix}/`)} but outside ${quoted(`${prefix}/${environment}/`)}: no policy can allow it`,
+      ];
     const listedThere = lists.secrets ?? ['env://*'];
     if (listedThere.some((glob) => matchesGlob(glob, text)) || (lists.secrets === undefined && standing === 'own')) return [];
-    const allowed = listedThere.length === 0 ? 'none is allowed there' : `allowed there: ${listed(listedThere)}`;
-    return [`the secret ${quoted(text)} may not be used in ${quoted(environment)}, ${allowed}; add it to ${called('secrets')}`];
+    const allowed = listedThere.length === 0 ? 'allowed: none' : `allowed: ${listed(listedThere)}`;
+    return [`the secret ${quoted(text)} may not be used in ${quoted(environment)} (${allowed}); add it to ${called('secrets')}`];
   });
 }
 
@@ -85,8 +87,8 @@ function deniedCredentials(
   const { credentials: listedThere } = lists;
   if (listedThere === undefined) return [];
   const strangers = [...new Set(variables)].filter((name) => !credentials.includes(name) && !listedThere.some((glob) => matchesGlob(glob, name)));
-  const allowed = listedThere.length === 0 ? 'none is allowed there' : `allowed there: ${listed(listedThere)}`;
-  return strangers.map((name) => `the credential ${quoted(name)} may not be used in ${quoted(environment)}, ${allowed}; add it to ${called('credentials')}`);
+  const allowed = listedThere.length === 0 ? 'allowed: none' : `allowed: ${listed(listedThere)}`;
+  return strangers.map((name) => `the credential ${quoted(name)} may not be used in ${quoted(environment)} (${allowed}); add it to ${called('credentials')}`);
 }
 
 function standingIn(reference: SecretReference, environment: string): ReturnType<typeof standingOf> {
@@ -96,7 +98,7 @@ function standingIn(reference: SecretReference, environment: string): ReturnType
 
 /** Infrastructure tools execute code from the commit, so the policy must opt in. */
 const deniedTool = ({ environment, called, stacks }: Lists): readonly string[] =>
-  stacks === undefined ? [`infrastructure tools may not be run in ${quoted(environment)}; add ${called('stacks')}, \`{}\` for one that needs nothing`] : [];
+  stacks === undefined ? [`infrastructure tools may not be run in ${quoted(environment)}; set ${called('stacks')} (\`{}\` enables them with defaults)`] : [];
 
 function deniedBlock({ adapter, provider }: ActiveLine, { environment, called, providers }: Lists): readonly string[] {
   if (providers === undefined) return [];
@@ -108,17 +110,17 @@ function deniedBlock({ adapter, provider }: ActiveLine, { environment, called, p
     'or',
     5,
   );
-  return [`the provider block of ${quoted(adapter)} may not be used in ${quoted(environment)}: it must hold ${blocks}, by ${called('providers')}`];
+  return [`the provider block of ${quoted(adapter)} may not be used in ${quoted(environment)}: it must match ${blocks}; see ${called('providers')}`];
 }
 
 function deniedHost(line: ActiveLine, { environment, called, httpHosts }: Lists): readonly string[] {
   const names = line.adapter === 'http' || (line.adapter === 'manual' && apiNameOf(line.params) !== undefined);
   if (!names) return [];
   const host = hostOf(line);
-  if (host === undefined) return ['the host it reaches cannot be told before it runs: write `base_url` out in its provider block, and no `base_url_env`'];
+  if (host === undefined) return ['the host cannot be checked before the run: set a literal `base_url` in the provider block and remove `base_url_env`'];
   const kind = neverReached(host);
-  if (kind !== undefined) return [`the host ${quoted(host)} is ${kind}: only public addresses are reached, whatever the policy says`];
+  if (kind !== undefined) return [`the host ${quoted(host)} is not a public address (${kind}): no policy can allow it`];
   if (httpHosts.includes(host)) return [];
-  const allowed = httpHosts.length === 0 ? 'none is allowed there' : `allowed there: ${listed(httpHosts)}`;
-  return [`the host ${quoted(host)} may not be reached from ${quoted(environment)}, ${allowed}; add it to ${called('http_hosts')}`];
+  const allowed = httpHosts.length === 0 ? 'allowed: none' : `allowed: ${listed(httpHosts)}`;
+  return [`the host ${quoted(host)} may not be reached from ${quoted(environment)} (${allowed}); add it to ${called('http_hosts')}`];
 }

@@ -25,27 +25,27 @@ export function judgeNames(root: Root, positionOf: PositionOf, add: Add): void {
     }
   };
 
-  once(selectedTexts(root, ['plans', '*', 'name']), (first) => `the name is taken by the plan at ${first}: choose another`);
+  once(selectedTexts(root, ['plans', '*', 'name']), (first) => `the name is already used by the plan at ${first}: choose another`);
   const paths = selectedTexts(root, ['plans', '*', 'path']);
-  once(paths, (first) => `the file belongs to the plan at ${first}, and two ledgers for one file would fight: keep one of them`);
-  for (const path of paths) if (path.value === policyPath) refuse(path, `${quoted(policyPath)} is policy and no plan: name the plan file`);
+  once(paths, (first) => `the file is already used by the plan at ${first}, and both would manage the same resources: remove one`);
+  for (const path of paths) if (path.value === policyPath) refuse(path, `${quoted(policyPath)} is the policy file: use the path of a plan file`);
   for (const { path } of selected(root, ['environments', '*'])) {
     const logins = selectedTexts(root, [...path, 'approvers', '*', 'github']);
     once(
       logins,
-      (first) => `this person is listed at ${first} already: remove one`,
+      (first) => `this user is already listed at ${first}: remove one entry`,
       (login) => login.toLowerCase(),
     );
     const teams = selectedTexts(root, [...path, 'approvers', '*', 'team']);
     once(
       teams,
-      (first) => `this team is listed at ${first} already: remove one`,
+      (first) => `this team is already listed at ${first}: remove one entry`,
       (team) => team.toLowerCase(),
     );
   }
   judgeReadCredentials(root, refuse);
   for (const list of eventLists(root)) {
-    once(list.names, (first) => `the environment is named at ${first} already: remove one`);
+    once(list.names, (first) => `this environment is already listed at ${first}: remove one entry`);
     judgeEnvironments(list, environmentsOf(root), refuse);
   }
 }
@@ -59,7 +59,7 @@ function judgeReadCredentials(root: Root, refuse: (at: SelectedText, message: st
     const variables = isPlainMap(value) ? Object.keys(value) : [];
     for (const secret of selectedTexts(root, [...path, '*'])) {
       if (variables.includes(secret.value))
-        refuse(secret, `the environment writes with the secret ${quoted(secret.value)}: name another one, whose value can only read`);
+        refuse(secret, `${quoted(secret.value)} is a write credential of this environment: use a separate, read-only secret`);
     }
   }
 }
@@ -78,7 +78,7 @@ function eventLists(root: Root): readonly EventList[] {
 function judgeEnvironments({ event, names }: EventList, declared: readonly string[], refuse: (at: SelectedText, message: string) => void): void {
   for (const name of names) {
     if (event === 'pull_request' && name.value === alwaysProtected) {
-      refuse(name, `a pull request is code nobody has reviewed, and a run of ${quoted(alwaysProtected)} reads its secrets: name it under \`push\``);
+      refuse(name, `pull requests cannot target ${quoted(alwaysProtected)}, because unreviewed code could read its secrets: list it under \`push\``);
     } else if (!declared.includes(name.value)) {
       const instead = `use ${listed(declared, 'or')}, or give it a block under \`environments\``;
       refuse(name, `the environment ${quoted(name.value)} is not declared${didYouMean(name.value, declared)}: ${instead}`);
@@ -100,12 +100,12 @@ export function doubtful(root: Root, positionOf: PositionOf): readonly Problem[]
     const name = String(path.at(-1));
     const meant = usualEnvironments.includes(name) ? undefined : nearest(name, usualEnvironments);
     if (meant === undefined) continue;
-    const message = `the environment ${quoted(name)} is nearly called ${quoted(meant)}, and what is said here does not hold there: is it meant?`;
+    const message = `settings for the environment ${quoted(name)} do not apply to ${quoted(meant)}: check the spelling`;
     doubts.push({ code: 'POLICY_DOUBTFUL', message, at: positionOf(path, 'key') });
   }
   for (const { value, path } of selected(root, ['environments', alwaysProtected, 'protected'])) {
     if (value !== false) continue;
-    const message = `${quoted(alwaysProtected)} is protected whatever stands here: remove \`protected: false\``;
+    const message = `${quoted(alwaysProtected)} is always protected: remove \`protected: false\``;
     doubts.push({ code: 'POLICY_DOUBTFUL', message, at: positionOf(path) });
   }
   for (const { path, value } of selected(root, ['environments', '*'])) {
@@ -114,7 +114,7 @@ export function doubtful(root: Root, positionOf: PositionOf): readonly Problem[]
     if (name === alwaysProtected || meant || !isPlainMap(value) || value['protected'] === true) continue;
     const idle = ofDecisions.find((key) => value[key] !== undefined);
     if (idle === undefined) continue;
-    const message = `nobody is asked about ${quoted(name)}, which is not protected, so ${idle === 'approvers' ? 'these approvers decide' : `${quoted(idle)} does`} nothing: add \`protected: true\``;
+    const message = `${quoted(idle)} has no effect because ${quoted(name)} is not protected: add \`protected: true\``;
     doubts.push({ code: 'POLICY_DOUBTFUL', message, at: positionOf([...path, idle], 'key') });
   }
   return doubts;

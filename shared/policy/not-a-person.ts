@@ -2,9 +2,9 @@ import { LockkeeperError } from '../errors/error.ts';
 import { principalPattern } from './principal.ts';
 
 export function notAPerson(principal: string): LockkeeperError {
-  const message = `${principal} is mapped to nobody in lockkeeper.yaml on the default branch.`;
+  const message = `${principal} is not mapped to a user in lockkeeper.yaml on the default branch.`;
   const hint = principalPattern.test(principal)
-    ? `Add the person there, under \`environments.<name>.approvers\`: \`- github: <login>\`, and below it \`aws: ${principal}\`.`
-    : 'Come as an IAM user, or as a session of a role: behind this principal stands nobody in particular.';
+    ? `Add an entry to \`environments.<name>.approvers\` with \`github: <login>\` and \`aws: ${principal}\`.`
+    : 'This kind of principal cannot be mapped to a user. Sign in as an IAM user or assume a role.';
   return new LockkeeperError({ code: 'APPROVER_NOT_A_PERSON', message, hint });
 }

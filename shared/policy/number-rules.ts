@@ -17,10 +17,10 @@ export function judgeNumbers(root: Root, positionOf: PositionOf, add: Add, least
     const [required] = selected(root, [...path, 'required']);
     const can = mostThatCanBeHad(root, path);
     if (required !== undefined && can !== undefined && typeof required.value === 'number' && required.value > can)
-      refuse(required, `only ${can === 1 ? 'one person is' : `${can} people are`} listed as approvers: write ${can} or less, or list more`);
+      refuse(required, `only ${can === 1 ? 'one approver is' : `${can} approvers are`} listed: use ${can} or less, or add approvers`);
     for (const lease of selectedTexts(root, [...path, 'lease_ttl'])) {
       if (leasePattern.test(lease.value) && durationMs(lease.value) < leastLeaseMs)
-        refuse(lease, `a lease must outlive nine attempts at a line, and five minutes: write \`${Math.ceil(leastLeaseMs / 1000)}s\` or more for this stack`);
+        refuse(lease, `the lease is too short to cover a line’s retries: this installation requires \`${Math.ceil(leastLeaseMs / 1000)}s\` or more`);
     }
   }
 }

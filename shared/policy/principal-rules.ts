@@ -33,8 +33,8 @@ const overlap = (a: Mapped, b: Mapped): boolean => a.one === undefined || b.one 
 
 function twoPeople({ arn }: Mapped, other: Mapped, positionOf: PositionOf): string {
   const { line, column } = positionOf(other.arn.path);
-  const who = `a caller through this principal is ${quoted(other.login)} too, by ${line}:${column}`;
-  return `${quoted(arn.path.join('.'))}: ${who}: give each person a principal of their own`;
+  const who = `this principal also matches ${quoted(other.login)} at ${line}:${column}`;
+  return `${quoted(arn.path.join('.'))}: ${who}: give each user a separate principal`;
 }
 
 /** Each Slack member must map to one user across the file. */
@@ -48,7 +48,7 @@ export function judgeMembers(root: Readonly<Record<string, unknown>>, positionOf
     if (earlier === undefined) first.set(slack.value, { login: login.value.toLowerCase(), slack });
     else if (earlier.login !== login.value.toLowerCase()) {
       const { line, column } = positionOf(earlier.slack.path);
-      const message = `${quoted(slack.path.join('.'))}: this member is ${quoted(earlier.login)} too, by ${line}:${column}: name each person's own`;
+      const message = `${quoted(slack.path.join('.'))}: this Slack member is already mapped to ${quoted(earlier.login)} at ${line}:${column}: use each user's own member id`;
       add(() => ({ code: 'POLICY_INVALID', message, at: positionOf(slack.path) }));
     }
   }

@@ -4,7 +4,7 @@ import { BlockList, isIP } from 'node:net';
 const ranges: readonly (readonly [string, number, string])[] = [
   ['0.0.0.0', 8, 'this host'],
   ['10.0.0.0', 8, 'private'],
-  ['100.64.0.0', 10, 'shared by a carrier'],
+  ['100.64.0.0', 10, 'carrier-grade NAT'],
   ['127.0.0.0', 8, 'loopback'],
   ['168.63.129.16', 32, 'cloud metadata'],
   ['169.254.0.0', 16, 'link-local'],
@@ -55,7 +55,7 @@ const [public6] = listOf('ipv6', [['2000::', 3, 'public']]);
 export function notPublic(address: string): string | undefined {
   const [bare = ''] = address.split('%');
   if (isIP(bare) === 4) return refused4.find(({ list }) => list.check(bare, 'ipv4'))?.kind;
-  if (isIP(bare) !== 6 || bare !== address) return 'no address';
+  if (isIP(bare) !== 6 || bare !== address) return 'invalid';
   const inside = refused6.find(({ list }) => list.check(bare, 'ipv6'));
   if (inside) return inside.kind;
   if (public6?.list.check(bare, 'ipv6') && !named6[1]?.list.check(bare, 'ipv6')) return undefined;

@@ -50,8 +50,8 @@ export function readPolicy(bytes: Uint8Array | string, file: string, { adapters,
   const { value, positionOf, problems, warnings } = read.tree;
   if (!isPlainMap(value)) {
     if (problems.length > 0) return { problems: problems.toSorted(byPlace), warnings };
-    const what = value === null ? 'the policy file is empty' : `a policy file is a map, not ${kindOf(value)}`;
-    const message = `${what}: start it with \`version: 1\`, or delete it to have the defaults`;
+    const what = value === null ? 'the policy file is empty' : `a policy file must be a map, not ${kindOf(value)}`;
+    const message = `${what}: start it with \`version: 1\`, or delete it to use the defaults`;
     return { problems: [{ code: 'POLICY_INVALID', message, at: positionOf([]) }], warnings };
   }
 

@@ -30,28 +30,31 @@ const written = (pattern: RegExp, error: string, example: string) =>
 
 const environmentName = written(
   /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/,
-  'an environment is named with letters, digits, `.`, `_` and `-`, a letter or digit first, 63 at most, as in `staging`',
+  'an environment name must start with a letter or digit and have up to 63 letters, digits, `.`, `_` or `-`, as in `staging`',
   'preview',
 );
 
 const events = z.strictObject({
-  pull_request: z.array(environmentName).optional().meta({ description: 'What a pull request touches. Left out: `[preview]`. Never `production`.' }),
-  push: z.array(environmentName).optional().meta({ description: 'What a push to the default branch touches. Left out: `[production]`.' }),
+  pull_request: z
+    .array(environmentName)
+    .optional()
+    .meta({ description: 'Environments that a pull request applies to. Cannot include `production`. Default: `[preview]`.' }),
+  push: z.array(environmentName).optional().meta({ description: 'Environments that a push to the default branch applies to. Default: `[production]`.' }),
 });
 
 const plan = z
   .strictObject({
     name: written(
       /^[a-z][a-z0-9_-]{0,39}$/,
-      'a plan is named with lower-case letters, digits, `_` and `-`, a letter first, 40 at most, as in `billing`',
+      'a plan name must start with a letter and have up to 40 lower-case letters, digits, `_` or `-`, as in `billing`',
       'billing',
-    ).meta({ description: 'The plan’s name, in checks, comments and the key of all it manages: a renamed plan manages nothing yet.' }),
+    ).meta({ description: 'Name shown in checks and comments. It is part of the ledger key, so a renamed plan starts with no managed resources.' }),
     path: written(
       /^(?!\/)(?!(?:.*\/)?\.{1,2}\/)(?!.*\/\/)[ -[\]-~\u00a1-\uffff]{1,250}\.ya?ml$/,
-      'a plan file is named from the root of the repository, with `/` and without `.` or `..` as a step, and ends with `.yaml` or `.yml`',
+      'expected a `.yaml` or `.yml` path relative to the repository root, with `/` separators and no `.` or `..` segments',
       'services/billing/release.plan.yaml',
-    ).meta({ description: 'The plan file, from the root of the repository.' }),
-    events: events.optional().meta({ description: 'Which events touch which environments with this plan. An event left out is as `events` of the file says.' }),
+    ).meta({ description: 'Path of the plan file, relative to the repository root.' }),
+    events: events.optional().meta({ description: 'Overrides the top-level `events` for this plan. Omitted events are inherited.' }),
   })
   .meta({ id: 'plan' });
 
@@ -59,30 +62,26 @@ const person = z
   .strictObject({
     github: written(
       /^[A-Za-z0-9][A-Za-z0-9_-]{0,99}$/,
-      'this takes the GitHub login of one person, without `@`, as in `ada`; no bot, and a team is `team: acme/releases`',
+      'expected a user’s GitHub login without `@`, as in `ada`; bots are not allowed, and teams use `team: acme/releases`',
       'ada',
-    ).meta({ description: 'The person’s GitHub login.' }),
+    ).meta({ description: 'The approver’s GitHub login.' }),
     aws: written(
       principalPattern,
-      'this takes the ARN of an IAM user, of an assumed-role session, or of a role for all its sessions, as in `arn:aws:iam::111122223333:role/ada`; no wildcard, no root',
+      'expected the ARN of an IAM user, role or assumed-role session, as in `arn:aws:iam::111122223333:role/ada`; wildcards and root are not allowed',
       'arn:aws:iam::111122223333:role/ada',
     )
       .optional()
       .meta({
         description:
-          'The AWS principal this person decides with through a deployed stack. Needed for that alone. Where this person is listed it is enough: GitHub is not asked whether they still have an account or access.',
+          'ARN of the IAM user, role or session that identifies this approver with `--stack`. In environments that list the approver, their GitHub account and access are not checked.',
       }),
     aws_name_enforced: z
       .boolean()
       .optional()
-      .meta({ description: 'States that IAM lets only this person use the session name in `aws`. Lockkeeper does not check that. Left out: no.' }),
-    slack: written(
-      /^[UW][A-Z0-9]{5,20}$/,
-      'this takes a Slack member id, as in `U024BE7LH`: it is in the member’s profile, and no name stands for it',
-      'U024BE7LH',
-    )
+      .meta({ description: 'Declares that IAM lets only this approver use the session name in `aws`. Lockkeeper does not verify this. Default: `false`.' }),
+    slack: written(/^[UW][A-Z0-9]{5,20}$/, 'expected a Slack member id, as in `U024BE7LH`: copy it from the member’s profile', 'U024BE7LH')
       .optional()
-      .meta({ description: 'The Slack member this person decides as in Slack. Needed for that alone.' }),
+      .meta({ description: 'Slack member id. Required to approve or reject in Slack.' }),
   })
   .meta({ id: 'approver' });
 
@@ -90,11 +89,11 @@ const team = z
   .strictObject({
     team: written(
       /^[A-Za-z0-9][A-Za-z0-9-]{0,38}\/[a-z0-9_][a-z0-9_.-]{0,99}$/,
-      'this takes an organization and the slug of one of its teams, as in `acme/releases`',
+      'expected an organization and team slug, as in `acme/releases`',
       'acme/releases',
     ).meta({
       description:
-        'A team of the organization that owns the repository: whoever is an active member, of it or of a team below it, when the decision is judged.',
+        'A team in the repository’s organization, as `organization/slug`. Includes child teams. Membership must be active when the decision is evaluated.',
     }),
   })
   .meta({ id: 'team' });
@@ -102,47 +101,47 @@ const team = z
 const whole = 'write a whole number and `m`, `h` or `d`, as in';
 const expires = written(durationPattern, `${whole} \`24h\``, usualExpires).refine(
   (text) => durationMs(text) <= durationMs(longestExpires),
-  `a question stays open for \`${longestExpires}\` at most: write that, or less`,
+  `an approval request must expire in \`${longestExpires}\` or less`,
 );
 
 const leaseTtl = written(leasePattern, 'write a whole number and `s`, `m`, `h` or `d`, as in `30m`', '30m').refine(
   (text) => durationMs(text) <= durationMs(longestLease),
-  `a lease stands for \`${longestLease}\` at most: write that, or less`,
+  `the lease duration must be \`${longestLease}\` or less`,
 );
 
 const scan = written(durationPattern, `${whole} \`6h\``, '6h').refine(
   (text) => durationMs(text) >= durationMs(shortestScan) && durationMs(text) <= durationMs(longestScan),
-  `write a time from \`${shortestScan}\` to \`${longestScan}\``,
+  `the scan interval must be between \`${shortestScan}\` and \`${longestScan}\``,
 );
 
-const variable = written(/^[A-Za-z_][A-Za-z0-9_]*$/, 'this takes the name of a variable, as in `NEON_API_KEY`', 'NEON_API_KEY');
+const variable = written(/^[A-Za-z_][A-Za-z0-9_]*$/, 'expected a variable name, as in `NEON_API_KEY`', 'NEON_API_KEY');
 const variableGlob = written(
   /^[A-Za-z_*][A-Za-z0-9_*]*$/,
-  'this takes the name of a variable, in which `*` stands for any characters, as in `NEON_API_KEY`; no scheme',
+  'expected a variable name without a scheme, as in `NEON_API_KEY`; `*` is a wildcard',
   'NEON_API_KEY',
 );
 
 const slack = z
   .strictObject({
-    channel: written(/^[CG][A-Z0-9]{5,20}$/, 'this takes the id of a channel, as in `C024BE91L`: it is at the end of the channel’s details', 'C024BE91L').meta({
-      description: 'The channel that questions are put to.',
+    channel: written(/^[CG][A-Z0-9]{5,20}$/, 'expected a Slack channel id, as in `C024BE91L`: copy it from the channel details', 'C024BE91L').meta({
+      description: 'Id of the channel for approval requests.',
     }),
-    mention: written(/^S[A-Z0-9]{5,20}$/, 'this takes the id of a user group, as in `S0614TZR7`', 'S0614TZR7')
+    mention: written(/^S[A-Z0-9]{5,20}$/, 'expected a Slack user group id, as in `S0614TZR7`', 'S0614TZR7')
       .optional()
-      .meta({ description: 'The user group that a question calls. Left out: nobody is called.' }),
+      .meta({ description: 'Id of the user group to mention in approval requests. Default: none.' }),
   })
   .meta({ id: 'slack' });
 
 const ignored = z
   .strictObject({
-    line: z.string().min(1).optional().meta({ description: 'The line. Left out: every line.' }),
-    resource: z.string().min(1).optional().meta({ description: 'The resource, by its name as a plan shows it, or by its key. Left out: every resource.' }),
+    line: z.string().min(1).optional().meta({ description: 'Line id. Default: all lines.' }),
+    resource: z.string().min(1).optional().meta({ description: 'Resource name as shown in a plan, or its key. Default: all resources.' }),
     path: z.string().min(1).optional().meta({
       description:
-        'The path of the attribute, with all that is below it: there is no wildcard. Left out: the whole resource, also when it is gone. A repair of the same resource still puts it back. A rule names a line, a resource or a path.',
+        'Attribute path, including everything below it. No wildcards. Repairing other drift on the resource also resets this attribute. Default: the whole resource, including its deletion.',
     }),
-    reason: written(/^(?=.*\S).{1,500}$/su, 'say why it may differ, in at most 500 characters', 'marketing changes it').meta({
-      description: 'Why it may differ.',
+    reason: written(/^(?=.*\S).{1,500}$/su, 'give a reason for ignoring this drift, in at most 500 characters', 'marketing changes it').meta({
+      description: 'Why this drift is ignored.',
     }),
   })
   .meta({ id: 'ignored' });
@@ -150,41 +149,44 @@ const ignored = z
 /** `<type>#<path>`, in the same syntax as `lockkeeper drift ingest --show`. */
 const attribute = written(
   /^(?:\*|[^\s#\p{Cc}]+#(?:[^\s.[\]"#]+|\[(?:\d{1,9}|"(?:[^"\\]|\\.)*")\])(?:\.[^\s.[\]"#]+|\[(?:\*|\d{1,9}|"(?:[^"\\]|\\.)*")\])*)$/u,
-  'write a resource type, a `#` and a path in it, as in `aws_instance#tags.Name`; or `*` for everything that is not sensitive',
+  'expected `<type>#<path>`, as in `aws_instance#tags.Name`, or `*` for all non-sensitive values',
   'aws_instance#tags.Name',
 );
 
 const drift = z
   .strictObject({
-    enabled: z.boolean().optional().meta({ description: 'Whether scheduled scans look at this environment. Left out: no.' }),
-    schedule: scan.optional().meta({ description: `How often, from \`${shortestScan}\` to \`${longestScan}\`. Left out: \`${usualScan}\`.` }),
+    enabled: z.boolean().optional().meta({ description: 'Enables scheduled scans. Default: `false`.' }),
+    schedule: scan.optional().meta({ description: `Scan interval, from \`${shortestScan}\` to \`${longestScan}\`. Default: \`${usualScan}\`.` }),
     lines: z.array(z.string().min(1)).min(1).optional().meta({
-      description: 'The lines that are looked at, with those they need. Left out: every line.',
+      description: 'Lines to scan, along with their dependencies. Default: all.',
     }),
-    notify: z.boolean().optional().meta({ description: 'Whether new drift is told. Left out: yes.' }),
-    ignore: z.array(ignored).optional().meta({ description: 'What may differ, each with its reason: plans, applies and scans leave it as it is.' }),
+    notify: z.boolean().optional().meta({ description: 'Sends a notification for new drift. Default: `true`.' }),
+    ignore: z
+      .array(ignored)
+      .optional()
+      .meta({ description: 'Drift that plans, applies and scans ignore. Each rule needs a `reason` and at least one of `line`, `resource` and `path`.' }),
     show: z.array(attribute).optional().meta({
       description:
-        'Attributes whose values appear in the terminal, comments, checks, Slack and drift reports: a resource type, a `#` and a path, including everything below the path. `*` is a wildcard, as in `aws_*#tags` or `aws_security_group#ingress[*].cidr_blocks`; `"*"` alone shows every Terraform, OpenTofu and Pulumi value that is not sensitive. For other lines the type is the op, written out, as in `vercel.env#values.BANNER`: an outside edit is then shown and can be absorbed. Left out: none, because tools do not mark every secret. A value that is marked sensitive, is a known secret or is named like one is never shown.',
+        'Attributes whose values appear in the terminal, comments, checks, Slack and drift reports, as `<type>#<path>`. Includes everything below the path. `*` is a wildcard, as in `aws_*#tags` or `aws_security_group#ingress[*].cidr_blocks`; `"*"` alone shows every non-sensitive Terraform, OpenTofu and Pulumi value. For other lines, use the exact op, as in `vercel.env#values.BANNER`; drift in that value can then be absorbed. Values that are marked sensitive, are known secrets or are named like secrets stay hidden. Default: none, because tools do not mark every secret.',
     }),
   })
   .meta({ id: 'drift' });
 
 const secretGlob = written(
   /^(?:env:\/\/[A-Za-z_*][A-Za-z0-9_*]*|(?:aws-sm|ssm|doppler|op):\/\/[^\s\p{Cc}](?:[^\p{Cc}]*[^\s\p{Cc}])?)$/u,
-  'write `env://` and a name, in which `*` stands for any characters, as in `env://STRIPE_*`; or an address of `aws-sm://`, `ssm://`, `doppler://` or `op://`',
+  'expected an `env://`, `aws-sm://`, `ssm://`, `doppler://` or `op://` address, as in `env://STRIPE_*`; `*` is a wildcard',
   'env://STRIPE_*',
 );
 
 const secretAddress = written(
   /^(?:env:\/\/[A-Za-z_][A-Za-z0-9_]*|(?:aws-sm|ssm|doppler|op):\/\/[^\s\p{Cc}](?:[^\p{Cc}]*[^\s\p{Cc}])?)$/u,
-  'write the address of a secret, as in `env://STATE_PASSWORD`',
+  'expected a secret address, as in `env://STATE_PASSWORD`',
   'env://STATE_PASSWORD',
 );
 
 const host = written(
   /^(?=.{1,253}(?::|$))[a-z0-9](?:[a-z0-9-]*[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]*[a-z0-9])?)*(?::[1-9]\d{0,4})?$/,
-  'write the host alone, in lower case, with its port where that is not the usual one, as in `api.example.com`; no scheme, path or wildcard',
+  'expected a lower-case host and any non-default port, as in `api.example.com`; no scheme, path or wildcard',
   'api.example.com',
 );
 
@@ -199,43 +201,42 @@ const blockValue: z.ZodType = z
       z.lazy(() => blockValue),
     ),
   ])
-  .meta({ id: 'blockValue', description: 'A value as it must stand in the plan’s provider block. A map asks for its own keys alone.' });
+  .meta({ id: 'blockValue', description: 'A value that the plan’s provider block must match. Maps in the plan may have additional keys.' });
 
 const role = written(
   /^arn:aws[a-z-]*:iam::\d{12}:role\/[\w+=,.@/-]{1,512}$/,
-  'this takes the ARN of an IAM role, as in `arn:aws:iam::111122223333:role/lockkeeper-stack-plan`',
+  'expected the ARN of an IAM role, as in `arn:aws:iam::111122223333:role/lockkeeper-stack-plan`',
   'arn:aws:iam::111122223333:role/lockkeeper-stack-plan',
 );
 
 const timeLimit = written(durationPattern, `${whole} \`1h\``, usualTimeLimit).refine(
   (text) => durationMs(text) <= durationMs(longestTimeLimit),
-  `a tool runs for \`${longestTimeLimit}\` at most: write that, or less`,
+  `the time limit must be \`${longestTimeLimit}\` or less`,
 );
 
 /** The tool job sets these variables itself. */
 const ownVariables: ReadonlySet<string> = new Set(['PATH', 'HOME', 'TMPDIR']);
-const toolVariable = variable.refine((name) => !ownVariables.has(name), 'the job sets this variable itself: leave it out');
+const toolVariable = variable.refine((name) => !ownVariables.has(name), 'this variable is reserved for the tool job: remove it');
 
 const stacks = z
   .strictObject({
     plan_role: role.optional().meta({
-      description:
-        'The role that plans run under, for an hour at most: one that can only read, and take the lock of the state. Left out: a plan has no rights in AWS.',
+      description: 'IAM role assumed for plans, for up to one hour. Grant only read access and state locking. Default: no AWS access.',
     }),
-    apply_role: role.optional().meta({ description: 'The role that applies run under, for an hour at most. Left out: an apply has no rights in AWS.' }),
+    apply_role: role.optional().meta({ description: 'IAM role assumed for applies, for up to one hour. Default: no AWS access.' }),
     env: z
       .record(toolVariable, z.string())
       .optional()
-      .meta({ description: 'Variable → value in the tool’s environment, in clear. Nothing else is in it but what `secrets` and the role give.' })
+      .meta({ description: 'Plaintext environment variables for the tool. It receives only these, `secrets` and the role’s credentials.' })
       .superRefine((env = {}, context) => {
         for (const name of Object.keys(env).filter(isCredentialName))
-          context.addIssue({ code: 'custom', path: [name], message: 'this has the name of a secret: put its address under `secrets` instead' });
+          context.addIssue({ code: 'custom', path: [name], message: 'this variable looks like a secret: put its address under `secrets` instead' });
       }),
     secrets: z.record(toolVariable, secretAddress).optional().meta({
-      description: 'Variable → address of a secret, as `env://NAME`, whose value is in the tool’s environment. Read when a run with such a line is prepared.',
+      description: 'Maps the tool’s environment variables to secret addresses, such as `env://NAME`. Values are read when the run is prepared.',
     }),
     time_limit: timeLimit.optional().meta({
-      description: `How long one run of a tool may take, at most \`${longestTimeLimit}\`. Left out: \`${usualTimeLimit}\`. Under a role the tool is interrupted after 50 minutes at most, so that it can save its state before the credentials expire.`,
+      description: `Time limit for one tool run, up to \`${longestTimeLimit}\`. With a role, the tool is interrupted after at most 50 minutes so that it can save its state before the credentials expire. Default: \`${usualTimeLimit}\`.`,
     }),
   })
   .meta({ id: 'stacks' });
@@ -245,68 +246,68 @@ const environment = z
     protected: z
       .boolean()
       .optional()
-      .meta({ description: 'Whether a person decides before anything is written. Left out: no. `production` is protected whatever stands here.' }),
+      .meta({ description: 'Requires approval before changes are applied. `production` is always protected. Default: `false`.' }),
     approvers: z
       .array(z.union([person, team]))
       .min(1)
       .optional()
-      .meta({ description: 'Who may decide: people, and teams. Left out: whoever has `maintain` or `admin` on the repository.' }),
+      .meta({ description: 'Users and teams who may approve or reject. Default: anyone with `maintain` or `admin` on the repository.' }),
     required: z
       .int()
       .min(1)
       .max(mostRequired)
       .optional()
       .meta({
-        description: `How many people must approve, at most ${mostRequired}. Left out: 1. One rejection ends the run, whatever stands here.`,
+        description: `Number of approvals required, up to ${mostRequired}. One rejection always ends the run. Default: 1.`,
       }),
     approval_channels: z
       .array(z.enum(approvalChannels))
       .min(1)
       .optional()
-      .meta({ description: 'The channels that may approve or reject: any of `aws`, `check`, `comment`, `dashboard`, `slack`. Left out: all.' }),
-    allow_self: z.boolean().optional().meta({ description: 'Whether the commit’s author and whoever triggered the run may approve it. Left out: no.' }),
+      .meta({ description: 'Channels that may approve or reject: any of `aws`, `check`, `comment`, `dashboard`, `slack`. Default: all.' }),
+    allow_self: z.boolean().optional().meta({ description: 'Lets the commit’s author and the user who triggered the run approve it. Default: `false`.' }),
     recheck: z.boolean().optional().meta({
-      description: 'Whether every line is looked at again after the decision, before the first is applied. Left out: yes with `ci_only: true`, else no.',
+      description: 'Checks every line against the live state again after approval, before any is applied. Default: the value of `ci_only`.',
     }),
-    ci_only: z
-      .boolean()
-      .optional()
-      .meta({ description: 'Says that its runs are CI’s, which repeats one at no cost: turns `recheck` on, and forbids nothing. Left out: no.' }),
+    ci_only: z.boolean().optional().meta({
+      description:
+        'Declares that runs come from CI and are cheap to repeat. Turns on `recheck` by default and does not restrict who may run. Default: `false`.',
+    }),
     expires: expires.optional().meta({
-      description: `How long a question stays open, at most \`${longestExpires}\`. Left out: \`${usualExpires}\`. A run that writes several protected environments asks once, for the shortest of theirs.`,
+      description: `Lifetime of an approval request, up to \`${longestExpires}\`. A run that changes several protected environments makes one request with the shortest lifetime. Default: \`${usualExpires}\`.`,
     }),
     secrets: z.array(secretGlob).optional().meta({
-      description: 'The secrets a line may name; `[]` is none. Left out: every `env://` name, and of the others what lies under `lockkeeper/<environment>/`.',
+      description:
+        'Secret addresses that lines may use. `*` is a wildcard and `[]` allows none. Default: all `env://` names, and AWS secrets and parameters under `lockkeeper/<environment>/`.',
     }),
     credentials: z.array(variableGlob).optional().meta({
-      description: 'The provider credentials a line may use, by their variables; `[]` is none. Left out: those of every adapter that `providers` allows.',
+      description: 'Credential variables that lines may use. `*` is a wildcard and `[]` allows none. Default: those of every adapter that `providers` allows.',
     }),
     read_credentials: z.record(variable, variable).optional().meta({
       description:
-        'Provider credential → the secret of this environment that holds one which can only read. The plan that a pull request shows of this environment uses these and no others. Never a secret that a credential here is called by: with that one the environment writes.',
+        'Maps a credential variable to the name of a read-only secret in this environment. A pull request’s preview of this environment uses only these. The secret must not be named after a credential variable, because that secret has write access.',
     }),
     providers: z
       .record(z.string().min(1), z.array(z.record(z.string(), blockValue)).min(1))
       .optional()
-      .meta({ description: 'Adapter → provider blocks a plan may use. Once this is here, an adapter it does not name may not be used. Left out: no limit.' }),
+      .meta({ description: 'Allowed provider blocks for each adapter. If set, unlisted adapters are denied. Default: no restriction.' }),
     http_hosts: z.array(host).optional().meta({
       description:
-        'The hosts an `http` line may reach, of which only public addresses are reached. Left out: none. Credentials that its block names count as `secrets`.',
+        'Hosts that `http` lines may call. They must resolve to public addresses. Credentials named in the provider block count as `secrets`. Default: none.',
     }),
-    slack: slack.optional().meta({ description: 'Where in Slack questions are put. Left out: nowhere.' }),
+    slack: slack.optional().meta({ description: 'Where to post approval requests in Slack. Default: not posted.' }),
     lease_ttl: leaseTtl.optional().meta({
-      description: `How long a run’s lease stands without renewal, at most \`${longestLease}\`; at least five minutes and nine times the line time-out of the stack. Left out: as the stack was deployed.`,
+      description: `How long a run’s lease lasts without renewal, up to \`${longestLease}\`. Must be at least five minutes and nine times the installation’s line timeout. Default: the installation’s setting.`,
     }),
     drift: drift.optional().meta({
-      description:
-        'Scheduled scans of drift, of what the default branch has released. A deployed stack makes them; a person’s own machine looks when it is asked to.',
+      description: 'Drift scans of resources applied from the default branch. Scheduled scans need an installation. Locally, run `lockkeeper drift`.',
     }),
     plan_on_pull_request: z.boolean().optional().meta({
       description:
-        'Whether the plan that a pull request shows of this environment may reach `http` hosts and what verify steps look at, and run the tools of stacks, with `stacks.plan_role` and without a secret. Left out: no.',
+        'Lets a pull request’s preview of this environment call `http` hosts, run `verify` requests and run infrastructure tools with `stacks.plan_role`. It gets no secrets. Default: `false`.',
     }),
     stacks: stacks.optional().meta({
-      description: 'Lets lines run infrastructure tools here, which run the code of the commit. Left out: no such line may be used in this environment.',
+      description: 'Enables Terraform, OpenTofu and Pulumi lines, which execute code from the commit. Default: disabled.',
     }),
   })
   .meta({ id: 'environment' });
@@ -316,50 +317,53 @@ export const usualTitle = 'Lockkeeper dashboard';
 
 const dashboard = z
   .strictObject({
-    enabled: z
-      .boolean()
+    enabled: z.boolean().optional().meta({ description: 'Enables the dashboard issue. Default: `true` if any environment sets `drift.enabled`.' }),
+    label: written(
+      /^(?! )[ -+\--~]{1,50}(?<! )$/,
+      'a label must have 1 to 50 characters, with no comma and no leading or trailing space, as in `lockkeeper`',
+      usualLabel,
+    )
       .optional()
-      .meta({ description: 'Whether there is a dashboard issue. Left out: yes where an environment has `drift.enabled`, else no.' }),
-    label: written(/^(?! )[ -+\--~]{1,50}(?<! )$/, 'a label has 1 to 50 characters, no comma, and no space at either end, as in `lockkeeper`', usualLabel)
+      .meta({ description: `Label used to find the issue. Default: \`${usualLabel}\`.` }),
+    title: written(/^(?! )[^\p{Cc}\p{Cf}]{1,200}(?<! )$/u, 'a title must have 1 to 200 characters, with no leading or trailing space', usualTitle)
       .optional()
-      .meta({ description: `The label by which the issue is found. Left out: \`${usualLabel}\`.` }),
-    title: written(/^(?! )[^\p{Cc}\p{Cf}]{1,200}(?<! )$/u, 'a title has 1 to 200 characters, and no space at either end', usualTitle)
-      .optional()
-      .meta({ description: `The issue’s title. Left out: \`${usualTitle}\`.` }),
+      .meta({ description: `Title of the issue. Default: \`${usualTitle}\`.` }),
     pictures: written(
       /^https:\/\/[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?(?::[1-9]\d{0,4})?(?:\/[A-Za-z0-9._~-]+)*\/?$/,
-      'this takes a public `https://` address without query, as in `https://pictures.example.com/lockkeeper`',
+      'expected a public `https://` URL without a query, as in `https://pictures.example.com/lockkeeper`',
       'https://pictures.example.com/lockkeeper',
     )
       .optional()
-      .meta({ description: 'The public address under which the header’s pictures lie, for GitHub to fetch. Left out: words alone.' }),
+      .meta({ description: 'Public base URL of the header images. Default: a text-only header.' }),
   })
   .meta({ id: 'dashboard' });
 
 export const policySchema = z.strictObject({
-  version: z.literal(1).meta({ description: 'The format: `1`.' }),
+  version: z.literal(1).meta({ description: 'Format version. Must be `1`.' }),
   stack: written(
     /^[A-Za-z][A-Za-z0-9-]{0,127}$/,
-    'a CloudFormation stack is named with letters, digits and `-`, a letter first, 128 at most, as in `lockkeeper`',
+    'a CloudFormation stack name must start with a letter and have up to 128 letters, digits or `-`, as in `lockkeeper`',
     'lockkeeper',
   )
     .optional()
-    .meta({ description: 'The deployed stack that runs this repository’s releases. A terminal then refuses to keep a second ledger beside it.' }),
-  plans: z.array(plan).min(1).optional().meta({ description: 'The plan files. Left out: one, called `main`, at `release.plan.yaml`.' }),
-  events: events.optional().meta({ description: 'Which events touch which environments, where a plan does not say otherwise.' }),
+    .meta({
+      description: 'CloudFormation stack name of the installation that manages this repository. If set, the CLI refuses to keep a separate local ledger.',
+    }),
+  plans: z.array(plan).min(1).optional().meta({ description: 'Plan files. Default: one plan named `main` at `release.plan.yaml`.' }),
+  events: events.optional().meta({ description: 'Environments that each event applies to. A plan can override this.' }),
   checks: z
     .literal('always')
     .optional()
-    .meta({ description: '`always`: a check is there without a plan file, too, so that it can be required. Left out: only where there is one.' }),
+    .meta({ description: '`always` publishes a check even without a plan file, so that it can be a required check. Default: only with a plan file.' }),
   exclude_bots: z
-    .union([z.boolean(), z.array(written(/^[A-Za-z0-9][\w-]{0,99}(?:\[bot\])?$/, 'a bot is named by its GitHub login, as in `dependabot`', 'dependabot'))])
+    .union([z.boolean(), z.array(written(/^[A-Za-z0-9][\w-]{0,99}(?:\[bot\])?$/, 'expected a bot’s GitHub login, as in `dependabot`', 'dependabot'))])
     .optional()
     .meta({
       description:
-        'Pull requests that start no run and get neutral checks. `true`: those that any GitHub App opened. A list: those of these Apps or machine users, as in `[dependabot, renovate]`. Left out: `false`.',
+        'Skips pull requests from bots and gives them neutral checks. `true` covers all GitHub Apps. A list names Apps or machine users, as in `[dependabot, renovate]`. Default: `false`.',
     }),
-  dashboard: dashboard.optional().meta({ description: 'The issue that shows what is released, what is pending and what drifted.' }),
-  environments: z.record(environmentName, environment).optional().meta({ description: 'What holds in each environment, by its name.' }),
+  dashboard: dashboard.optional().meta({ description: 'The GitHub issue that shows applied changes, pending changes and drift.' }),
+  environments: z.record(environmentName, environment).optional().meta({ description: 'Settings for each environment, by name.' }),
 });
 
 export type PolicyContent = z.infer<typeof policySchema>;

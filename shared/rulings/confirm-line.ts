@@ -52,16 +52,16 @@ export async function findStep(world: Pick<JobWorld, 'table' | 'clock' | 'timing
   if (ledger && ledger.entries.length > 0) throw notManual(line, ledger);
   throw new LockkeeperError({
     code: 'USAGE',
-    message: `No run of this scope waits for a confirmation of line ${line}.`,
-    hint: 'Run `lockkeeper apply`: it shows what a person has to do, and that is what is confirmed.',
+    message: `No run in this scope is waiting for confirmation of line ${line}.`,
+    hint: 'Run `lockkeeper apply` to see the manual step, then confirm it.',
   });
 }
 
 const notManual = (line: string, { adapter, op }: { readonly adapter: string; readonly op: string }, on?: string): LockkeeperError =>
   new LockkeeperError({
     code: 'USAGE',
-    message: `Line ${line} is ${adapter}.${op}, and no step that a person does.`,
-    hint: on === undefined ? 'Only lines of `manual.step` are confirmed.' : `It waits for line ${on}: confirm that one.`,
+    message: `Line ${line} is not a manual step: it uses ${adapter}.${op}.`,
+    hint: on === undefined ? 'Only `manual.step` lines can be confirmed.' : `It is waiting for line ${on}. Run \`lockkeeper confirm ${on}\`.`,
   });
 
 /**
@@ -76,7 +76,7 @@ export async function confirmStep(world: JobWorld, scope: string, { run, line, m
   if (!isAgain) await rule(world, scope, start, { kind: 'confirm', line: line.spec.id, by, at: after(before, at), shown: manual.shown });
   await noteEvent(world, scope, `confirmed ${line.spec.id} ${start}`);
   await resumeById(world, run.id);
-  world.log.info('a person confirmed a step', { scope, line: line.spec.id, run: run.id, through: by.through });
+  world.log.info('manual step confirmed', { scope, line: line.spec.id, run: run.id, through: by.through });
 }
 
 /**

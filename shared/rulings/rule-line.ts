@@ -37,7 +37,7 @@ export async function ruleLine(world: ControlWorld, run: Planned, said: Said, by
   if (!ruling) return;
   const masked = ruling.reason === undefined ? ruling : { ...ruling, reason: world.redactor.mask(ruling.reason) };
   await sayBefore(world, scope, start, runIdOf(start, run), masked);
-  world.log.info('a person ruled on a line', { scope, line: said.line, kind: ruling.kind, through: by.through });
+  world.log.info('override recorded', { scope, line: said.line, kind: ruling.kind, through: by.through });
 }
 
 export function optionsOfSaid(options: RunOptions, { verb, line }: Said): RunOptions {

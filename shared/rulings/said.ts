@@ -17,8 +17,8 @@ export function rulingOfSaid({ verb, line, until, reason }: Said, by: Ruler, at:
   if (verb === 'reconcile' || verb === 'recreate' || verb === 'confirm') return undefined;
   if (verb === 'adopt') return { kind: 'lift', line, by, at, until: new Date(Date.parse(at) + liftLasts).toISOString() };
   const why = reason?.trim() ?? '';
-  if (until === undefined) throw usage(`It is not said until when line ${line} is to be left as it is.`);
-  if (why === '') throw usage(`It is not said why line ${line} is to be left as it is.`);
+  if (until === undefined) throw usage(`Accepting drift on line ${line} requires an end date.`);
+  if (why === '') throw usage(`Accepting drift on line ${line} requires a reason.`);
   return { kind: 'accept', line, by, at, until: untilOf(until, Date.parse(at)), reason: why };
 }
 
@@ -30,9 +30,9 @@ export function judgeLine(line: string, lines: readonly string[]): void {
 
 export function unknownLine(line: string, lines: readonly string[]): Problem | undefined {
   if (lines.includes(line)) return undefined;
-  const there = lines.length === 0 ? 'there is none' : `there are ${listed(lines)}`;
-  return { code: 'USAGE', message: `There is no line ${quoted(line)}: ${there}.`, hint: 'Name a line by its `id` in the plan file.' };
+  const there = lines.length === 0 ? 'The plan has no lines in this environment' : `Available lines: ${listed(lines)}`;
+  return { code: 'USAGE', message: `There is no line ${quoted(line)}. ${there}.`, hint: 'Use the line’s `id` from the plan file.' };
 }
 
 const usage = (message: string): LockkeeperError =>
-  new LockkeeperError({ code: 'USAGE', message, hint: 'Type `lockkeeper accept <line> --until <date or duration> --reason <text>`.' });
+  new LockkeeperError({ code: 'USAGE', message, hint: 'Run `lockkeeper accept <line> --until <date or duration> --reason <text>`.' });

@@ -16,8 +16,8 @@ const moment = z.iso.datetime({ offset: true });
 export function untilOf(written: string, now: number, longestDays = longestAccepted): string {
   const usage = (message: string) => refused(message, longestDays);
   const at = momentOf(written, now);
-  if (at === undefined) throw usage(`${JSON.stringify(written)} is no date and no duration.`);
-  if (at <= now) throw usage(`${JSON.stringify(written)} is past.`);
+  if (at === undefined) throw usage(`${JSON.stringify(written)} is not a valid date or duration.`);
+  if (at <= now) throw usage(`${JSON.stringify(written)} is in the past.`);
   if (at > now + durationMs(`${longestDays}d`)) throw usage(`${JSON.stringify(written)} is more than ${longestDays} days away.`);
   return new Date(at).toISOString();
 }
@@ -32,5 +32,5 @@ const refused = (message: string, longestDays: number): LockkeeperError =>
   new LockkeeperError({
     code: 'USAGE',
     message,
-    hint: `Say until when: a day as 2027-01-31, a moment as 2027-01-31T18:00:00Z, or 7d, 12h, 30m from now; at most ${longestDays} days.`,
+    hint: `Use a date (2027-01-31), a timestamp (2027-01-31T18:00:00Z) or a duration (7d, 12h, 30m), at most ${longestDays} days from now.`,
   });

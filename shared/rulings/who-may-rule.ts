@@ -34,7 +34,11 @@ export async function judgeRuler(world: RulingWorld, by: Ruler, { repository, po
   if (guarded.length > 0 || by.through === 'machine') return;
   const permission = electorate.permissions.get(by.name.toLowerCase()) ?? (await world.codeHost.permission(repository, by.name));
   if (!mayPush.has(permission))
-    throw new LockkeeperError({ code: 'NOT_AN_APPROVER', message: `${by.name} may not push to the repository.`, hint: 'Ask somebody who may.' });
+    throw new LockkeeperError({
+      code: 'NOT_AN_APPROVER',
+      message: `${by.name} does not have write access to the repository.`,
+      hint: 'Ask a user with write access to run this command.',
+    });
 }
 
 function refusal(by: Ruler, guarded: readonly string[], { code, why }: Extract<Standing, { allowed: false }>): LockkeeperError {

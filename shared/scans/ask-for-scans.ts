@@ -22,7 +22,7 @@ export async function askForScans(world: Pick<JobWorld, 'table' | 'queues' | 'cl
   if (items.length === 0) return undefined;
   const due = items.filter(({ next }) => Date.parse(next) <= scheduledAt);
   const late = now - scheduledAt > lookInterval;
-  if (late) world.log.warn('an event of the schedule came too late: no scan is asked for', { scheduledAt: new Date(scheduledAt).toISOString() });
+  if (late) world.log.warn('skipped scans: the schedule event arrived too late', { scheduledAt: new Date(scheduledAt).toISOString() });
   else
     for (const item of due)
       await world.queues.control({ format: 6, look: 'scan', environment: item.environment, slot: slotAt(item, scheduledAt), group: item.repository.id });

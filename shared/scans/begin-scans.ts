@@ -21,17 +21,17 @@ export async function beginScans(world: ControlWorld, { group, environment, slot
   if (!item || item.next > slot) return;
   const about = { repository: group, environment, slot };
   if (world.clock.now() - Date.parse(slot) > item.scheduleMs) {
-    world.log.warn('a scan comes too late to be made', about);
+    world.log.warn('skipped a scan that is more than one interval late', about);
     return void (await moveOn(world, item, after(slotAt(item, world.clock.now()), item.scheduleMs)));
   }
   const repository = await served(world, item);
   if (!repository) {
-    world.log.warn('a repository is not there any more, or not for this App: nothing of it is scanned', about);
+    world.log.warn('disabled scans: the repository is missing, inaccessible or not on the allow-list', about);
     return endScans(world, item);
   }
   const { policy, broken } = await findPolicy(world, repository);
   if (broken) {
-    world.log.warn('a mistake in the policy: nothing is scanned', { ...about, code: broken.code });
+    world.log.warn('skipped a scan: the policy is invalid', { ...about, code: broken.code });
     return void (await moveOn(world, item, after(slot, item.scheduleMs)));
   }
   const { drift } = inEnvironment(policy, environment);

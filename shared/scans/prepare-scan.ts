@@ -29,7 +29,7 @@ export async function prepareScan(world: ControlWorld, begun: Run): Promise<void
   const { scan } = run.options;
   const { drift, slack } = inEnvironment(loaded.policy, run.environment);
   if (scan?.by !== 'person' && !drift.enabled)
-    return closeEarly(world, run, 'superseded', `${run.environment} is not scanned any more: the policy of ${run.repository.defaultBranch} says so.`);
+    return closeEarly(world, run, 'superseded', `The policy on ${run.repository.defaultBranch} no longer enables drift scans for ${run.environment}.`);
   await noteScans(world, run.repository, loaded.policy);
   const wanted = scan?.lines ?? wantedBy(loaded.policy, run);
   // Store the selection, so that the findings are treated as partial.

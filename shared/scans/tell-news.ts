@@ -38,7 +38,7 @@ async function announce(
     await world.bus.announce('drift.found', { id: run.id, run: run.id, repository: { id, owner, name }, plan, environment, scope, commit, lines });
     return true;
   } catch (error) {
-    world.log.warn('new drift was not announced', { run: run.id, code: problemOf(error).code });
+    world.log.warn('could not publish the drift.found event', { run: run.id, code: problemOf(error).code });
     return false;
   }
 }

@@ -23,7 +23,7 @@ export const schemes: Readonly<Record<Scheme, { readonly form: string; readonly 
 
 const isScheme = (text: string): text is Scheme => Object.hasOwn(schemes, text);
 const formsServed = (where: 'everywhere' | 'terminal') => Object.values(schemes).flatMap((scheme) => (scheme.where === where ? [quoted(scheme.form)] : []));
-const served = `${formsServed('everywhere').join(', ')}; on a terminal also ${formsServed('terminal').join(' and ')}`;
+const served = `${formsServed('everywhere').join(', ')}; local runs also support ${formsServed('terminal').join(' and ')}`;
 
 /**
  * Returns undefined for an invalid address ({@link describeInvalidReference} explains why). Segments may not start with `-`, because a
@@ -64,7 +64,7 @@ function partsOf(text: string): { scheme: string; rest: string } | undefined {
 /** Explains why {@link parseReference} rejected the text. Quotes only the scheme, in case the user pasted the secret itself. */
 export function brokenReference(text: string): string {
   const scheme = partsOf(text)?.scheme;
-  if (scheme === undefined) return `a secret is named by its address: write \`{ secret: env://NAME }\`, or one of ${served}`;
+  if (scheme === undefined) return `expected a secret address: write \`{ secret: env://NAME }\`, or one of ${served}`;
   if (!isScheme(scheme)) return `there is no secret source ${quoted(`${scheme}://`)}: use ${served}`;
-  return `this is no address that ${quoted(`${scheme}://`)} takes: write ${listed([schemes[scheme].form])}, no part of it empty or starting with \`-\``;
+  return `invalid ${quoted(`${scheme}://`)} address: write ${listed([schemes[scheme].form])}, with no segment empty or starting with \`-\``;
 }

@@ -23,22 +23,22 @@ export function seal(key: SealingKey, plaintext: string, associatedData: string)
 /** @throws LockkeeperError SEAL_UNREADABLE for a wrong key, wrong associated data, unknown format or modified ciphertext. */
 export function open(key: SealingKey, sealed: string, associatedData: string): string {
   const [format, keyId, nonce, body, ...more] = sealed.split('.');
-  if (format !== version || !keyId || !nonce || !body || more.length > 0) throw unreadable('its format is not known to this version');
-  if (keyId !== key.id) throw unreadable(`it was sealed under key ${keyId}, and the key in use is ${key.id}`);
+  if (format !== version || !keyId || !nonce || !body || more.length > 0) throw unreadable('this version does not support its format');
+  if (keyId !== key.id) throw unreadable(`it was encrypted with key ${keyId}, but the current key is ${key.id}`);
 
   const bytes = Buffer.from(body, 'base64url');
   const nonceBytes = Buffer.from(nonce, 'base64url');
-  if (nonceBytes.length !== 12 || bytes.length < tagLength) throw unreadable('it is cut off');
+  if (nonceBytes.length !== 12 || bytes.length < tagLength) throw unreadable('it is truncated');
   const decipher = createDecipheriv('aes-256-gcm', key.key, nonceBytes, { authTagLength: tagLength });
   decipher.setAAD(authenticated(keyId, associatedData));
   decipher.setAuthTag(bytes.subarray(-tagLength));
   try {
     return decipher.update(bytes.subarray(0, -tagLength), undefined, 'utf8') + decipher.final('utf8');
   } catch {
-    throw unreadable('it was changed, or belongs to another place');
+    throw unreadable('it was modified or belongs to another record');
   }
 }
 
 const authenticated = (keyId: string, associatedData: string) => Buffer.from(`${version}.${keyId}\n${associatedData}`);
 
-const unreadable = (why: string) => new LockkeeperError({ code: 'SEAL_UNREADABLE', message: `A sealed value cannot be opened: ${why}.` });
+const unreadable = (why: string) => new LockkeeperError({ code: 'SEAL_UNREADABLE', message: `Cannot decrypt a stored value: ${why}.` });

@@ -74,7 +74,8 @@ export function sealSet(key: SealingKey, runId: string, set: SecretSet): string 
 /** Decrypts a run's secrets and registers them with `redactor` before the caller can log or store them. @throws LockkeeperError SEAL_UNREADABLE */
 export function openSet(key: SealingKey, runId: string, sealed: string, redactor: Redactor): SecretSet {
   const parsed = secretSet.safeParse(JSON.parse(open(key, sealed, placeOf(runId))));
-  if (!parsed.success) throw new LockkeeperError({ code: 'SEAL_UNREADABLE', message: 'The secrets of the run were sealed by another version.' });
+  if (!parsed.success)
+    throw new LockkeeperError({ code: 'SEAL_UNREADABLE', message: 'The run’s secrets were encrypted by an incompatible version of Lockkeeper.' });
   registerSet(parsed.data, redactor);
   return parsed.data;
 }

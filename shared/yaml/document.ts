@@ -26,9 +26,9 @@ export function yamlDocument(text: string, file: string, kind: FileKind): { read
 
   const tokens = [...new Parser(lines.addNewLine).parse(text)];
   const directive = tokens.find((token) => token.type === 'directive' && !/^%YAML\s+1\.2\s*$/.test(token.source));
-  if (directive !== undefined) return refused('no directive but `%YAML 1.2` is taken: remove the line', directive.offset);
+  if (directive !== undefined) return refused('only the `%YAML 1.2` directive is supported: remove this line', directive.offset);
   const tooDeep = tooDeepAt(tokens);
-  if (tooDeep !== undefined) return refused(`maps and lists may nest ${MAX_DEPTH} levels deep: flatten this`, tooDeep);
+  if (tooDeep !== undefined) return refused(`maps and lists may nest at most ${MAX_DEPTH} levels deep: reduce the nesting`, tooDeep);
 
   const composer = new Composer({ version: '1.2', merge: true, uniqueKeys: false, prettyErrors: false, logLevel: 'silent' });
   const [document, second] = firstTwo(composer.compose(tokens, true, text.length));
@@ -59,26 +59,26 @@ function explained(error: YAMLError, document: Document): [message: string, offs
   const at = error.pos[0];
   const quote = error.code === 'MISSING_CHAR' ? unclosedQuote(document, at) : undefined;
   if (quote !== undefined) return ['the quote that opens here is never closed: close it', quote];
-  return [explanations[error.code] ?? 'this does not continue the YAML before it: look for a missing quote, bracket or indentation just above', at];
+  return [explanations[error.code] ?? 'invalid YAML: check the preceding lines for a missing quote or bracket, or wrong indentation', at];
 }
 
-const misplacedAnchor = 'an anchor or alias stands where none may: write one `&name` before the value it names, and `*name` alone';
+const misplacedAnchor = 'misplaced anchor or alias: put one `&name` before its value, and use `*name` on its own';
 const explanations: { readonly [code in YAMLError['code']]?: string } = {
-  TAB_AS_INDENT: 'a tab stands in the indentation: indent with spaces',
-  MISSING_CHAR: 'a closing character, or the `:` after a key, is missing before this place',
-  BAD_INDENT: 'the indentation does not fit: keys of one map, and the `-` of one list, start in the same column, and brackets close inside it',
-  BLOCK_AS_IMPLICIT_KEY: 'this value holds a `: ` or goes on as a map below it: put it in quotes, or fix the indentation',
-  MULTILINE_IMPLICIT_KEY: 'a key runs over two lines: write it on one, or fix the indentation',
+  TAB_AS_INDENT: 'the indentation contains a tab: indent with spaces',
+  MISSING_CHAR: 'a closing character, or the `:` after a key, is missing before this position',
+  BAD_INDENT: 'wrong indentation: align the keys of a map and the `-` of a list, and close all brackets',
+  BLOCK_AS_IMPLICIT_KEY: 'this value contains `: ` or is followed by an indented key: put it in quotes, or fix the indentation',
+  MULTILINE_IMPLICIT_KEY: 'a key spans several lines: write it on one, or fix the indentation',
   KEY_OVER_1024_CHARS: 'a key is longer than 1,024 characters: shorten it',
-  BAD_SCALAR_START: 'a plain value may not start with this character: put the value in quotes',
+  BAD_SCALAR_START: 'an unquoted value may not start with this character: put the value in quotes',
   BAD_DQ_ESCAPE: 'this backslash escape does not exist: double the backslash, or use single quotes',
   ALIAS_PROPS: misplacedAnchor,
   BAD_ALIAS: misplacedAnchor,
   MULTIPLE_ANCHORS: misplacedAnchor,
   BAD_PROP_ORDER: misplacedAnchor,
   MULTIPLE_TAGS: 'a value has two tags: remove them',
-  TAG_RESOLVE_FAILED: 'this tag is not known here, or does not fit its value: remove it, or put text that starts with `!` in quotes',
-  BLOCK_IN_FLOW: 'a block value stands inside `[ ]` or `{ }`: write it in brackets or quotes too',
+  TAG_RESOLVE_FAILED: 'this tag is unknown or does not match its value: remove it, or put text that starts with `!` in quotes',
+  BLOCK_IN_FLOW: 'block syntax is not allowed inside `[ ]` or `{ }`: use brackets or quotes',
 };
 
 /** Finds the opening quote, which is more useful than the end of the file where the parser reports the error. */

@@ -23,7 +23,7 @@ const foreignLines: readonly Mistake[] = [
 
 /** Valid inside a quoted or block text, so only blamed next to a syntax error. */
 const inLine: readonly Mistake[] = [
-  { pattern: /(?<=^ *)\t(?=\s*[^\s#])/, message: () => 'a tab stands in the indentation: indent with spaces' },
+  { pattern: /(?<=^ *)\t(?=\s*[^\s#])/, message: () => 'the indentation contains a tab: indent with spaces' },
   { pattern: new RegExp(`(?<=^[ -]*(?:[\\w.-]+:)?)${unseen}`, 'u'), message: unseenMessage },
   { pattern: /(?<=^[ -]*[\w.-]+)：/, message: () => 'this is a full-width colon: write `:` and a space' },
   { pattern: /(?<=^ *)[–—•−](?= )/, message: () => 'this is a typographic dash or bullet: start a list item with `-`' },

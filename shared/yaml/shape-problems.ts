@@ -18,9 +18,9 @@ export interface Judged {
   /** Prefix for each message, such as the line id. May be empty. */
   readonly opening: string;
   /** Valid keys that are not in the schema, for suggestions. */
-  readonly furtherKeys?: readonly string[];
+  readonly extraKeys?: readonly string[];
   /** Selects nested maps to skip. The caller must have reported their errors already. */
-  readonly toldBefore?: (map: Readonly<Record<string, unknown>>) => boolean;
+  readonly alreadyReported?: (map: Readonly<Record<string, unknown>>) => boolean;
 }
 
 type Issue = z.core.$ZodIssue;
@@ -33,7 +33,7 @@ export function shapeProblems(judged: Judged): Problem[] {
 function problemsOf(issue: Issue, outer: readonly PropertyKey[], judged: Judged): Problem[] {
   const path = [...outer, ...issue.path];
   const value = valueAt(judged.value, path);
-  if (path.length > 0 && isPlainMap(value) && judged.toldBefore?.(value) === true) return [];
+  if (path.length > 0 && isPlainMap(value) && judged.alreadyReported?.(value) === true) return [];
   const pasted = pastedSyntax(issue, value);
   if (pasted !== undefined && path.length > 0) return [problem(`${judged.opening}${quoted(path.join('.'))} ${pasted}`, path, 'value', judged)];
   if (issue.code === 'unrecognized_keys') return issue.keys.map((key) => unknownKey(key, path, judged));
@@ -67,9 +67,9 @@ function pastedSyntax(issue: Issue, value: unknown): string | undefined {
 }
 
 function unknownKey(key: string, path: readonly PropertyKey[], judged: Judged): Problem {
-  const known = [...knownKeys(judged.schema, path), ...(path.length === 0 ? (judged.furtherKeys ?? []) : [])];
-  const instead = known.length === 0 ? 'remove it, none is taken here' : `known are ${listed(known)}`;
-  return problem(`${judged.opening}${quoted(key)} is not a key here${didYouMean(key, known)}: ${instead}`, [...path, key], 'key', judged);
+  const known = [...knownKeys(judged.schema, path), ...(path.length === 0 ? (judged.extraKeys ?? []) : [])];
+  const instead = known.length === 0 ? 'remove it; no keys are allowed here' : `valid keys are ${listed(known)}`;
+  return problem(`${judged.opening}unknown key ${quoted(key)}${didYouMean(key, known)}: ${instead}`, [...path, key], 'key', judged);
 }
 
 function problem(message: string, path: readonly PropertyKey[], of: 'key' | 'value', { code, positionOf, path: base }: Judged): Problem {
@@ -102,7 +102,7 @@ function remedy(issue: Issue, path: readonly PropertyKey[], value: unknown, sche
   const absent = value === undefined || value === null;
   const last = path.at(-1);
   if (typeof value === 'string' && typeof last === 'string' && issue.code === 'invalid_type' && issue.expected === 'array') {
-    return `is a list: write \`${last}: [${value.length <= 40 ? value : '…'}]\``;
+    return `must be a list: write \`${last}: [${value.length <= 40 ? value : '…'}]\``;
   }
   const not = absent ? '' : `, not ${kindOf(value)}`;
   const asIn = (opening: string): string => {
@@ -111,27 +111,27 @@ function remedy(issue: Issue, path: readonly PropertyKey[], value: unknown, sche
   };
   switch (issue.code) {
     case 'invalid_type':
-      return absent ? `write ${expected(issue.expected)}${asIn(', as in ')}` : `takes ${expected(issue.expected)}${not}${asIn(': write it as in ')}`;
+      return absent ? `write ${expected(issue.expected)}${asIn(', as in ')}` : `must be ${expected(issue.expected)}${not}${asIn(': for example, ')}`;
     case 'invalid_union': {
       const kinds = [...new Set(kindsTaken(issue))];
       const plain = kinds.length > 1 ? kinds.filter((kind) => kind !== 'a map') : kinds;
       const words = plain.length === 0 ? 'another value' : plain.join(' or ');
-      return absent ? `write ${words}` : `takes ${words}${not}${typeof value === 'object' && kinds.includes('text') ? quoteAdvice : ''}`;
+      return absent ? `write ${words}` : `must be ${words}${not}${typeof value === 'object' && kinds.includes('text') ? quoteAdvice : ''}`;
     }
     case 'invalid_value': {
       const allowed = issue.values.map(String);
       const inQuotes = typeof value === 'string' && !issue.values.includes(value) && allowed.includes(value);
       const meant = inQuotes ? ' without the quotes' : typeof value === 'string' ? didYouMean(value, allowed) : '';
-      return absent ? `write ${listed(allowed, 'or')}` : `takes ${listed(allowed, 'or')}${meant}`;
+      return absent ? `write ${listed(allowed, 'or')}` : `must be ${listed(allowed, 'or')}${meant}`;
     }
     case 'invalid_format':
-      return issue.format === 'regex' ? `does not have the form ${quoted(String(issue.pattern))}` : `is not a valid ${issue.format}`;
+      return issue.format === 'regex' ? `must match the pattern ${quoted(String(issue.pattern))}` : `is not a valid ${issue.format}`;
     case 'too_small':
-      return issue.minimum === 1 && issue.origin !== 'number' ? 'is empty: give it a value, or remove the key' : `is below the least, ${issue.minimum}`;
+      return issue.minimum === 1 && issue.origin !== 'number' ? 'is empty: give it a value, or remove the key' : `is below the minimum of ${issue.minimum}`;
     case 'too_big':
-      return `is above the most, ${issue.maximum}`;
+      return `exceeds the maximum of ${issue.maximum}`;
     default:
-      return 'does not have the shape that is taken here';
+      return 'has an invalid format';
   }
 }
 

@@ -10,7 +10,7 @@ export function fileText(bytes: Uint8Array | string, file: string, kind: FileKin
   const start = { file, line: 1, column: 1 };
   const { syntax, size } = kind.codes;
   if (raw.length > kind.maxBytes) {
-    const most = `${kind.maxBytes} (${inUnits(kind.maxBytes)}) are allowed`;
+    const most = `the limit is ${kind.maxBytes} (${inUnits(kind.maxBytes)})`;
     return { problem: { code: size, message: `the ${kind.noun} has ${raw.length} bytes; ${most}: split it`, at: start } };
   }
   if ((raw[0] === 0xff && raw[1] === 0xfe) || (raw[0] === 0xfe && raw[1] === 0xff)) {
@@ -71,7 +71,7 @@ function controlCharacter(text: string, file: string, kind: FileKind): Problem |
   const name = `U+${text.charCodeAt(at).toString(16).toUpperCase().padStart(4, '0')}`;
   return {
     code: kind.codes.syntax,
-    message: `the control character ${name} may not stand in a ${kind.noun}: remove it`,
+    message: `the control character ${name} is not allowed in a ${kind.noun}: remove it`,
     at: { file, line: before.split('\n').length, column: at - before.lastIndexOf('\n') },
   };
 }

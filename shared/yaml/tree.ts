@@ -54,7 +54,7 @@ export function yamlTree(document: YamlDocument, choose: ChooseReading = () => '
 /** A node starts after its anchor. */
 function anchorWarning(document: YamlDocument, anchored: Node): Problem {
   const at = document.position(Math.max(document.text.lastIndexOf('&', startOf(anchored)), 0));
-  return { code: 'YAML_ANCHOR', message: `the ${document.kind.noun} uses YAML anchors: they work, but readers have to follow them`, at };
+  return { code: 'YAML_ANCHOR', message: `the ${document.kind.noun} uses YAML anchors: they are supported, but make it harder to review`, at };
 }
 
 function readTree(
@@ -91,7 +91,7 @@ function readTree(
     characters += length;
     if (values <= MAX_VALUES && characters <= MAX_CHARACTERS) return;
     const limits = `${MAX_VALUES} values or ${MAX_CHARACTERS} characters`;
-    refuse('size', `the ${document.kind.noun} holds more than ${limits} once its aliases are followed: split it, or use fewer aliases`, outermost ?? node);
+    refuse('size', `the ${document.kind.noun} has more than ${limits} after expanding aliases: split it, or use fewer aliases`, outermost ?? node);
     throw new Stopped();
   };
 
@@ -99,12 +99,13 @@ function readTree(
     if (node === null) return null;
     spend(isScalar(node) ? (node.source?.length ?? 0) : 0, node);
     if (isAlias(node)) return readAlias(node, depth);
-    if (node.tag !== undefined && !TAGS.includes(node.tag)) return refuse('syntax', `the tag ${quoted(node.tag)} is not known here: remove it`, node);
+    if (node.tag !== undefined && !TAGS.includes(node.tag)) return refuse('syntax', `the tag ${quoted(node.tag)} is not supported: remove it`, node);
     if (isScalar(node)) return readScalar(node);
-    if (depth > MAX_DEPTH) return refuse('syntax', `maps and lists may nest ${MAX_DEPTH} levels deep, aliases followed: flatten this`, outermost ?? node);
+    if (depth > MAX_DEPTH)
+      return refuse('syntax', `maps and lists may nest at most ${MAX_DEPTH} levels deep after expanding aliases: reduce the nesting`, outermost ?? node);
     if (isSeq(node)) return node.items.map((item) => read(item as Node | null, depth + 1));
     if (isMap(node)) return readMap(node, depth);
-    return refuse('syntax', 'this is neither a map, a list nor a value', node);
+    return refuse('syntax', 'expected a map, a list or a scalar value', node);
   };
 
   const readAlias = (alias: Alias, depth: number): unknown => {
@@ -113,10 +114,10 @@ function readTree(
     if (target === undefined)
       return refuse(
         'syntax',
-        `the alias ${name} names no anchor above it: define one, or write the value out (text that starts with \`*\` needs quotes)`,
+        `the alias ${name} has no matching anchor above it: define one, or use a literal value (text that starts with \`*\` needs quotes)`,
         alias,
       );
-    if (open.has(target)) return refuse('syntax', `the alias ${name} stands inside its own anchor: write the value out`, alias);
+    if (open.has(target)) return refuse('syntax', `the alias ${name} is used inside its own anchor: use a literal value`, alias);
     const outer = outermost;
     outermost ??= alias;
     open.add(target);
@@ -129,8 +130,8 @@ function readTree(
   const readScalar = (scalar: Scalar): unknown => {
     const { value } = scalar;
     if (typeof value === 'string') {
-      if (value.length > MAX_TEXT) return refuse('shape', `this text has ${value.length} characters; ${MAX_TEXT} are allowed: shorten it`, scalar);
-      if (value.includes('\0') || !value.isWellFormed()) return refuse('shape', 'this text holds NUL or half a surrogate pair: remove that escape', scalar);
+      if (value.length > MAX_TEXT) return refuse('shape', `this text has ${value.length} characters; the limit is ${MAX_TEXT}: shorten it`, scalar);
+      if (value.includes('\0') || !value.isWellFormed()) return refuse('shape', 'this text contains NUL or an unpaired surrogate: remove that escape', scalar);
       if (scalar.type === 'PLAIN') warn(pastedValueWarning(value), scalar);
       return value;
     }
@@ -144,7 +145,7 @@ function readTree(
     if (typeof value !== 'number') return value;
     if (!Number.isFinite(value)) return refuse('shape', 'this is not a finite number: put it in quotes if it is text', scalar);
     if (Number.isSafeInteger(value) || !/^[-+]?\d+$/.test(source)) return value;
-    return refuse('shape', 'this number is too long to be kept exactly: put it in quotes', scalar);
+    return refuse('shape', 'this number is too large to represent exactly: put it in quotes', scalar);
   };
 
   const readMap = (map: YAMLMap, depth: number): Record<string, unknown> => {
@@ -169,7 +170,7 @@ function readTree(
     const name = keyName(key, targets);
     const place = key ?? value ?? map;
     if (name === undefined) {
-      refuse('shape', 'a key is text: write a name before the `:`', place);
+      refuse('shape', 'a key must be text: write a name before the `:`', place);
       return undefined;
     }
     spend(name.length, place);
@@ -179,8 +180,8 @@ function readTree(
       refuse('syntax', pasted, place);
       throw new Stopped();
     }
-    if (name === '__proto__') refuse('shape', 'no key may be called `__proto__`: choose another name', place);
-    else if (taken.has(name)) refuse('syntax', `the key ${quoted(name)} stands twice in this map: remove one`, place);
+    if (name === '__proto__') refuse('shape', '`__proto__` is not allowed as a key: choose another name', place);
+    else if (taken.has(name)) refuse('syntax', `duplicate key ${quoted(name)}: remove one`, place);
     else return name;
     return undefined;
   };
