@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import { commandIn, parseCommandLine } from './command-line.ts';
-import { commands } from './invocation.ts';
+import type { CommandName } from './command-table.ts';
+import { commands, commandTable } from './command-table.ts';
 
 const parse = (...argv: string[]) => parseCommandLine(argv, '1.2.3');
 
@@ -120,5 +121,18 @@ describe('the command among arguments that do not parse', () => {
   it('is the first word that is one', () => {
     expect(commandIn(['--nothing', 'apply'])).toBe('apply');
     expect(commandIn(['--nothing', 'toString'])).toBeNull();
+  });
+});
+
+describe('help', () => {
+  it('groups the commands and ends with examples', () => {
+    expect(parse('--help')).toEqual({ text: expect.stringMatching(/Main commands:\n {2}init.*Drift:\n {2}drift.*Examples:/s) });
+  });
+
+  it.each(Object.keys(commandTable) as CommandName[])('of %s shows examples that parse', (name) => {
+    const { text } = parse(...name.split(' '), '--help') as { text: string };
+    const examples = text.match(/(?<=^ {2}lockkeeper ).*/gm) ?? [];
+    expect(examples).not.toEqual([]);
+    for (const example of examples) expect(parse(...(example.match(/"[^"]*"|\S+/g) ?? []))).toHaveProperty('invocation.command', name.split(' ')[0]);
   });
 });

@@ -2,41 +2,21 @@ import { readFileSync } from 'node:fs';
 import { codes } from '../../shared/errors/codes.ts';
 import { type Problem, problemOf } from '../../shared/errors/error.ts';
 import { createRedactor } from '../../shared/redact/redactor.ts';
-import type { Answer } from './answer.ts';
+import { atHome } from './checkout/project-folder.ts';
 import { commandIn, parseCommandLine } from './command-line.ts';
-import { absorbCommand } from './commands/absorb.ts';
-import { cancelCommand } from './commands/cancel.ts';
-import { confirmCommand } from './commands/confirm.ts';
-import { doctor } from './commands/doctor.ts';
-import { driftCommand } from './commands/drift.ts';
-import { freezeCommand } from './commands/freeze.ts';
-import { initCommand } from './commands/init.ts';
-import { type LookCommand, lookCommand } from './commands/look.ts';
-import { retryCommand } from './commands/retry.ts';
-import { runCommand } from './commands/run.ts';
-import { undoCommand } from './commands/undo.ts';
-import { validate } from './commands/validate.ts';
-import { verdictCommand } from './commands/verdict.ts';
-import { withdrawCommand } from './commands/withdraw.ts';
-import { type Console, createConsole } from './console.ts';
-import { atHome } from './context/home-folder.ts';
-import { ingestCommand } from './drift/ingest.ts';
-import { envelopeOf, failureEnvelope } from './envelope.ts';
-import { interruptedExit } from './exit-code.ts';
-import { functionOutput } from './function-output.ts';
-import { Interrupted } from './interrupted.ts';
-import { type CommandName, type Invocation, type LineCommand, type RunCommand, saidOf } from './invocation.ts';
-import { errorText } from './problem-text.ts';
+import type { CommandName } from './command-table.ts';
+import { execute } from './execute.ts';
+import type { Surroundings } from './model/context.ts';
+import { Interrupted } from './model/interrupted.ts';
+import { type Console, createConsole } from './output/console.ts';
+import { failureEnvelope } from './output/envelope.ts';
+import { interruptedExit } from './output/exit-code.ts';
+import { functionOutput } from './output/function-output.ts';
+import { withFlags } from './output/next-command.ts';
+import { printResult } from './output/print-result.ts';
+import { errorText } from './output/problem-text.ts';
 import { followProxyVariables } from './proxy.ts';
 import { onInterrupt } from './signals.ts';
-import { aboutRunOnStack } from './stack/about-run.ts';
-import { judgeWhere } from './stack/flags.ts';
-import { freezeOnStack } from './stack/freeze.ts';
-import { runOnStack } from './stack/run.ts';
-import { verdictOnStack } from './stack/verdict.ts';
-import { withdrawOnStack } from './stack/withdraw.ts';
-import type { Surroundings } from './surroundings.ts';
-import { withFlags } from './typed.ts';
 
 /** The command line: parses, performs, prints, and exits with the code that says how it went. */
 async function main(argv: readonly string[]): Promise<number> {
@@ -47,9 +27,18 @@ async function main(argv: readonly string[]): Promise<number> {
   const debug = process.env['LOCKKEEPER_DEBUG'] === '1';
   const json = argv.includes('--json');
   const log = functionOutput(process.stdout, console, debug);
-  const surroundings = { cwd: process.cwd(), environment: process.env, console, redactor, signal: onInterrupt(console), log };
+  const surroundings = {
+    cwd: process.cwd(),
+    environment: process.env,
+    reporter: console,
+    redactor,
+    signal: onInterrupt(console),
+    log,
+    version: packageVersion(),
+    stdin: () => process.stdin,
+  };
   try {
-    return await perform(argv, surroundings);
+    return await perform(argv, console, surroundings);
   } catch (error) {
     if (error instanceof Interrupted) return stopped(argv, console, json, error);
     if (debug) console.note(error instanceof Error ? (error.stack ?? error.message) : String(error));
@@ -72,8 +61,7 @@ function asTyped(text: string, argv: readonly string[]): string {
   }
 }
 
-async function perform(argv: readonly string[], surroundings: Surroundings): Promise<number> {
-  const { console } = surroundings;
+async function perform(argv: readonly string[], console: Console, surroundings: Surroundings): Promise<number> {
   const parsed = parseCommandLine(argv, packageVersion());
   if ('text' in parsed) {
     console.result(parsed.text);
@@ -81,49 +69,11 @@ async function perform(argv: readonly string[], surroundings: Surroundings): Pro
   }
   followProxyVariables(surroundings.environment, console.note);
   const { invocation, cwd } = atHome(surroundings.cwd, parsed.invocation);
-  const answer = await commandOf(invocation, { ...surroundings, cwd });
-  if (invocation.json) console.document(envelopeOf(invocation.command, answer));
-  else for (const piece of answer.pieces?.(console.screen) ?? [answer.text(console.screen)]) console.result(piece);
+  const name = invocation.ingest === undefined ? (invocation.command as CommandName) : 'drift ingest';
+  const answer = await execute(name, invocation, { ...surroundings, cwd });
+  printResult(console, invocation, answer);
   return answer.exit;
 }
-
-async function commandOf(invocation: Invocation, surroundings: Surroundings): Promise<Answer> {
-  const { command, stack } = invocation;
-  if (invocation.ingest !== undefined) return ingestCommand(invocation, surroundings, packageVersion());
-  if (command === 'init') return initCommand(invocation, surroundings, (plan) => commandOf(plan, surroundings));
-  await judgeWhere(invocation, surroundings.cwd);
-  if (command === 'validate') return validate(invocation, surroundings);
-  if (command === 'doctor') return doctor(invocation, surroundings, packageVersion());
-  if (command === 'absorb') return absorbCommand(invocation, surroundings);
-  if (command === 'drift') return driftCommand(invocation, surroundings, packageVersion());
-  if (stack !== undefined) return throughStack(invocation, stack, surroundings);
-  if (isRunCommand(command)) return runCommand({ ...invocation, command }, surroundings);
-  if (command === 'confirm') return confirmCommand(invocation, surroundings);
-  if (isLineCommand(command)) return runCommand({ ...invocation, command: 'apply' }, surroundings, saidOf(invocation, command));
-  if (command === 'approve' || command === 'reject') return verdictCommand({ ...invocation, command }, surroundings);
-  if (command === 'withdraw') return withdrawCommand(invocation, surroundings);
-  if (command === 'cancel') return cancelCommand(invocation, surroundings);
-  if (command === 'undo') return undoCommand(invocation, surroundings);
-  if (command === 'retry') return retryCommand(invocation, surroundings);
-  if (command === 'freeze' || command === 'unfreeze') return freezeCommand({ ...invocation, command }, surroundings);
-  return lookCommand({ ...invocation, command: command as LookCommand }, surroundings);
-}
-
-/** The same commands, carried out by a deployed stack. */
-function throughStack(invocation: Invocation, stack: string, surroundings: Surroundings): Promise<Answer> {
-  const { command } = invocation;
-  if (isRunCommand(command)) return runOnStack({ ...invocation, command }, stack, surroundings);
-  if (isLineCommand(command)) return runOnStack({ ...invocation, command: 'apply' }, stack, surroundings, saidOf(invocation, command));
-  if (command === 'approve' || command === 'reject') return verdictOnStack({ ...invocation, command }, stack, surroundings);
-  if (command === 'withdraw') return withdrawOnStack(invocation, stack, surroundings);
-  if (command === 'retry' || command === 'cancel' || command === 'undo') return aboutRunOnStack({ ...invocation, command }, stack, surroundings);
-  if (command === 'freeze' || command === 'unfreeze') return freezeOnStack({ ...invocation, command }, stack, surroundings);
-  return lookCommand({ ...invocation, command: command as LookCommand }, surroundings);
-}
-
-const isRunCommand = (command: CommandName): command is RunCommand => ['plan', 'apply', 'destroy', 'prune', 'recover'].includes(command);
-
-const isLineCommand = (command: CommandName): command is LineCommand => ['adopt', 'accept', 'reconcile', 'recreate', 'confirm'].includes(command);
 
 function failed(command: CommandName | null, console: Console, json: boolean, problem: Problem): number {
   if (json) console.document(failureEnvelope(command, problem));

@@ -1,6 +1,6 @@
 import http from 'node:http';
 import { proxySettings } from '../../shared/policy/proxy-settings.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { Surroundings } from './model/context.ts';
 
 /** Sends this process's `fetch` requests through the proxy that the environment names. @throws LockkeeperError USAGE for a bad address. */
 export function followProxyVariables(environment: Surroundings['environment'], note: (text: string) => void): void {

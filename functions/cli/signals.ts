@@ -1,5 +1,5 @@
-import type { Console } from './console.ts';
-import { interruptedExit } from './exit-code.ts';
+import type { Console } from './output/console.ts';
+import { interruptedExit } from './output/exit-code.ts';
 
 /** One Ctrl-C can arrive twice: from the terminal, and handed on by the launcher. Nobody presses twice in so short a time, ms. */
 const sameKeyMs = 250;

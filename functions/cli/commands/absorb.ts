@@ -8,13 +8,12 @@ import { judgeLine } from '../../../shared/rulings/said.ts';
 import type { DriftItem, LineReport } from '../../../shared/run/report.ts';
 import { plain } from '../../../shared/surfaces/escape.ts';
 import { fitted } from '../../../shared/surfaces/wrap.ts';
-import type { Answer } from '../answer.ts';
-import type { Invocation } from '../invocation.ts';
-import { readPlanBytes } from '../plan-file.ts';
-import { onBranchOfItsOwn } from '../stack/absorb.ts';
-import { runOnStack } from '../stack/run.ts';
-import type { Surroundings } from '../surroundings.ts';
-import { type Typed, withFlags } from '../typed.ts';
+import { onBranchOfItsOwn } from '../checkout/absorb-branch.ts';
+import { readPlanBytes } from '../checkout/plan-file.ts';
+import type { Input, Invocation } from '../model/input.ts';
+import type { Answer } from '../model/result.ts';
+import { type Typed, withFlags } from '../output/next-command.ts';
+import type { CommandContext } from './command.ts';
 import { runCommand } from './run.ts';
 
 /**
@@ -24,12 +23,11 @@ import { runCommand } from './run.ts';
  *
  * @throws LockkeeperError USAGE, NOTHING_TO_ABSORB, CANNOT_ABSORB; what planning throws.
  */
-export async function absorbCommand(invocation: Invocation, surroundings: Surroundings): Promise<Answer> {
-  const { line = '', plan, stack } = invocation;
-  const planning = { ...invocation, command: 'plan' } as const;
-  const planned = stack === undefined ? await runCommand(planning, surroundings) : await runOnStack(planning, stack, surroundings);
+export async function absorbCommand(invocation: Input<'line'>, surroundings: CommandContext): Promise<Answer> {
+  const { line, plan } = invocation;
+  const planned = await runCommand('plan')(invocation, surroundings);
   const { body, absorbed, left } = absorbInto(readPlanBytes(surroundings.cwd, plan), plan, line, planned);
-  if (stack === undefined) {
+  if (invocation.stack === undefined) {
     writeFileSync(resolve(surroundings.cwd, plan), body);
     return absorbAnswer(invocation, { absorbed, left }, `${plan} says it now. Look at the change, commit it, and apply.`);
   }

@@ -7,7 +7,7 @@ it('says in words that AWS cannot be reached, or that the region is missing', as
   const look = (environment: Readonly<Record<string, string>>) => {
     for (const [name, value] of Object.entries({ AWS_CONFIG_FILE: '/nowhere', AWS_REGION: '', AWS_DEFAULT_REGION: '', ...environment }))
       vi.stubEnv(name, value);
-    return doctor({ stack: 'Lockkeeper' }, { environment, redactor: createRedactor() }, '0.0.0');
+    return doctor({ stack: 'Lockkeeper' }, { environment, redactor: createRedactor(), version: '0.0.0' });
   };
   try {
     await expect(look({ ...credentials, AWS_REGION: 'us-east-1' })).rejects.toMatchObject({

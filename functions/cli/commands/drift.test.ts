@@ -10,9 +10,10 @@ import type { DriftFields } from '../../../shared/drift/record.ts';
 import { decodeDriftLines } from '../../../shared/drift/stream.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { parseCommandLine } from '../command-line.ts';
-import { createConsole } from '../console.ts';
-import { driftAnswer } from '../drift/answer.ts';
-import { driftCommand } from './drift.ts';
+import { driftAnswer } from '../drift/result.ts';
+import { execute } from '../execute.ts';
+import { createConsole } from '../output/console.ts';
+import { printDiagnostics, printResult } from '../output/print-result.ts';
 
 let folder: string;
 beforeAll(() => {
@@ -51,7 +52,7 @@ const clean = readDocument({ member: 'main', lockkeeper: '1.2.3' }, [record('web
 function answered(argv: readonly string[], isTTY = false, given = document) {
   const surroundings = around(isTTY);
   const answer = driftAnswer({ document: given, read: 'live-read' }, asked(...argv), surroundings);
-  surroundings.console.result(answer.text(surroundings.console.screen));
+  printResult(surroundings.console, asked(...argv), answer);
   surroundings.console.end();
   return { exit: answer.exit, problem: answer.problem?.code, printed: surroundings.said.out, complained: surroundings.said.err, said: surroundings.said.both };
 }
@@ -146,7 +147,8 @@ describe('a read that could not run', () => {
   /** What the command prints, where nothing is started for it. */
   async function refused(...argv: string[]) {
     const surroundings = around();
-    const answer = await driftCommand(asked(...argv), surroundings, '1.2.3');
+    const answer = await execute('drift', asked(...argv), { ...surroundings, reporter: surroundings.console, version: '1.2.3' });
+    printDiagnostics(surroundings.console, answer);
     const printed = answer.text(surroundings.console.screen);
     surroundings.console.end();
     return { exit: answer.exit, printed, complained: surroundings.said.err };

@@ -1,21 +1,21 @@
 import { failedRead, type ReadDocument } from '../../../shared/drift/read-document.ts';
 import { LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
-import type { Answer } from '../answer.ts';
-import { driftAnswer, type Printed } from '../drift/answer.ts';
-import { readLive } from '../drift/live.ts';
+import { declaredIn, readPlanFile } from '../checkout/plan-file.ts';
+import { documentOfScan } from '../drift/live.ts';
 import { memberOf } from '../drift/member.ts';
-import { judgePrinting } from '../drift/printing.ts';
-import { type ReadAsked, readAsked, withEnvironment } from '../drift/read-asked.ts';
+import { judgePrinting } from '../drift/output-flags.ts';
+import { judgeLine, type ReadAsked, readAsked, withEnvironment } from '../drift/read-request.ts';
 import { ReadRefused } from '../drift/refused-read.ts';
-import { shownIn } from '../drift/shown-in.ts';
-import { readState } from '../drift/state.ts';
+import { driftAnswer, type Printed } from '../drift/result.ts';
+import { documentOfLedger } from '../drift/state.ts';
 import { readStack } from '../drift/tool/read-stack.ts';
 import { isStackLine } from '../drift/tool/stack-line.ts';
-import { Interrupted } from '../interrupted.ts';
-import type { Invocation } from '../invocation.ts';
-import { readLiveOnStack } from '../stack/drift.ts';
-import type { Surroundings } from '../surroundings.ts';
-import { declaredIn } from './look.ts';
+import { shownIn } from '../drift/visible-attributes.ts';
+import type { Surroundings } from '../model/context.ts';
+import type { DriftInput } from '../model/input.ts';
+import { Interrupted } from '../model/interrupted.ts';
+import type { Answer } from '../model/result.ts';
+import type { CommandContext } from './command.ts';
 
 /**
  * `drift`: reads a plan's own lines, or one of its stacks where it lies, and prints what it found as drift records. Nothing is written but what the stack notes of its own work (I4).
@@ -23,14 +23,14 @@ import { declaredIn } from './look.ts';
  *
  * @param version of this Lockkeeper. @throws Interrupted; LockkeeperError USAGE.
  */
-export async function driftCommand(invocation: Invocation, surroundings: Surroundings, version: string): Promise<Answer> {
+export async function driftCommand(invocation: DriftInput, surroundings: CommandContext): Promise<Answer> {
   judgePrinting(invocation, surroundings.cwd);
   judgeShow(invocation, surroundings);
-  return driftAnswer(await printedOf(invocation, surroundings, version), invocation, surroundings);
+  return driftAnswer(await printedOf(invocation, surroundings), invocation, surroundings);
 }
 
 /** @throws LockkeeperError USAGE for what is no attribute, and where nothing is shown by a list. */
-function judgeShow(invocation: Invocation, surroundings: Surroundings): void {
+function judgeShow(invocation: DriftInput, surroundings: Surroundings): void {
   if (invocation.show === undefined) return;
   shownIn({ show: invocation.show }, surroundings.cwd);
   if (isStackLine(invocation, surroundings)) return;
@@ -41,15 +41,16 @@ function judgeShow(invocation: Invocation, surroundings: Surroundings): void {
   });
 }
 
-async function printedOf(invocation: Invocation, surroundings: Surroundings, version: string): Promise<Printed> {
+async function printedOf(invocation: DriftInput, surroundings: CommandContext): Promise<Printed> {
   const { member } = invocation;
+  const { version } = surroundings;
   try {
-    if (isStackLine(invocation, surroundings)) return await readStack(invocation, surroundings, version);
+    if (isStackLine(invocation, surroundings)) return await readStack(invocation, surroundings);
     const asked = readAsked(invocation);
     const found = await memberOf(invocation, surroundings);
     const { declared } = declaredIn(surroundings.cwd, found.plan);
     const placed = withEnvironment(found, surroundings.environment, declared);
-    return { document: await read(placed, asked, surroundings, version), read: asked.read };
+    return { document: await read(placed, asked, surroundings), read: asked.read };
   } catch (error) {
     if (error instanceof Interrupted) throw error;
     if (error instanceof ReadRefused) {
@@ -61,8 +62,10 @@ async function printedOf(invocation: Invocation, surroundings: Surroundings, ver
   }
 }
 
-function read(invocation: Invocation, asked: ReadAsked, surroundings: Surroundings, version: string): Promise<ReadDocument> {
-  if (asked.read === 'state') return readState(invocation, asked, surroundings, version);
-  const { stack } = invocation;
-  return stack === undefined ? readLive(invocation, asked, surroundings, version) : readLiveOnStack(invocation, stack, asked, surroundings, version);
+async function read(input: DriftInput, request: ReadAsked, { backend, cwd, version }: CommandContext): Promise<ReadDocument> {
+  if (request.read === 'state') {
+    const { plan } = readPlanFile(cwd, input.plan);
+    return backend.readScope(input, ({ store }, scope) => documentOfLedger(store, scope, plan, request, version));
+  }
+  return documentOfScan(await backend.scan({ ...input, line: request.line, checkLines: (lines) => judgeLine(request, lines) }), request, version);
 }

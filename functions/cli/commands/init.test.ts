@@ -5,10 +5,10 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { DriftItem } from '../../../shared/run/report.ts';
 import { painter } from '../../../shared/surfaces/paint.ts';
-import type { Answer } from '../answer.ts';
 import { parseCommandLine } from '../command-line.ts';
-import type { Invocation } from '../invocation.ts';
-import { initCommand } from './init.ts';
+import type { Invocation } from '../model/input.ts';
+import type { Answer } from '../model/result.ts';
+import { initialize } from './init.ts';
 import { validate } from './validate.ts';
 
 let cwd: string;
@@ -34,7 +34,7 @@ function typed(...flags: string[]): Invocation {
 const noLook = (): never => {
   throw new Error('nothing was to be planned');
 };
-const start = (...flags: string[]) => initCommand(typed(...flags), { cwd }, noLook);
+const start = (...flags: string[]) => initialize(typed(...flags), { cwd }, noLook);
 
 const drift = (key: string, label: string, adapter = 'vercel', op = 'env'): DriftItem => ({
   kind: 'unmanaged',
@@ -53,7 +53,7 @@ const seeing =
     meanwhile();
     return { exit: 0, document: { environment: 'preview', lines: [], drift, ...rest }, text: () => '' };
   };
-const adopting = (look: ReturnType<typeof seeing>, ...flags: string[]) => initCommand(typed(...flags), { cwd }, look);
+const adopting = (look: ReturnType<typeof seeing>, ...flags: string[]) => initialize(typed(...flags), { cwd }, look);
 
 const plan = `version: 1
 providers: { vercel: { project: p }, neon: { project: n } }
@@ -263,6 +263,6 @@ describe('init with a plan file', () => {
 
   it('stops at a plan file with a mistake before anything is looked at', async () => {
     write('release.plan.yaml', plan.replace('op: env', 'op: envy'));
-    await expect(initCommand(typed(), { cwd }, noLook)).rejects.toBeInstanceOf(LockkeeperError);
+    await expect(initialize(typed(), { cwd }, noLook)).rejects.toBeInstanceOf(LockkeeperError);
   });
 });

@@ -7,7 +7,8 @@ import type { DriftItem, LineReport } from '../../../shared/run/report.ts';
 import { plain } from '../../../shared/surfaces/escape.ts';
 import { count } from '../../../shared/surfaces/words.ts';
 import { fitted } from '../../../shared/surfaces/wrap.ts';
-import type { Answer, Screen } from '../answer.ts';
+import { judgeWhere } from '../backends/check-target.ts';
+import { type PlanFile, readPlanBytes, readPlanFile } from '../checkout/plan-file.ts';
 import { chosen, linesFor, type Taken, type Unmanaged, unmanagedIn } from '../init/adoptable.ts';
 import { type Detected, detect } from '../init/detect.ts';
 import { addIgnore, missingIgnore } from '../init/git-ignore.ts';
@@ -15,13 +16,21 @@ import { withLines } from '../init/insert.ts';
 import { flowText } from '../init/line-text.ts';
 import { type StackLines, stackLines, stacksWithoutLines } from '../init/stack-lines.ts';
 import { type Starter, starterPlan } from '../init/starter.ts';
-import type { Invocation } from '../invocation.ts';
-import { type PlanFile, readPlanBytes, readPlanFile } from '../plan-file.ts';
-import { findingsText } from '../problem-text.ts';
-import type { Surroundings } from '../surroundings.ts';
+import type { Surroundings } from '../model/context.ts';
+import type { Input } from '../model/input.ts';
+import type { Answer, Screen } from '../model/result.ts';
+import { findingsText } from '../output/problem-text.ts';
+import type { CommandHandler } from './command.ts';
+import { runCommand } from './run.ts';
 
-/** Makes a plan of the release at hand, here or through a stack. */
-export type Look = (invocation: Invocation & { readonly command: 'plan' }) => Promise<Answer>;
+type InitInput = Input<never, 'adopt' | 'dryRun'>;
+type RunPlan = () => Promise<Answer>;
+
+export const initCommand: CommandHandler<InitInput> = (input, context) =>
+  initialize(input, context, async () => {
+    await judgeWhere(input, context.cwd, 'write');
+    return runCommand('plan')(input, context);
+  });
 
 /** What lies above the lines that init adds. */
 const remark = 'Found by `lockkeeper init`, and kept as it is.';
@@ -32,16 +41,16 @@ const remark = 'Found by `lockkeeper init`, and kept as it is.';
  *
  * @throws LockkeeperError USAGE; what a plan throws.
  */
-export async function initCommand(invocation: Invocation, { cwd }: Pick<Surroundings, 'cwd'>, look: Look): Promise<Answer> {
+export async function initialize(invocation: InitInput, { cwd }: Pick<Surroundings, 'cwd'>, runPlan: RunPlan): Promise<Answer> {
   const ignore = missingIgnore(cwd, invocation.stateDir);
-  const answer = existsSync(resolve(cwd, invocation.plan)) ? await adopt(invocation, cwd, look) : start(invocation, cwd);
+  const answer = existsSync(resolve(cwd, invocation.plan)) ? await adopt(invocation, cwd, runPlan) : start(invocation, cwd);
   if (ignore !== undefined && !invocation.dryRun) addIgnore(cwd, ignore);
   if (ignore === undefined) return answer;
   const said = invocation.dryRun ? `+ .gitignore: ${ignore}` : `.gitignore has ${ignore} now.`;
   return { ...answer, document: { ...answer.document, ignored: ignore }, text: (screen) => `${answer.text(screen)}${said}\n` };
 }
 
-function start(invocation: Invocation, cwd: string): Answer {
+function start(invocation: InitInput, cwd: string): Answer {
   if ((invocation.adopt ?? []).length > 0)
     throw new LockkeeperError({
       code: 'USAGE',
@@ -74,7 +83,7 @@ const nextWithStacks =
   'Next: allow stacks in lockkeeper.yaml (at least `version: 1` and `environments: { production: { stacks: {} } }`) and commit it to the default branch. Then run `lockkeeper plan --env production`.';
 
 function startText(
-  { plan, dryRun }: Invocation,
+  { plan, dryRun }: InitInput,
   { found, unsupported }: Detected,
   { text, todo, assumed }: Starter,
   stacks: StackLines,
@@ -96,9 +105,9 @@ function startText(
   return `${[said([...seen, ...roots, ...others, ...guess]), dryRun ? made : said([made]), said([...notes, ...fill, next])].filter((part) => part !== '').join('\n')}\n`;
 }
 
-async function adopt(invocation: Invocation, cwd: string, look: Look): Promise<Answer> {
+async function adopt(invocation: InitInput, cwd: string, runPlan: RunPlan): Promise<Answer> {
   const file = readPlanFile(cwd, invocation.plan);
-  const seen = await look({ ...invocation, command: 'plan' });
+  const seen = await runPlan();
   const report = seen.document as unknown as { environment?: string; drift?: readonly DriftItem[]; lines?: readonly LineReport[] };
   const { environment, drift, lines } = report;
   // A plan that never came to look at anything has its problem and nothing else.
@@ -119,7 +128,7 @@ async function adopt(invocation: Invocation, cwd: string, look: Look): Promise<A
   return adopted(invocation, taken, warnings, added);
 }
 
-function adopted({ plan, dryRun }: Invocation, taken: readonly Taken[], warnings: readonly Problem[], text: string): Answer {
+function adopted({ plan, dryRun }: InitInput, taken: readonly Taken[], warnings: readonly Problem[], text: string): Answer {
   const added = taken.map(({ line: { id, adapter, op }, keys }) => ({ id, adapter, op, keys }));
   const resources = count(taken.flatMap(({ keys }) => keys).length, 'resource');
   return {

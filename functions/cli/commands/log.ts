@@ -7,9 +7,13 @@ import { shortDigest, stopText } from '../../../shared/surfaces/approval.ts';
 import { plain } from '../../../shared/surfaces/escape.ts';
 import { problemText } from '../../../shared/surfaces/terminal-problem.ts';
 import { fitted } from '../../../shared/surfaces/wrap.ts';
-import type { Answer } from '../answer.ts';
+import type { Input } from '../model/input.ts';
+import type { Answer } from '../model/result.ts';
 import { listedRun, runRows } from './runs.ts';
 import type { View } from './view.ts';
+import { readCommand } from './view.ts';
+
+export const logCommand = readCommand<Input<'run'>>(log);
 
 /** What happened to a run, oldest first. @throws LockkeeperError NOT_FOUND, USAGE. */
 export async function log({ store, repository, run: wanted }: View): Promise<Answer> {

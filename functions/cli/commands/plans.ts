@@ -11,10 +11,14 @@ import { plain } from '../../../shared/surfaces/escape.ts';
 import { comparisonText, planText } from '../../../shared/surfaces/plan-text.ts';
 import { isToolLine, valuesHint } from '../../../shared/surfaces/values-hint.ts';
 import { fitted } from '../../../shared/surfaces/wrap.ts';
-import type { Answer } from '../answer.ts';
-import { withFlags } from '../typed.ts';
-import { diffText, readSealed } from './tool-text.ts';
+import type { Input } from '../model/input.ts';
+import type { Answer } from '../model/result.ts';
+import { withFlags } from '../output/next-command.ts';
+import { diffText, readSealed } from '../output/tool-text.ts';
 import type { View } from './view.ts';
+import { readCommand } from './view.ts';
+
+export const diffCommand = readCommand<Input<'digest' | 'other'>>(diffPlans);
 
 /** `show <digest>`: what an approval of that plan binds. @throws LockkeeperError as {@link findPlan} does. */
 export async function showPlan({ store, repository, digest = '', full, typed }: View): Promise<Answer> {

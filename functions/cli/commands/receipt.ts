@@ -5,11 +5,20 @@ import { findRun } from '../../../shared/run/find-run.ts';
 import { renderTerminal } from '../../../shared/surfaces/terminal.ts';
 import { wholeReport } from '../../../shared/surfaces/whole-report.ts';
 import { count } from '../../../shared/surfaces/words.ts';
-import type { Answer } from '../answer.ts';
-import type { Store } from '../folder/store.ts';
+import type { ScopePlace } from '../checkout/release.ts';
+import type { Input } from '../model/input.ts';
+import type { Answer } from '../model/result.ts';
+import type { Store } from '../model/session.ts';
+import { reportAsTyped, type Typed, withFlags } from '../output/next-command.ts';
 import { reportOfRun } from '../runs/run-report.ts';
-import { reportAsTyped, type Typed, withFlags } from '../typed.ts';
-import type { ScopePlace, View } from './view.ts';
+import type { CommandHandler } from './command.ts';
+import type { View } from './view.ts';
+import { readCommand } from './view.ts';
+
+export const receiptCommand: CommandHandler<Input<never, 'run'>> = (input, context) =>
+  input.run === undefined
+    ? context.backend.readScope(input, ({ store }, scope) => latestReceipt(store, scope, input))
+    : readCommand(receiptOfRun)(input, context);
 
 /** What a run reported. @throws LockkeeperError NOT_FOUND, USAGE; RECEIPT_CORRUPT, RECEIPT_VERSION. */
 export async function receiptOfRun({ store, repository, run, typed }: View): Promise<Answer> {

@@ -10,13 +10,17 @@ import { plain } from '../../../shared/surfaces/escape.ts';
 import { utc } from '../../../shared/surfaces/words.ts';
 import { fitted } from '../../../shared/surfaces/wrap.ts';
 import { issueKey } from '../../../shared/table/keys.ts';
-import type { Answer } from '../answer.ts';
-import type { Store } from '../folder/store.ts';
+import type { Input } from '../model/input.ts';
+import type { Answer } from '../model/result.ts';
+import type { Store } from '../model/session.ts';
+import { type ListedQuestion, listedQuestion, questionsTexts } from '../output/approval-list.ts';
+import { freezesOf, freezeTexts } from '../output/freeze-list.ts';
+import { reportAsTyped, type Typed } from '../output/next-command.ts';
 import { reportOfRun } from '../runs/run-report.ts';
-import { reportAsTyped, type Typed } from '../typed.ts';
-import { freezesOf, freezeTexts } from './listed-freeze.ts';
-import { type ListedQuestion, listedQuestion, questionsTexts } from './listed-question.ts';
 import type { View } from './view.ts';
+import { readCommand } from './view.ts';
+
+export const runsCommand = readCommand<Input>(runs);
 
 /** One run, as it is listed. `status` is null while it is at work. */
 export interface ListedRun {

@@ -10,14 +10,24 @@ import { readRun } from '../../../shared/run/run-store.ts';
 import { plain } from '../../../shared/surfaces/escape.ts';
 import { count, utc } from '../../../shared/surfaces/words.ts';
 import { fitted } from '../../../shared/surfaces/wrap.ts';
-import type { Answer, Screen } from '../answer.ts';
-import type { Store } from '../folder/store.ts';
-import { openRuns } from '../runs/left-runs.ts';
-import type { Typed } from '../typed.ts';
-import { freezeTexts } from './listed-freeze.ts';
-import { questionsTexts } from './listed-question.ts';
+import { declaredIn } from '../checkout/plan-file.ts';
+import type { ScopePlace } from '../checkout/release.ts';
+import type { Input } from '../model/input.ts';
+import type { Answer, Screen } from '../model/result.ts';
+import type { Store } from '../model/session.ts';
+import { questionsTexts } from '../output/approval-list.ts';
+import { freezeTexts } from '../output/freeze-list.ts';
+import type { Typed } from '../output/next-command.ts';
+import { openRuns } from '../runs/await-run.ts';
+import type { CommandHandler } from './command.ts';
+import { showPlan } from './plans.ts';
 import { listedQuestions, listedRun, runRows, waitingTexts } from './runs.ts';
-import type { ScopePlace } from './view.ts';
+import { readCommand } from './view.ts';
+
+export const showCommand: CommandHandler<Input<never, 'digest' | 'full'>> = (input, context) =>
+  input.digest === undefined
+    ? context.backend.readScope(input, ({ store }, scope) => show(store, scope, input, declaredIn(context.cwd, input.plan).declared))
+    : readCommand(showPlan)(input, context);
 
 /** One managed resource, as it is listed. */
 interface Managed {

@@ -14,17 +14,23 @@ import { renderTerminal } from '../../../shared/surfaces/terminal.ts';
 import { toolFailed } from '../../../test/ports/fake-stacks.ts';
 import { answer, putPolicy } from '../../../test/ports/people.ts';
 import { openStackBench, type StackBench, stackLine, stacksPolicy } from '../../../test/ports/stack-bench.ts';
+import type { Backend } from '../backends/backend.ts';
 import { parseCommandLine } from '../command-line.ts';
-import type { LastingSession } from '../folder/lasting-session.ts';
-import { Interrupted } from '../interrupted.ts';
+import type { CommandName } from '../command-table.ts';
+import { commandTable } from '../command-table.ts';
+import type { Invocation } from '../model/input.ts';
+import { Interrupted } from '../model/interrupted.ts';
+import type { LastingSession } from '../model/session.ts';
 import { untilRest } from '../runs/await-run.ts';
-import { type LookCommand, look } from './look.ts';
+import type { CommandContext, CommandHandler } from './command.ts';
 
 async function cli({ bench }: StackBench, { repository }: Run, ...argv: string[]): Promise<string> {
   const parsed = parseCommandLine(argv, '1');
   if (!('invocation' in parsed)) return parsed.text;
   const { invocation } = parsed;
-  const answered = await look(invocation.command as LookCommand, { run: undefined, ...invocation, store: bench.world(), repository, typed: invocation });
+  const handler = (await commandTable[invocation.command as CommandName].load()) as CommandHandler<Invocation>;
+  const backend: Pick<Backend, 'read'> = { read: (use) => use({ store: bench.world(), repository }) };
+  const answered = await handler(invocation, { backend, cwd: '/' } as CommandContext);
   return answered.text({ paint: painter(false), colour: false, width: 100 });
 }
 

@@ -4,16 +4,22 @@ import { gunzipSync } from 'node:zlib';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { findRun } from '../../../shared/run/find-run.ts';
 import { findUnsavedState } from '../../../shared/stacks/unsaved-state.ts';
-import type { Answer } from '../answer.ts';
-import { readSealed } from './tool-text.ts';
+import type { Input } from '../model/input.ts';
+import type { Answer } from '../model/result.ts';
+import { readSealed } from '../output/tool-text.ts';
+import type { CommandHandler } from './command.ts';
 import type { View } from './view.ts';
+import { readCommand } from './view.ts';
+
+export const unsavedStateCommand: CommandHandler<Input<'run' | 'other' | 'output'>> = (input, context) =>
+  readCommand<typeof input>(unsavedState)({ ...input, output: resolve(context.cwd, input.output) }, context);
 
 /**
  * `unsaved-state`: writes a state that the tool could not save to a new private file. It is never printed: it holds secrets, and masking would corrupt it.
  *
  * @throws LockkeeperError NOT_FOUND, USAGE, SEAL_UNREADABLE.
  */
-export async function unsavedState({ store, repository, run: wanted = '', other: line = '', output = '' }: View): Promise<Answer> {
+export async function unsavedState({ store, repository, run: wanted = '', other: line = '', output: file = '' }: View): Promise<Answer> {
   const run = await findRun(store, repository.id, wanted);
   const packed = await readSealed(store, await findUnsavedState(store.table, run.id, line));
   if (packed === undefined) {
@@ -21,7 +27,6 @@ export async function unsavedState({ store, repository, run: wanted = '', other:
     const hint = `A state is kept for 90 days, and only if the tool could not save it. See what the run did with \`lockkeeper log ${id}\`.`;
     throw new LockkeeperError({ code: 'NOT_FOUND', message: `Run ${id} has no unsaved state for line ${line}.`, hint });
   }
-  const file = resolve(output);
   writeNew(file, gunzipSync(packed));
   const rows = [
     `Wrote the unsaved state of line ${line}. The file holds secrets in plain text.`,

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { painter } from '../../../shared/surfaces/paint.ts';
-import type { Answer } from '../answer.ts';
-import type { Invocation } from '../invocation.ts';
+import type { Invocation } from '../model/input.ts';
+import type { Answer } from '../model/result.ts';
 import { validate } from './validate.ts';
 
 const plan = `version: 1

@@ -8,12 +8,12 @@ import { policyPath } from '../../../shared/policy/policy-file.ts';
 import type { Policy } from '../../../shared/policy/types.ts';
 import { plain } from '../../../shared/surfaces/escape.ts';
 import { count } from '../../../shared/surfaces/words.ts';
-import type { Answer } from '../answer.ts';
-import type { Invocation } from '../invocation.ts';
-import { readPlanBytes } from '../plan-file.ts';
-import { policyFileIn } from '../policy-file.ts';
-import { findingsText } from '../problem-text.ts';
-import type { Surroundings } from '../surroundings.ts';
+import { readPlanBytes } from '../checkout/plan-file.ts';
+import { policyFileIn } from '../checkout/policy-file.ts';
+import type { Surroundings } from '../model/context.ts';
+import type { Selector } from '../model/input.ts';
+import type { Answer } from '../model/result.ts';
+import { findingsText } from '../output/problem-text.ts';
 
 /** How many lines run in an environment. */
 interface Checked {
@@ -25,7 +25,7 @@ interface Checked {
  * Judges the plan file in the environment given, else in each it knows, and the policy file of the folder where there is one: what is
  * wrong with that would stop every run once it is on the default branch. Neither git nor anything outside the files is asked.
  */
-export function validate(invocation: Invocation, { cwd }: Pick<Surroundings, 'cwd'>): Answer {
+export function validate(invocation: Selector, { cwd }: Pick<Surroundings, 'cwd'>): Answer {
   const read = readPlan(readPlanBytes(cwd, invocation.plan), invocation.plan, registry);
   const { environments, problems: mistakes } = read.plan ? judged(read.plan, invocation) : { environments: [], problems: read.problems };
   const policy = policyFileIn(cwd);
@@ -65,7 +65,7 @@ const unknownThere = ({ lines }: Plan, policy: Policy, environments: readonly Ch
 const mistakesIn = ({ length }: readonly Problem[], file: string): string | undefined =>
   length === 0 ? undefined : `${count(length, 'mistake')} in ${plain(file)}`;
 
-function judged(plan: Plan, invocation: Invocation): { environments: Checked[]; problems: Problem[] } {
+function judged(plan: Plan, invocation: Selector): { environments: Checked[]; problems: Problem[] } {
   const environments: Checked[] = [];
   const problems = new Map<string, Problem>();
   for (const name of invocation.env === undefined ? plan.environments : [invocation.env]) {
@@ -80,6 +80,6 @@ function judged(plan: Plan, invocation: Invocation): { environments: Checked[]; 
 }
 
 /** A release that has a value for every variable: what a plan says in a pull request is judged wherever it is checked. */
-function anyRelease(environment: string, { branch = 'branch', sha = '0'.repeat(40), pr = 1 }: Invocation): ReleaseContext {
+function anyRelease(environment: string, { branch = 'branch', sha = '0'.repeat(40), pr = 1 }: Selector): ReleaseContext {
   return { environment, scope: `pr-${pr}`, branch, sha, pullRequest: pr };
 }

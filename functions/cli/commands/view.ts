@@ -1,32 +1,16 @@
-import type { Repository } from '../../../shared/ports/code-host.ts';
-import type { Place } from '../context/release.ts';
-import type { Store } from '../folder/store.ts';
-import type { Typed } from '../typed.ts';
+import type { State } from '../backends/backend.ts';
+import type { Input, Invocation } from '../model/input.ts';
+import type { Answer } from '../model/result.ts';
+import type { Typed } from '../output/next-command.ts';
+import type { CommandHandler } from './command.ts';
 
-/** What a command that only reads looks at. */
-export interface View {
-  readonly store: Store;
-  readonly repository: Repository;
-  /** The run it was asked about: an id, or its beginning. */
-  readonly run: string | undefined;
-  /** The plans it was asked about: digests, or their beginnings. */
-  readonly digest?: string | undefined;
-  readonly other?: string | undefined;
-  /** `show --full`, and the file that `unsaved-state` writes. */
-  readonly full?: boolean | undefined;
-  readonly output?: string | undefined;
-  /** The flags by which what is printed finds the same state. */
+/** The open state and the arguments of a read-only command. */
+export interface View extends State, Pick<Invocation, 'run' | 'digest' | 'other' | 'full' | 'output'> {
+  /** The flags to repeat in suggested commands. */
   readonly typed: Typed;
-  /** The environments that the plan file at hand knows; absent where there is none to ask. */
-  readonly declared?: readonly string[];
-  /** The scope it is about; only known where it is needed. */
-  readonly place?: ScopePlace;
 }
 
-export interface ScopePlace extends Place {
-  /** Name of the plan. */
-  readonly plan: string;
-  /** The scope as a key, and as a path in the bucket. */
-  readonly key: string;
-  readonly path: string;
+/** Turns a query of the state into a command. */
+export function readCommand<I extends Input>(query: (view: View) => Promise<Answer>): CommandHandler<I> {
+  return (input, { backend }) => backend.read(({ store, repository }) => query({ ...input, store, repository, typed: input }));
 }

@@ -15,10 +15,10 @@ import { githubSend } from '../../../shared/platform/github/send.ts';
 import { secretText } from '../../../shared/platform/secrets-manager.ts';
 import { SLACK_API_URL, slackChat } from '../../../shared/platform/slack/chat.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
-import { callersSettings } from '../stack/outputs.ts';
+import { callersSettings } from '../backends/remote/outputs.ts';
+import { webhookAddress } from '../backends/remote/webhook-address.ts';
 import { readBuildQuota } from './build-quota.ts';
 import type { Probes } from './probes.ts';
-import { webhookAddress } from './webhook-address.ts';
 
 /** GitHub gives up on a delivery after as long. */
 const KNOCK_TIMEOUT_MS = 10_000;

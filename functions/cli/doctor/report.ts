@@ -1,6 +1,6 @@
 import { plain } from '../../../shared/surfaces/escape.ts';
 import { count } from '../../../shared/surfaces/words.ts';
-import type { Answer } from '../answer.ts';
+import type { Answer } from '../model/result.ts';
 import type { Finding } from './finding.ts';
 
 /** The findings as an answer: one line each, and below what is missing what to do about it. Exit 1 when anything is. */

@@ -1,7 +1,7 @@
 import type { DriftRecord } from '../../../shared/drift/record.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { type FingerprintKey, fingerprintKey, keyOfMember } from '../../../shared/secrets/keys.ts';
-import type { Surroundings } from '../surroundings.ts';
+import type { Surroundings } from '../model/context.ts';
 
 /** The variable that holds the key of whoever reads other tools' documents. */
 const variable = 'LOCKKEEPER_FINGERPRINT_KEY';

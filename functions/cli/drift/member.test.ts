@@ -1,8 +1,8 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Invocation } from '../invocation.ts';
-import { type Clone, cloned } from '../stack/clone.fixture.ts';
+import { type Clone, cloned } from '../checkout/clone.fixture.ts';
+import type { Invocation } from '../model/input.ts';
 import { memberOf } from './member.ts';
 import { ReadRefused } from './refused-read.ts';
 

@@ -1,12 +1,11 @@
 import { join, relative } from 'node:path';
 import { listed, quoted } from '../../../shared/errors/quoted.ts';
 import { planWithPath } from '../../../shared/plan/plan-path.ts';
-import { planName } from '../commands/run.ts';
-import type { Invocation } from '../invocation.ts';
-import { plansAtHand } from '../stack/plan-name.ts';
-import { pathInRepository } from '../stack/pushed.ts';
-import { remoteOf } from '../stack/remote.ts';
-import type { Surroundings } from '../surroundings.ts';
+import { defaultPlanName, plansAtHand } from '../checkout/plan-name.ts';
+import { pathInRepository } from '../checkout/pushed.ts';
+import { remoteOf } from '../checkout/remote.ts';
+import type { Surroundings } from '../model/context.ts';
+import type { DriftInput } from '../model/input.ts';
 import { ReadRefused } from './refused-read.ts';
 
 /**
@@ -15,11 +14,11 @@ import { ReadRefused } from './refused-read.ts';
  *
  * @throws ReadRefused for a member that is none, and where several could be meant.
  */
-export async function memberOf(invocation: Invocation, { cwd }: Pick<Surroundings, 'cwd'>): Promise<Invocation> {
+export async function memberOf(invocation: DriftInput, { cwd }: Pick<Surroundings, 'cwd'>): Promise<DriftInput> {
   const { member, stack, plan } = invocation;
   if (stack === undefined) {
-    if (member === undefined || member === planName) return invocation;
-    throw new ReadRefused('no-drift-read', `There is no member ${quoted(member)} on this machine: it knows one plan, ${planName}.`);
+    if (member === undefined || member === defaultPlanName) return invocation;
+    throw new ReadRefused('no-drift-read', `There is no member ${quoted(member)} on this machine: it knows one plan, ${defaultPlanName}.`);
   }
   const { root } = await remoteOf(cwd);
   const plans = await plansAtHand(root);

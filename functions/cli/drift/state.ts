@@ -2,26 +2,10 @@ import { type ReadDocument, readDocument } from '../../../shared/drift/read-docu
 import { readLedger } from '../../../shared/ledger/ledger-line.ts';
 import type { Plan } from '../../../shared/plan/types.ts';
 import { recordsOfLedger } from '../../../shared/scans/records-of-ledger.ts';
-import { atSight } from '../commands/look.ts';
-import type { ScopePlace } from '../commands/view.ts';
-import type { Store } from '../folder/store.ts';
-import type { Invocation } from '../invocation.ts';
-import { readPlanFile } from '../plan-file.ts';
-import type { Surroundings } from '../surroundings.ts';
-import { only } from './only.ts';
-import { judgeLine, type ReadAsked } from './read-asked.ts';
-
-/** What is recorded, here or in a stack: no provider is asked, and no secret is read. */
-export async function readState(invocation: Invocation, asked: ReadAsked, surroundings: Surroundings, version: string): Promise<ReadDocument> {
-  const { plan } = readPlanFile(surroundings.cwd, invocation.plan);
-  return atSight(invocation, surroundings, {
-    isAboutScope: true,
-    look: ({ store, place }) => {
-      if (place === undefined) throw new Error('a look at a scope without a place');
-      return documentOfLedger(store, place, plan, asked, version);
-    },
-  });
-}
+import type { ScopePlace } from '../checkout/release.ts';
+import type { Store } from '../model/session.ts';
+import { only } from './filter-records.ts';
+import { judgeLine, type ReadAsked } from './read-request.ts';
 
 /** The document of what the ledger of a scope says, beside what the plan file at hand declares for its environment. */
 export async function documentOfLedger(

@@ -6,7 +6,7 @@ import { readDocument } from '../../../shared/drift/read-document.ts';
 import { readToolOutput } from '../../../shared/drift/readers/read-output.ts';
 import type { Shown } from '../../../shared/drift/readers/show.ts';
 import { painter } from '../../../shared/surfaces/paint.ts';
-import { only } from './only.ts';
+import { only } from './filter-records.ts';
 import { driftText } from './text.ts';
 import { graphOf } from './tool/tool-read.ts';
 

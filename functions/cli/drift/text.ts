@@ -9,7 +9,7 @@ import { showLiteral } from '../../../shared/surfaces/literal.ts';
 import type { Painter } from '../../../shared/surfaces/paint.ts';
 import { utc } from '../../../shared/surfaces/words.ts';
 import { fitted } from '../../../shared/surfaces/wrap.ts';
-import type { Screen } from '../answer.ts';
+import type { Screen } from '../model/result.ts';
 
 const marks: Readonly<Record<Status, readonly [mark: string, tone: Parameters<Painter>[0], words: string]>> = {
   'in-sync': ['=', 'done', 'in sync'],

@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import { painter } from '../../../shared/surfaces/paint.ts';
 import { type Files, scratchFolder, writeFiles } from '../../../test/tools/git/repository.ts';
 import { parseCommandLine } from '../command-line.ts';
-import { initCommand } from '../commands/init.ts';
+import { initialize } from '../commands/init.ts';
 
 const root = 'terraform {\n  backend "s3" { key = "k" }\n}\n';
 
@@ -15,7 +15,7 @@ async function init(files: Files, top = scratchFolder(), below = '.'): Promise<{
   const cwd = join(top, below);
   const parsed = parseCommandLine(['init'], '1');
   if ('text' in parsed) throw new Error(parsed.text);
-  const answer = await initCommand(parsed.invocation, { cwd }, async () => ({
+  const answer = await initialize(parsed.invocation, { cwd }, async () => ({
     exit: 0,
     document: { environment: 'preview', lines: [], drift: [] },
     text: () => '',

@@ -2,8 +2,8 @@ import { setImmediate } from 'node:timers/promises';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Run } from '../../../shared/run/items.ts';
 import { commitOf, openWorkbench, type Workbench } from '../../../test/ports/workbench.ts';
-import type { LastingSession } from '../folder/lasting-session.ts';
-import { Interrupted } from '../interrupted.ts';
+import { Interrupted } from '../model/interrupted.ts';
+import type { LastingSession } from '../model/session.ts';
 import { type Staying, untilOver } from './await-event.ts';
 
 let bench: Workbench;

@@ -3,8 +3,8 @@ import type { Problem } from '../../../shared/errors/error.ts';
 import type { Run, RunLine } from '../../../shared/run/items.ts';
 import { queueStep } from '../../../shared/run/phase.ts';
 import { readRun, readRunLines } from '../../../shared/run/run-store.ts';
-import type { LastingSession } from '../folder/lasting-session.ts';
-import { Interrupted } from '../interrupted.ts';
+import { Interrupted } from '../model/interrupted.ts';
+import type { LastingSession } from '../model/session.ts';
 import { type Patience, restOf } from './await-run.ts';
 
 /** How a command stays with a run that waits for an event. */

@@ -1,9 +1,9 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { askedRun } from '../../../test/ports/people.ts';
 import { openWorkbench } from '../../../test/ports/workbench.ts';
-import type { LastingSession } from '../folder/lasting-session.ts';
-import type { Progress } from '../progress.ts';
-import { finishSuperseded } from './await-run.ts';
+import type { Progress } from '../model/context.ts';
+import type { LastingSession } from '../model/session.ts';
+import { finishSuperseded, untilRest } from './await-run.ts';
 
 it('waits until a superseded run has closed its approval request', async () => {
   const bench = openWorkbench();
@@ -19,4 +19,28 @@ it('waits until a superseded run has closed its approval request', async () => {
   const sessions = { current: () => ({ holds: false, store: bench.world() }) } as unknown as LastingSession;
   await finishSuperseded(sessions, [older.id, newer], { progress, signal: new AbortController().signal });
   expect(await bench.run(older.id)).toMatchObject({ phase: 'done', outcome: 'superseded' });
+});
+
+it('counts only the lines of the phase that it names', async () => {
+  // With the clock stopped, only a phase change can refresh the count.
+  vi.useFakeTimers({ toFake: ['Date'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const bench = openWorkbench();
+  const run = await bench.release(7, 'one', [{ id: 'a', things: { a: '1' } }]);
+  const store = bench.world();
+  const phases = ['applying', 'settling', 'done'];
+  const table: typeof store.table = {
+    ...store.table,
+    get: async (key) => {
+      const item = await store.table.get(key);
+      return item && { ...item, phase: phases.shift() ?? 'done' };
+    },
+  };
+  const sessions = { current: () => ({ holds: false, store: { ...store, table } }) } as unknown as LastingSession;
+  const show = vi.fn();
+  await untilRest(sessions, run.id, { progress: { show, clear: vi.fn() }, signal: new AbortController().signal, everyMs: 0 });
+  expect(show.mock.calls).toEqual([
+    ['Applying', `1 of 1 line, run ${run.id.slice(0, 8)}`],
+    ['Finishing', `run ${run.id.slice(0, 8)}`],
+  ]);
 });

@@ -4,19 +4,18 @@ import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { frozen } from '../../../shared/freeze/frozen.ts';
 import { isOfPlan } from '../../../shared/redeploys/told-by-lines.ts';
 import { isCancelled } from '../../../shared/run/cancel.ts';
-import { questionOf, type Run, type RunLine } from '../../../shared/run/items.ts';
+import { questionOf, type Run, type RunLine, runOf } from '../../../shared/run/items.ts';
 import { queueStep } from '../../../shared/run/phase.ts';
 import { isRemoval } from '../../../shared/run/report.ts';
 import { readRun, readRunLines } from '../../../shared/run/run-store.ts';
 import { plain } from '../../../shared/surfaces/escape.ts';
 import { lockWaits } from '../../../shared/surfaces/lock-waits.ts';
-import type { LastingSession } from '../folder/lasting-session.ts';
-import type { Session } from '../folder/session.ts';
-import type { Store } from '../folder/store.ts';
-import { Interrupted, throwIfInterrupted } from '../interrupted.ts';
-import type { Invocation } from '../invocation.ts';
-import type { Progress } from '../progress.ts';
-import { isAnswered } from './answered-runs.ts';
+import { count } from '../../../shared/surfaces/words.ts';
+import type { Progress } from '../model/context.ts';
+import type { Invocation } from '../model/input.ts';
+import { Interrupted, throwIfInterrupted } from '../model/interrupted.ts';
+import type { LastingSession, Session, Store } from '../model/session.ts';
+import { isAnswered } from './decided-runs.ts';
 
 /** How one waits. */
 export interface Patience {
@@ -70,6 +69,7 @@ export async function untilRest(
 ): Promise<Run> {
   const began = Date.now();
   let [counted, woken] = [0, 0];
+  let countedPhase = '';
   let lines: readonly RunLine[] = [];
   for (;;) {
     throwIfInterrupted(signal);
@@ -84,9 +84,10 @@ export async function untilRest(
         woken = Date.now();
         await queueStep(session.store, run);
       }
-      if (Date.now() - counted > countEveryMs) {
+      if (Date.now() - counted > countEveryMs || countedPhase !== `${run.round} ${run.phase}`) {
         lines = await linesOfPhase(session, run);
         counted = Date.now();
+        countedPhase = `${run.round} ${run.phase}`;
       }
       const waits = plain(lockWaits(lines).join(' '));
       if (waits === '') progress.show(stepOf(run), doneText(run, lines));
@@ -153,5 +154,12 @@ async function linesOfPhase({ store }: Session, run: Run): Promise<RunLine[]> {
 
 function doneText(run: Run, lines: readonly RunLine[]): string {
   const done = lines.filter((line) => line.result !== undefined).length;
-  return lines.length === 0 ? `run ${run.id.slice(0, 8)}` : `${done} of ${lines.length} lines, run ${run.id.slice(0, 8)}`;
+  return lines.length === 0 ? `run ${run.id.slice(0, 8)}` : `${done} of ${count(lines.length, 'line')}, run ${run.id.slice(0, 8)}`;
+}
+
+/** Runs that are at work, oldest first: whoever has just taken the folder knows that nobody works on them. */
+export async function openRuns(store: Store): Promise<Run[]> {
+  const listed = await store.table.list({ index: 'due', partition: 'open' });
+  const runs = await Promise.all(listed.map((item) => readRun(store.table, runOf(item).id)));
+  return runs.filter((run) => run !== undefined && !rests(run)) as Run[];
 }

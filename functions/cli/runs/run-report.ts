@@ -4,7 +4,7 @@ import type { Run } from '../../../shared/run/items.ts';
 import { asItStands } from '../../../shared/run/read-asked.ts';
 import type { RunReport } from '../../../shared/run/report.ts';
 import { wholeReport } from '../../../shared/surfaces/whole-report.ts';
-import type { Store } from '../folder/store.ts';
+import type { Store } from '../model/session.ts';
 
 /**
  * The report of a run's newest round: what it did, or would do; and who has approved that so far.

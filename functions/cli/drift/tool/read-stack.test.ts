@@ -7,10 +7,11 @@ import { foldDriftLines } from '../../../../shared/drift/fold-stream.ts';
 import type { ReadDocument } from '../../../../shared/drift/read-document.ts';
 import { decodeDriftLines } from '../../../../shared/drift/stream.ts';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
+import { type Clone, cloned } from '../../checkout/clone.fixture.ts';
 import { parseCommandLine } from '../../command-line.ts';
-import { driftCommand } from '../../commands/drift.ts';
-import { createConsole } from '../../console.ts';
-import { type Clone, cloned } from '../../stack/clone.fixture.ts';
+import { execute } from '../../execute.ts';
+import { createConsole } from '../../output/console.ts';
+import { printDiagnostics } from '../../output/print-result.ts';
 
 const plan = `version: 1
 environments: [preview, production]
@@ -72,8 +73,17 @@ async function drift(...argv: string[]) {
     LOCKKEEPER_OWN: 'x',
     TF_WORKSPACE: 'other',
   };
-  const surroundings = { redactor, console, cwd: clone.folder, environment, signal: new AbortController().signal, log: () => undefined };
-  const answer = await driftCommand(parsed.invocation, surroundings, '1.2.3');
+  const surroundings = {
+    redactor,
+    reporter: console,
+    version: '1.2.3',
+    cwd: clone.folder,
+    environment,
+    signal: new AbortController().signal,
+    log: () => undefined,
+  };
+  const answer = await execute('drift', parsed.invocation, surroundings);
+  printDiagnostics(console, answer);
   const printed = answer.text(console.screen);
   console.end();
   return { exit: answer.exit, problem: answer.problem?.code, printed, complained: said.err };

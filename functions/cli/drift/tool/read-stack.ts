@@ -9,14 +9,14 @@ import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { listed, quoted } from '../../../../shared/errors/quoted.ts';
 import { systemClock } from '../../../../shared/platform/clock.ts';
 import { runCommand } from '../../../../shared/platform/command.ts';
-import { throwIfInterrupted } from '../../interrupted.ts';
-import type { Invocation } from '../../invocation.ts';
-import type { Surroundings } from '../../surroundings.ts';
-import type { Printed } from '../answer.ts';
+import type { Surroundings } from '../../model/context.ts';
+import type { DriftInput } from '../../model/input.ts';
+import { throwIfInterrupted } from '../../model/interrupted.ts';
+import { only } from '../filter-records.ts';
 import { isPathsAlone, memberKey, pathsAlone } from '../fingerprints.ts';
-import { only } from '../only.ts';
 import { ReadRefused } from '../refused-read.ts';
-import { shownIn } from '../shown-in.ts';
+import type { Printed } from '../result.ts';
+import { shownIn } from '../visible-attributes.ts';
 import { writeValues } from './line-inputs.ts';
 import { readPulumi } from './pulumi.ts';
 import { stackAtHand } from './stack-line.ts';
@@ -33,7 +33,7 @@ const timeoutMs = 60 * 60_000;
  *
  * @throws ReadRefused; Interrupted; LockkeeperError for a plan or a folder that cannot be read.
  */
-export async function readStack(invocation: Invocation, surroundings: Surroundings, version: string): Promise<Printed> {
+export async function readStack(invocation: DriftInput, surroundings: Surroundings): Promise<Printed> {
   const { member = '', resource, components } = invocation;
   if (components) throw new ReadRefused('read-unsupported', 'A stack has no components: leave --components out.');
   const { line, environment, root } = await stackAtHand(invocation, surroundings);
@@ -56,7 +56,7 @@ export async function readStack(invocation: Invocation, surroundings: Surroundin
     };
     const found = await readWithTool(asked);
     throwIfInterrupted(surroundings.signal);
-    return printed(found, asked, { environment, version, note: surroundings.console.note });
+    return printed(found, asked, { environment, version: surroundings.version, note: surroundings.reporter.note });
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }

@@ -4,12 +4,12 @@ import { resolveParams } from '../../../../shared/engine/resolve.ts';
 import { quoted } from '../../../../shared/errors/quoted.ts';
 import type { ActiveLine } from '../../../../shared/plan/types.ts';
 import { parseReference } from '../../../../shared/secrets/reference.ts';
-import { planName } from '../../commands/run.ts';
-import { contextOf, releaseOf } from '../../context/release.ts';
-import type { Invocation } from '../../invocation.ts';
-import { linesOf, type PlanFile, readPlanFile } from '../../plan-file.ts';
-import type { Surroundings } from '../../surroundings.ts';
-import { withEnvironment } from '../read-asked.ts';
+import { linesOf, type PlanFile, readPlanFile } from '../../checkout/plan-file.ts';
+import { defaultPlanName } from '../../checkout/plan-name.ts';
+import { contextOf, releaseOf } from '../../checkout/release.ts';
+import type { Surroundings } from '../../model/context.ts';
+import type { DriftInput } from '../../model/input.ts';
+import { withEnvironment } from '../read-request.ts';
 import { ReadRefused } from '../refused-read.ts';
 
 /** The stack that a line is, and where it lies on this machine. */
@@ -21,13 +21,13 @@ export interface FoundStack {
 }
 
 /** Whether a member is a line of the plan at hand that is a stack. @throws LockkeeperError for a plan that cannot be read. */
-export function isStackLine({ member, stack, plan }: Pick<Invocation, 'member' | 'stack' | 'plan'>, { cwd }: Pick<Surroundings, 'cwd'>): boolean {
-  if (member === undefined || member === planName || stack !== undefined) return false;
+export function isStackLine({ member, stack, plan }: Pick<DriftInput, 'member' | 'stack' | 'plan'>, { cwd }: Pick<Surroundings, 'cwd'>): boolean {
+  if (member === undefined || member === defaultPlanName || stack !== undefined) return false;
   return readPlanFile(cwd, plan).plan.lines.some(({ id, adapter, op }) => id === member && registry.find(adapter, op)?.stack !== undefined);
 }
 
 /** @throws ReadRefused where the line is not one of the environment; LockkeeperError as {@link releaseOf} and {@link linesOf} do. */
-export async function stackAtHand(invocation: Invocation, { cwd, environment, redactor }: Surroundings): Promise<FoundStack> {
+export async function stackAtHand(invocation: DriftInput, { cwd, environment, redactor }: Surroundings): Promise<FoundStack> {
   const { member = '' } = invocation;
   const file = readPlanFile(cwd, invocation.plan);
   const placed = withEnvironment(invocation, environment, environmentsOf(file, member));

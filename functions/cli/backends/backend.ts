@@ -1,0 +1,94 @@
+import type { Said } from '../../../events/said.ts';
+import type { Decision } from '../../../shared/approvals/decision.ts';
+import type { Freeze } from '../../../shared/freeze/freeze.ts';
+import type { Said as FreezeChange } from '../../../shared/freeze/say-freeze.ts';
+import type { ActiveLine } from '../../../shared/plan/types.ts';
+import type { Repository } from '../../../shared/ports/code-host.ts';
+import type { answerQuestion } from '../../../shared/run/answer-question.ts';
+import type { Run, RunOptions } from '../../../shared/run/items.ts';
+import type { RunReport } from '../../../shared/run/report.ts';
+import type { Findings } from '../../../shared/scans/findings.ts';
+import type { ScopePlace } from '../checkout/release.ts';
+import type { Invocation, RunCommand, Selector } from '../model/input.ts';
+import type { Store } from '../model/session.ts';
+import type { RunOutcome } from '../runs/outcome.ts';
+
+/**
+ * Where state is kept and runs are executed: on this machine (`local/`) or in a deployed installation (`remote/`).
+ * Each method connects, does its work and disconnects. The remote backend only sends requests; the installation's controller authorizes them.
+ */
+export interface Backend {
+  /** Opens the state without starting or resuming any run. */
+  read<T>(use: (state: State) => Promise<T>): Promise<T>;
+  /** Like `read`, and resolves the selected scope. */
+  readScope<T>(selector: Selector, use: (state: State, scope: ScopePlace) => Promise<T>): Promise<T>;
+  /** Opens the state to act on existing runs as the current user. `decide` also works while GitHub is unavailable. */
+  write<T>(purpose: 'operate' | 'decide', use: (writer: Writer) => Promise<T>): Promise<T>;
+  /** Starts a run and waits until it pauses or finishes. */
+  run(request: StartRequest): Promise<RunOutcome>;
+  /** Starts a drift scan and waits until it finishes. */
+  scan(request: ScanRequest): Promise<ScanOutcome>;
+}
+
+export interface State {
+  readonly store: Store;
+  readonly repository: Repository;
+}
+
+/** Read `store` again after each wait: a local session is replaced if the process that served it exits. */
+export interface Writer extends State {
+  readonly user: Decision['person'];
+  /** Finishes runs that an earlier command left behind, except one awaiting approval of `exceptDigest`. An installation does this by itself. */
+  resumeRuns(exceptDigest?: string): Promise<void>;
+  /** Returns the id of the run to wait for. */
+  submit(run: Run, action: RunAction): Promise<string>;
+  readonly decide: Give;
+  /** Withdraws the user's decision on a plan, and waits until its run pauses. */
+  withdraw(digest: string): Promise<Run>;
+  setFreeze(selector: Selector & { readonly env: string }, change: FreezeChange): Promise<FreezeOutcome>;
+  /** Waits until the run pauses or finishes. @throws Interrupted */
+  waitForRun(id: string): Promise<Run>;
+  /** Like `waitForRun`, after the run has processed the user's decision. @throws LockkeeperError NOT_AN_APPROVER */
+  waitForDecision(request: ApprovalRef): Promise<Run>;
+}
+
+export interface RunAction {
+  readonly intent: 'retry' | 'cancel' | 'undo';
+  readonly restore?: true;
+}
+
+/** Identifies an approval request: `q` is its sequence number within the run. */
+export interface ApprovalRef {
+  readonly run: string;
+  readonly q: number;
+  readonly digest: string;
+}
+
+/** Records a decision and wakes the run. If the user has already decided, returns that earlier decision. */
+export type Give = (store: Store, ...request: Parameters<typeof answerQuestion> extends [unknown, ...infer Rest] ? Rest : never) => Promise<Decision>;
+
+export interface StartRequest extends Selector, Pick<Invocation, 'wait' | 'waitTimeout'> {
+  readonly intent: RunCommand;
+  readonly options: Pick<RunOptions, 'only' | 'confirmed'> & { readonly reconcile: boolean; readonly recreate?: string[] };
+  /** An adopt, accept, reconcile, recreate or confirm command to record first. */
+  readonly lineCommand?: Said | undefined;
+}
+
+export interface ScanRequest extends Selector {
+  /** Scan only this line. */
+  readonly line: string | undefined;
+  /** Called before the scan starts, if the plan is read from the working tree. Throw to refuse the scan. */
+  readonly checkLines: (lines: readonly ActiveLine[]) => void;
+}
+
+export interface ScanOutcome {
+  readonly run: Run;
+  readonly findings: Findings | undefined;
+}
+
+export interface FreezeOutcome {
+  /** The freeze now in effect. */
+  readonly current: Freeze | undefined;
+  /** Reports of the approved runs that were resumed. Local backend only. */
+  readonly resumed?: readonly RunReport[];
+}

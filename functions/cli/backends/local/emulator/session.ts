@@ -1,0 +1,125 @@
+import { setTimeout } from 'node:timers/promises';
+import { type Attached, acquireOrAttach, type Held } from '../../../../../infra/local/lock-file.ts';
+import { type LocalStack, startLocalStack } from '../../../../../infra/local/stack.ts';
+import { LockkeeperError } from '../../../../../shared/errors/error.ts';
+import type { Session } from '../../../model/session.ts';
+import { storeOf } from '../../store.ts';
+import { fakeVariables, startFakeCloud } from './fake-cloud.ts';
+import { handlers } from './handlers.ts';
+import { programs } from './programs.ts';
+import { packagedTemplate, withConcurrency, withoutWorkers } from './template.ts';
+
+/** How a folder's state is to be used. */
+export interface SessionOptions {
+  /** The state folder; it exists. */
+  readonly folder: string;
+  /** Who uses it, for others that find it in use. */
+  readonly command: string;
+  /** `work`: runs go on while the session is open. `look`: nothing is set going. */
+  readonly purpose: 'write' | 'read';
+  readonly sim: boolean;
+  /** Folder of the git repository. */
+  readonly gitFolder: string;
+  readonly concurrency?: number;
+  readonly note: (text: string) => void;
+  /** What the emulators say; for debugging. */
+  readonly log: (message: string, error?: unknown) => void;
+}
+
+/** Tells attached commands that no run goes on here. */
+const lookingOnly = 'LOCKKEEPER_LOOKING_ONLY';
+
+/** How long a command waits for one that only looks, ms. */
+const patience = 30_000;
+
+/**
+ * Takes the folder, or attaches to the command that has it. A command that has something to run waits for one that only looks.
+ *
+ * @throws LockkeeperError STATE_FOLDER when the folder does not become free; TEMPLATE_UNSUPPORTED.
+ */
+export async function openSession(options: SessionOptions): Promise<Session> {
+  const end = Date.now() + patience;
+  for (;;) {
+    const taken = await acquireOrAttach(options.folder, { command: options.command });
+    if (taken.held) return hold(taken, options);
+    if (options.purpose === 'read' || taken.environment[lookingOnly] === undefined) return use(taken, options);
+    taken.detach();
+    if (Date.now() > end) throw new LockkeeperError({ code: 'STATE_FOLDER', message: `${options.folder} is still in use by \`${taken.holder.command}\`.` });
+    await setTimeout(50);
+  }
+}
+
+async function hold(held: Held, options: SessionOptions): Promise<Session> {
+  const since = Date.now();
+  let parts: Parts | undefined;
+  try {
+    parts = await startParts(options);
+  } catch (error) {
+    await held.release();
+    throw error;
+  }
+  const { stack, stop } = parts;
+  const shared = { ...stack.functionEnvironment('run-controller'), ...(options.purpose === 'read' ? { [lookingOnly]: '1' } : {}) };
+  held.share(shared);
+  const abandon = async () => {
+    await stop();
+    await held.release();
+  };
+  return {
+    holds: true,
+    store: storeOf(shared),
+    since,
+    async close() {
+      if (held.attached() > 0)
+        options.note(`Waiting for ${held.attached() === 1 ? 'the command' : `${held.attached()} commands`} that this folder's stack also runs for.`);
+      await held.alone();
+      await abandon();
+    },
+    abandon,
+  };
+}
+
+function use(attached: Attached, { purpose, note }: SessionOptions): Session {
+  const { holder, environment } = attached;
+  if (purpose === 'write') {
+    note(`\`${holder.command}\` (process ${holder.pid}) runs the stack of this folder: this command runs there too, with the credentials of that process.`);
+  }
+  const detach = async () => attached.detach();
+  return { holds: false, store: storeOf(environment), since: 0, close: detach, abandon: detach };
+}
+
+interface Parts {
+  readonly stack: LocalStack;
+  readonly stop: () => Promise<void>;
+}
+
+async function startParts(options: SessionOptions): Promise<Parts> {
+  const { folder, purpose, sim, log } = options;
+  const cloud = sim && purpose === 'write' ? await startFakeCloud(folder) : undefined;
+  const source = cloud ? fakeVariables(cloud) : { SECRETS_SOURCE: 'environment' };
+  try {
+    const stack = await startLocalStack({
+      template: templateFor(options),
+      handlers,
+      programs,
+      folder,
+      schedules: purpose === 'write',
+      environment: { ...source, GIT_FOLDER: options.gitFolder },
+      log,
+    });
+    const stop = async () => {
+      await stack.stop();
+      await cloud?.stop();
+    };
+    return { stack, stop };
+  } catch (error) {
+    await cloud?.stop();
+    throw error;
+  }
+}
+
+function templateFor({ purpose, concurrency }: SessionOptions) {
+  const template = packagedTemplate();
+  if (purpose === 'read') return withoutWorkers(template);
+  return concurrency === undefined ? template : withConcurrency(template, concurrency);
+}

@@ -1,0 +1,151 @@
+import { createHash } from 'node:crypto';
+import { readHead } from '../../../../shared/ledger/head.ts';
+import { judgeEnvironment } from '../../../../shared/plan/activate.ts';
+import type { ActiveLine } from '../../../../shared/plan/types.ts';
+import { systemClock } from '../../../../shared/platform/clock.ts';
+import { confirmStep, findStep } from '../../../../shared/rulings/confirm-line.ts';
+import { sayBefore } from '../../../../shared/rulings/lift.ts';
+import { optionsOfSaid } from '../../../../shared/rulings/rule-line.ts';
+import { judgeLine, rulingOfSaid } from '../../../../shared/rulings/said.ts';
+import { createRun, runIdOf } from '../../../../shared/run/create-run.ts';
+import type { Run, RunOptions } from '../../../../shared/run/items.ts';
+import { openQuestions } from '../../../../shared/run/questions.ts';
+import { readFindings } from '../../../../shared/scans/store-findings.ts';
+import { parseReference } from '../../../../shared/secrets/reference.ts';
+import { utc } from '../../../../shared/surfaces/words.ts';
+import { inCi } from '../../checkout/ci-variables.ts';
+import { namedStack } from '../../checkout/configured-installation.ts';
+import { fetchMissing } from '../../checkout/fetch-missing.ts';
+import type { PlanFile } from '../../checkout/plan-file.ts';
+import { declaredIn, linesOf, readPlanFile } from '../../checkout/plan-file.ts';
+import { defaultPlanName } from '../../checkout/plan-name.ts';
+import type { Home, Release } from '../../checkout/release.ts';
+import { contextOf, locateScope, releaseOf } from '../../checkout/release.ts';
+import type { Surroundings } from '../../model/context.ts';
+import type { Selector, Target } from '../../model/input.ts';
+import { worksFromLedger } from '../../model/input.ts';
+import { throwIfInterrupted } from '../../model/interrupted.ts';
+import type { LastingSession, Store } from '../../model/session.ts';
+import { lookHereEveryMs } from '../../runs/await-event.ts';
+import type { Patience } from '../../runs/await-run.ts';
+import { boundOf, finishSuperseded, restOf } from '../../runs/await-run.ts';
+import type { RunOutcome } from '../../runs/outcome.ts';
+import { awaitOutcome } from '../../runs/outcome.ts';
+import { reportOfRun } from '../../runs/run-report.ts';
+import type { ScanOutcome, ScanRequest, StartRequest } from '../backend.ts';
+import { askedFrom, endedBy } from './approval-notes.ts';
+import { finishLeftRuns, whenBusy } from './interrupted-runs.ts';
+import { stateWarnings, withWarnings } from './state-warnings.ts';
+import type { LocalStorage } from './storage.ts';
+import { attribution, localUser } from './writer.ts';
+
+interface LocalContext extends Surroundings {
+  readonly storage: LocalStorage;
+  readonly target: Target;
+}
+
+/** Runs the plan file in the working tree. Validates the input first, because opening the storage is slow. */
+export async function startLocalRun(request: StartRequest, context: LocalContext): Promise<RunOutcome> {
+  const { intent, lineCommand } = request;
+  const { cwd, environment, reporter, target } = context;
+  const file = worksFromLedger(intent) ? undefined : readPlanFile(cwd, request.plan);
+  const release = await releaseOf(request, environment, cwd);
+  const lineIds = file ? activate(file, release, context).map(({ id }) => id) : [];
+  if (lineCommand) judgeLine(lineCommand.line, lineIds);
+  const override = lineCommand && rulingOfSaid(lineCommand, localUser(), new Date(systemClock.now()).toISOString());
+  if (inCi(environment)) await fetchMissing(release, reporter.note);
+
+  return withResumedState(release, context, async (sessions, polling) => {
+    const { store } = sessions.current();
+    const scope = locateScope(release, defaultPlanName).key;
+    const declared = file ? undefined : declaredIn(cwd, request.plan).declared;
+    // A scope that has state stays valid after its environment is removed from the plan file.
+    if (declared && !(await readHead(store.table, scope))) judgeEnvironment({ environments: declared }, release.environment);
+    const busy = intent === 'plan' || intent === 'recover' ? 'fail' : request.wait ? 'wait' : await whenBusy(sessions, scope, reporter.note);
+    const bypassed = target.local ? await namedStack(release.folder) : undefined;
+    const options: RunOptions = { ...request.options, busy, ...(bypassed === undefined ? {} : { beside: bypassed }) };
+    const warnings = await stateWarnings(store, { ...target, command: intent }, { repository: release.repository.id, scope, environment });
+    const key = store.ids.fresh();
+    if (override) await sayBefore(store, scope, key, runIdOf(key, { plan: { name: defaultPlanName }, environment: release.environment }), override);
+    throwIfInterrupted(polling.signal);
+    const pending = await openQuestions(store, release.repository.id);
+    const id = await createRun(store, key, {
+      ...(await runSource(store, release, file)),
+      intent,
+      options: lineCommand ? optionsOfSaid(options, lineCommand) : options,
+    });
+
+    const paused = await restOf(sessions, id, { ...polling, ...boundOf(request) });
+    const outcome = await awaitOutcome(sessions, paused, polling, request, { lookEveryMs: lookHereEveryMs });
+    const notes = [...(await endedBy(sessions.current().store, id, pending)), ...(await askedFrom(outcome.report, release, file, cwd))];
+    const earlier = pending.map(({ run }) => run.id);
+    await finishSuperseded(sessions, earlier, polling);
+    for (const text of notes) reporter.note(text);
+    return { ...outcome, report: withWarnings(outcome.report, warnings) };
+  });
+}
+
+export async function startLocalScan(request: ScanRequest, context: LocalContext): Promise<ScanOutcome> {
+  const file = readPlanFile(context.cwd, request.plan);
+  const release = await releaseOf(request, context.environment, context.cwd);
+  request.checkLines(activate(file, release, context));
+  return withResumedState(release, context, async (sessions, polling) => {
+    const { store } = sessions.current();
+    const slot = store.ids.fresh();
+    const options: RunOptions = { busy: 'fail', scan: { by: 'person', slot, ...(request.line === undefined ? {} : { lines: [request.line] }) } };
+    const id = await createRun(store, slot, { ...(await runSource(store, release, file)), intent: 'drift', options });
+    const run = await restOf(sessions, id, polling);
+    return { run, findings: await readFindings(sessions.current().store, run) };
+  });
+}
+
+/** Records a manual step as done and resumes its run. @throws LockkeeperError USAGE if no run has asked for that step. */
+export async function confirmManualStep(selector: Selector, line: string, context: LocalContext): Promise<RunOutcome> {
+  const release = await releaseOf(selector, context.environment, context.cwd);
+  const scope = locateScope(release, defaultPlanName).key;
+  return withResumedState(release, context, async (sessions, polling) => {
+    const { store } = sessions.current();
+    const step = await findStep(store, scope, line);
+    if ('done' in step) {
+      const how = step.done.how === 'confirmed' ? `as ${step.done.by ?? 'somebody'} confirmed` : 'as it was seen';
+      context.reporter.note(`Line ${line} has been done, ${how} at ${utc(step.done.at)}: this confirmation changes nothing.`);
+    } else await confirmStep(store, scope, step, attribution(store));
+    const run = await restOf(sessions, 'done' in step ? step.run : step.run.id, polling);
+    return { report: await reportOfRun(sessions.current().store, run) };
+  });
+}
+
+/** Opens the storage and finishes interrupted runs before calling `use`. */
+function withResumedState<T>(
+  { folder }: Home,
+  { storage, reporter, signal }: LocalContext,
+  use: (sessions: LastingSession, polling: Patience) => Promise<T>,
+): Promise<T> {
+  return storage.write(folder, async (sessions) => {
+    const polling = { progress: reporter.progress, signal };
+    throwIfInterrupted(signal);
+    await finishLeftRuns(sessions, polling, reporter.note);
+    return use(sessions, polling);
+  });
+}
+
+/** Returns the release's lines, and registers their `env://` secrets for masking. */
+function activate(file: PlanFile, release: Release, { redactor, environment }: Surroundings): readonly ActiveLine[] {
+  const lines = linesOf(file, contextOf(release));
+  for (const reference of lines.flatMap((line) => line.secrets).map(parseReference))
+    if (reference?.scheme === 'env') redactor.register(environment[reference.name] ?? '', reference.name);
+  return lines;
+}
+
+/** Stores the plan file, and returns the fields of a new run that say what to run and where. */
+async function runSource(store: Store, { repository, environment, scope, branch, sha, pullRequest }: Release, file: PlanFile | undefined) {
+  const plan = file ? await storedPlan(store, file) : { name: defaultPlanName, path: 'release.plan.yaml' };
+  return { repository, plan, environment, scope, commit: sha, branch, ...(pullRequest === undefined ? {} : { pullRequest }) };
+}
+
+/** Puts the bytes of a plan file where a run reads them. */
+async function storedPlan(store: Store, { path, bytes }: PlanFile): Promise<Run['plan']> {
+  const object = `plans/${createHash('sha256').update(bytes).digest('hex')}.yaml`;
+  await store.objects.put(object, bytes.toString('utf8'), { ifAbsent: true });
+  return { name: defaultPlanName, path, object };
+}

@@ -1,0 +1,26 @@
+import type { Problem } from '../../../../shared/errors/error.ts';
+import { readHead } from '../../../../shared/ledger/head.ts';
+import { latestRuns } from '../../../../shared/run/latest-runs.ts';
+import type { RunReport } from '../../../../shared/run/report.ts';
+import { inCi } from '../../checkout/ci-variables.ts';
+import type { Surroundings } from '../../model/context.ts';
+import type { Invocation } from '../../model/input.ts';
+import type { Store } from '../../model/session.ts';
+
+/** Warns when local state is missing or will not last. They describe this machine, so they are not stored. */
+export async function stateWarnings(
+  store: Pick<Store, 'table'>,
+  { command, stateDir }: Pick<Invocation, 'command' | 'stateDir'>,
+  where: { readonly repository: string; readonly scope: string; readonly environment: Surroundings['environment'] },
+): Promise<Problem[]> {
+  if (command === 'apply' && inCi(where.environment)) {
+    const message = `This CI job keeps its state in ${stateDir}. Unless that folder is saved, the state will be lost, and later jobs cannot update or destroy these resources.`;
+    return [{ code: 'STATE_EPHEMERAL', message }];
+  }
+  if ((command !== 'destroy' && command !== 'prune') || (await readHead(store.table, where.scope))) return [];
+  // The folder's existence proves nothing: a `plan` or an earlier `destroy` creates it.
+  if (!inCi(where.environment) && (await latestRuns(store, where.repository)).some(({ intent }) => intent === 'apply')) return [];
+  return [{ code: 'STATE_MISSING', message: `There is no state for this scope in ${stateDir}. Resources that another job or machine applied are still live.` }];
+}
+
+export const withWarnings = (report: RunReport, warnings: readonly Problem[]): RunReport => ({ ...report, warnings: [...report.warnings, ...warnings] });

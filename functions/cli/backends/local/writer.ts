@@ -1,0 +1,87 @@
+import { userInfo } from 'node:os';
+import { frozen } from '../../../../shared/freeze/frozen.ts';
+import { sayFreeze } from '../../../../shared/freeze/say-freeze.ts';
+import { gitCodeHost } from '../../../../shared/platform/git/code-host.ts';
+import { answerQuestion } from '../../../../shared/run/answer-question.ts';
+import { cancelRun, isCancelled } from '../../../../shared/run/cancel.ts';
+import type { Run } from '../../../../shared/run/items.ts';
+import { loadPolicy } from '../../../../shared/run/load-policy.ts';
+import type { RunReport } from '../../../../shared/run/report.ts';
+import { retryRun } from '../../../../shared/run/retry.ts';
+import { logEvent } from '../../../../shared/run/run-log.ts';
+import { runScope } from '../../../../shared/run/run-scope.ts';
+import { undoRun } from '../../../../shared/run/undo.ts';
+import { withdrawAnswer } from '../../../../shared/run/withdraw-answer.ts';
+import { plannedText } from '../../../../shared/surfaces/outcome.ts';
+import type { Home } from '../../checkout/release.ts';
+import type { Surroundings } from '../../model/context.ts';
+import type { LastingSession, Store } from '../../model/session.ts';
+import { runKindOf } from '../../output/approval-list.ts';
+import { restOf } from '../../runs/await-run.ts';
+import { answeredRuns } from '../../runs/decided-runs.ts';
+import { reportOfRun } from '../../runs/run-report.ts';
+import type { Writer } from '../backend.ts';
+import { finishLeftRuns, whenBusy } from './interrupted-runs.ts';
+
+export const localUser = () => ({ name: userInfo().username, through: 'machine' }) as const;
+
+/** Records who made a change and when, under a fresh idempotency key. */
+export const attribution = ({ ids, clock }: Store) => ({ by: localUser(), start: ids.fresh(), at: new Date(clock.now()).toISOString() });
+
+/** Writes directly to the local state. */
+export function createLocalWriter(sessions: LastingSession, { repository, folder }: Home, { reporter: { note, progress }, signal }: Surroundings): Writer {
+  const polling = { progress, signal };
+  const store = (): Store => sessions.current().store;
+  return {
+    get store() {
+      return store();
+    },
+    // Looked up on demand: a container's user may have no name, and retry and undo need none.
+    get user() {
+      return localUser();
+    },
+    repository,
+    resumeRuns: (exceptDigest) => finishLeftRuns(sessions, polling, note, exceptDigest),
+    waitForRun: (id) => restOf(sessions, id, polling),
+    waitForDecision: ({ run, q }) => restOf(sessions, run, polling, q),
+    decide: answerQuestion,
+    async submit(run, { intent, restore }) {
+      if (intent === 'cancel') {
+        if (run.phase === 'done' && isCancelled(run)) note(`Run ${run.id.slice(0, 12)} was cancelled before: this is how it ended.`);
+        await cancelRun(store(), run, { name: localUser().name });
+        return run.id;
+      }
+      const busy = run.kind === 'plan' ? 'fail' : await whenBusy(sessions, runScope(run), note);
+      return intent === 'undo' ? undoRun(store(), run, { busy, restore }) : retryRun(store(), { ...run, options: { ...run.options, busy } });
+    },
+    async withdraw(digest) {
+      const run = await withdrawAnswer(store(), repository.id, digest, localUser());
+      await logEvent(store(), run, 'withdrawn', { detail: `by ${localUser().name}` });
+      return restOf(sessions, run.id, polling, run.question?.q);
+    },
+    async setFreeze({ env: environment }, change) {
+      const policy = await loadPolicy({ codeHost: gitCodeHost(folder) }, repository);
+      const approved = await answeredRuns(store(), repository.id);
+      // Record the freeze before resuming any run, so that it blocks those runs too.
+      const current = await sayFreeze(store(), { policy, repository, environment }, change, attribution(store()));
+      // The user who lifts a freeze may not know what was approved, so announce it before applying.
+      for (const run of approved) if (!(await frozen(store(), run))) note(`Goes on, as it was approved: ${await letGo(store(), run)}.`);
+      await finishLeftRuns(sessions, polling, note);
+      const resumed: RunReport[] = [];
+      for (const run of approved) {
+        if (await frozen(store(), run)) continue;
+        // If another process serves the state, it stops as soon as no command is waiting.
+        const ended = await restOf(sessions, run.id, polling, run.question?.q);
+        note(`Run ${run.id.slice(0, 12)}, approved while it was frozen, is ${ended.outcome ?? ended.phase}.`);
+        resumed.push(await reportOfRun(store(), ended));
+      }
+      return { current, resumed };
+    },
+  };
+}
+
+/** What a run would do that is let go on: its kind, its plan, and how much. */
+async function letGo(store: Store, run: Run): Promise<string> {
+  const would = plannedText(await reportOfRun(store, run));
+  return `${runKindOf(run)} of ${run.environment}, ${run.scope}: ${would} (plan ${run.question?.digest.slice(0, 12)}, run ${run.id.slice(0, 12)})`;
+}

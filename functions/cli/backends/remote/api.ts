@@ -1,0 +1,58 @@
+import { z } from 'zod';
+import type { CliRoute, DecideRequest, RunRequest } from '../../../../events/cli-request.ts';
+import { codes } from '../../../../shared/errors/codes.ts';
+import { LockkeeperError, type Problem } from '../../../../shared/errors/error.ts';
+import type { Clock } from '../../../../shared/ports/clock.ts';
+
+/** The stack's IAM-authenticated routes: the only way the CLI changes a deployed stack. Both return the parsed response. */
+export interface StackApi {
+  run(request: RunRequest): Promise<unknown>;
+  decide(request: DecideRequest): Promise<unknown>;
+}
+
+/** One HTTP attempt. Status 0: there was no response, and `body` says why. */
+export type Post = (route: CliRoute, body: string) => Promise<{ readonly statusCode: number; readonly body: string }>;
+
+const attempts = 5;
+const refusal = z.object({ problem: z.object({ code: z.string(), message: z.string(), hint: z.string().optional() }) });
+
+/** Every request is idempotent, so throttling, server errors and lost responses are retried with the same body. */
+export function stackApi(post: Post, clock: Pick<Clock, 'sleep'>): StackApi {
+  async function send(route: CliRoute, request: object): Promise<unknown> {
+    for (let attempt = 1; ; attempt += 1) {
+      const response = await post(route, JSON.stringify(request));
+      const result = parseJson(response.body);
+      if (response.statusCode === 200 && result !== undefined) return result;
+      if (!isTransient(response.statusCode) || attempt === attempts) throw failure(route, response, refusal.safeParse(result).data?.problem);
+      await clock.sleep(125 * 2 ** attempt * (1 + Math.random()));
+    }
+  }
+  return { run: (request) => send('run', request), decide: (request) => send('decide', request) };
+}
+
+const isTransient = (status: number): boolean => status === 0 || status === 429 || status >= 500;
+
+function failure(route: CliRoute, { statusCode, body }: Awaited<ReturnType<Post>>, problem?: z.infer<typeof refusal>['problem']): LockkeeperError {
+  const hint = 'The request may have been recorded: check `lockkeeper runs` with the same --stack before you repeat it.';
+  if (problem) return stackError(problem.code === 'STORE_UNREACHABLE' ? { ...problem, hint } : problem);
+  // API Gateway's own text is not shown: after a signature mismatch it can quote the session token.
+  if (statusCode === 403)
+    return new LockkeeperError({
+      code: 'AWS_ACCESS',
+      message: `API Gateway refused POST /cli/${route} (403).`,
+      hint: `You need execute-api:Invoke on that route: the ${route === 'run' ? 'Run' : 'Decide'} policy in docs/deploy.md. If you have it, log in again and check this machine’s clock.`,
+    });
+  return new LockkeeperError({ code: 'STORE_UNREACHABLE', message: `POST /cli/${route} failed: ${statusCode === 0 ? body : `HTTP ${statusCode}`}.`, hint });
+}
+
+/** A problem that the stack reported. A newer stack may use a code that this CLI does not know. */
+export const stackError = (problem: z.infer<typeof refusal>['problem']): LockkeeperError =>
+  new LockkeeperError(Object.hasOwn(codes, problem.code) ? (problem as Problem) : { code: 'INTERNAL', message: `${problem.code}: ${problem.message}` });
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

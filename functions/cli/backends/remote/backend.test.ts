@@ -1,0 +1,52 @@
+import { STSClient } from '@aws-sdk/client-sts';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { createRedactor } from '../../../../shared/redact/redactor.ts';
+import { postAs, stackAs } from '../../../../test/ports/cli-api.ts';
+import { principalOf } from '../../../../test/ports/people.ts';
+import { commitOf, openWorkbench, repository } from '../../../../test/ports/workbench.ts';
+import { cloned } from '../../checkout/clone.fixture.ts';
+import { execute } from '../../execute.ts';
+import type { Surroundings } from '../../model/context.ts';
+import { openStack } from './installation.ts';
+
+vi.mock('./installation.ts', { spy: true });
+
+it('runs commands through an installation, whose controller authorizes them', async () => {
+  const approvers = (...logins: string[]) => logins.map((github) => ({ github, aws: principalOf(github) }));
+  const policy = JSON.stringify({
+    version: 1,
+    environments: { staging: { approvers: approvers('eve') }, production: { approvers: approvers('ada', 'bob'), required: 2 } },
+  });
+  const bench = openWorkbench('deployed');
+  bench.code.repository = repository;
+  bench.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
+  bench.code.commit(commitOf('one'), 'lockkeeper.yaml', policy);
+  bench.code.tips.set('main', commitOf('one'));
+  const clone = cloned({ 'lockkeeper.yaml': policy });
+  onTestFinished(clone.remove);
+
+  const as = (login: string): Surroundings => {
+    vi.spyOn(STSClient.prototype, 'send').mockImplementation(async () => ({ Arn: principalOf(login) }));
+    const post = postAs(bench.world(), principalOf(login));
+    vi.mocked(openStack).mockResolvedValue(stackAs(bench.world(), principalOf(login), (...request) => post(...request).finally(() => bench.quiet())));
+    bench.clock.advance(1_000);
+    const reporter = { note: vi.fn(), progress: { show: vi.fn(), clear: vi.fn() } };
+    return { cwd: clone.folder, environment: {}, reporter, redactor: createRedactor(), signal: new AbortController().signal, log: vi.fn(), version: '1.0.0' };
+  };
+  const input = { stack: 'lockkeeper', sim: false, local: false, stateDir: '.lockkeeper', plan: 'release.plan.yaml', env: 'production', sha: commitOf('one') };
+
+  expect((await execute('plan', input, as('ci'))).document).toMatchObject({ requiresApproval: true });
+  const { run, digest } = (await execute('apply', input, as('eve'))).document as { run: string; digest: string };
+  await expect(execute('approve', { ...input, digest }, as('eve'))).rejects.toMatchObject({ code: 'NOT_AN_APPROVER' });
+  expect((await execute('approve', { ...input, digest }, as('ada'))).exit).toBe(2);
+  expect((await execute('withdraw', { ...input, digest }, as('ada'))).exit).toBe(0);
+  expect(await execute('cancel', { ...input, run }, as('ada'))).toMatchObject({ exit: 0, document: { receipt: { status: 'cancelled' } } });
+  expect((await execute('freeze', { ...input, until: '1d', reason: 'audit' }, as('ada'))).document).toMatchObject({ frozen: { by: 'ada' } });
+  expect((await execute('unfreeze', input, as('ada'))).document).toMatchObject({ frozen: null });
+  expect(bench.provider.writes).toEqual([]);
+
+  const retried = (await execute('retry', { ...input, run }, as('eve'))).document as { digest: string };
+  for (const login of ['ada', 'bob']) await execute('approve', { ...input, digest: retried.digest }, as(login));
+  expect((await execute('show', input, as('ci'))).document).toMatchObject({ managed: [{ line: 'a' }] });
+  expect((await execute('drift', input, as('ci'))).document).toMatchObject({ records: [{ status: 'in-sync' }] });
+}, 60_000);

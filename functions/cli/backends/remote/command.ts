@@ -1,0 +1,56 @@
+import { setTimeout } from 'node:timers/promises';
+import type { RunRequest } from '../../../../events/cli-request.ts';
+import { type CommandIntake, commandIntake } from '../../../../events/command-intake.ts';
+import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { commandIdOf, commandKey } from '../../../../shared/table/keys.ts';
+import { Interrupted } from '../../model/interrupted.ts';
+import type { Store } from '../../model/session.ts';
+import type { Patience } from '../../runs/await-run.ts';
+import { stackError } from './api.ts';
+import type { DeployedStack } from './installation.ts';
+
+/** What a command asks of a stack. */
+export type Asked = Omit<RunRequest, 'requestId'>;
+
+/** Sends a command to the stack, which records it under the caller's AWS principal. @returns the command's id. */
+export async function sendCommand({ api, store }: DeployedStack, asked: Asked): Promise<string> {
+  const requestId = store.ids.fresh();
+  await api.run({ ...asked, requestId });
+  return commandIdOf(requestId);
+}
+
+const lookEveryMs = 300;
+
+/**
+ * Waits until the stack has said which run a command became.
+ *
+ * @throws LockkeeperError with the stack's answer when it started none. @throws Interrupted: the command stays asked for.
+ */
+export async function startedRun(store: Pick<Store, 'table'>, id: string, patience: Patience): Promise<string> {
+  const { run } = await doneCommand(store, id, patience);
+  if (run === undefined) throw new LockkeeperError({ code: 'INTERNAL', message: `The stack carried out command ${id} and started no run.` });
+  return run;
+}
+
+/**
+ * Waits until the stack has carried out a command.
+ *
+ * @throws LockkeeperError with the stack's answer when it did not. @throws Interrupted: the command stays asked for.
+ */
+export async function doneCommand({ table }: Pick<Store, 'table'>, id: string, { progress, signal }: Patience): Promise<CommandIntake> {
+  for (;;) {
+    progress.show('Waiting for the stack', `command ${id}`);
+    const command = await readCommand(table, id);
+    if (command.problem) throw stackError(command.problem);
+    if (command.status !== 'recorded') return command;
+    if (signal.aborted) throw new Interrupted(undefined, `The stack has been asked all the same (command ${id}): look for its run with \`lockkeeper runs\`.`);
+    await setTimeout(lookEveryMs);
+  }
+}
+
+async function readCommand(table: Store['table'], id: string): Promise<CommandIntake> {
+  const item = await table.get(commandKey(id));
+  if (!item) throw new LockkeeperError({ code: 'NOT_FOUND', message: `The stack does not know command ${id} any more.` });
+  const { pk: _pk, sk: _sk, ...attributes } = item;
+  return commandIntake.parse(attributes);
+}

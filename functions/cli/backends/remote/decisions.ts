@@ -1,0 +1,77 @@
+import { setTimeout } from 'node:timers/promises';
+import { z } from 'zod';
+import { accountOf, type Decision, decision, readDecisions } from '../../../../shared/approvals/decision.ts';
+import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import type { Run } from '../../../../shared/run/items.ts';
+import { findAsked } from '../../../../shared/run/questions.ts';
+import { readRun } from '../../../../shared/run/run-store.ts';
+import type { Patience } from '../../runs/await-run.ts';
+import type { ApprovalRef, Give } from '../backend.ts';
+import { type DeployedStack, restInStack, stillRunning } from './installation.ts';
+
+type Given = Pick<Decision, 'person'> & { readonly ignored?: string | undefined };
+
+/** Where the run comes to rest. The guard judges once more, under the lease: it may send the run back to the question that was answered. */
+export async function restAfter(stack: DeployedStack, asked: ApprovalRef, given: Given, patience: Patience): Promise<Run> {
+  for (;;) {
+    const counted = await untilHeard(stack, asked, given, patience);
+    if (counted) return counted;
+    const run = await restInStack(stack, asked.run, patience);
+    if (run.phase !== 'awaiting' || run.question?.q !== asked.q) return run;
+  }
+}
+
+/** Sends a decision through the API, which takes the person from the request's signature. */
+export const giveThrough =
+  ({ api }: DeployedStack): Give =>
+  async ({ ids }, run, { q, digest }, { verdict }) =>
+    z.object({ decision }).parse(await api.decide({ action: verdict, requestId: ids.fresh(), run: run.id, q, digest })).decision;
+
+/** How often whoever waits for the stack to hear an answer wakes its run, ms. */
+const wakeEveryMs = 60_000;
+
+/** How long an answer that did not count when it was last judged is given to count now, ms. */
+const rejudgedWithinMs = 20_000;
+
+/**
+ * Waits until the run has gone on, or the stack has written beside the answer why it does not count.
+ *
+ * @returns the run where the answer counts and others have yet to give theirs.
+ * @param answer `ignored`: why it did not count when it was last judged, for one that was given before.
+ * @throws LockkeeperError NOT_AN_APPROVER; Interrupted.
+ */
+export async function untilHeard(
+  stack: DeployedStack,
+  question: ApprovalRef,
+  { person, ignored: before }: Given,
+  { progress, signal, everyMs = 0 }: Patience,
+): Promise<Run | undefined> {
+  const { table, clock } = stack.store;
+  const since = clock.now();
+  let woken = since;
+  for (;;) {
+    const run = await readRun(table, question.run);
+    if (run?.phase !== 'awaiting' || run.question?.q !== question.q) return undefined;
+    if (run.approvals?.q === question.q && run.approvals.by.some((name) => name.toLowerCase() === person.name.toLowerCase())) return run;
+    const why = (await readDecisions(table, question)).find((one) => one.person.through === person.through && one.person.name === person.name)?.ignored;
+    const isNews = why !== before || clock.now() - since > rejudgedWithinMs;
+    if (why !== undefined && isNews) throw new LockkeeperError({ code: 'NOT_AN_APPROVER', message: `The answer is recorded and does not count. ${why}` });
+    if (signal.aborted) throw stillRunning(stack, question.run);
+    // While its host is silent the stack looks when it is woken: whoever waits here wakes it.
+    if (clock.now() - woken > wakeEveryMs) {
+      woken = clock.now();
+      await stack.api.decide({ action: 'wake', ...question });
+    }
+    progress.show('Waiting for the stack', `run ${question.run.slice(0, 8)}`);
+    await setTimeout(everyMs);
+  }
+}
+
+/** Withdraws the caller's decision on a plan. `login` only serves to look up when it was made; it is not sent. */
+export async function sendWithdrawal({ store, api }: DeployedStack, repository: string, digestPrefix: string, login: string): Promise<Run> {
+  const { run, q, digest } = await findAsked(store, repository, digestPrefix);
+  const question = { run: run.id, q, digest };
+  const own = (await readDecisions(store.table, question)).find(({ person }) => accountOf(person) === accountOf({ name: login, through: 'aws' }));
+  await api.decide({ action: 'withdraw', ...question, ...(own && { decidedAt: own.at }) });
+  return run;
+}

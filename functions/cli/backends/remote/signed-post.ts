@@ -1,0 +1,24 @@
+import { type Environment, sts } from '../../../../shared/platform/clients.ts';
+import type { Post } from './api.ts';
+import { webhookAddress } from './webhook-address.ts';
+
+/** Longer than API Gateway's 30 seconds, so that a retry does not overlap the attempt before it. */
+const timeoutMs = 35_000;
+
+/** Posts below `apiUrl` with a SigV4 signature. The SDK client supplies the signer, so credentials and region resolve as for every other call. */
+export function signedPost(apiUrl: string, environment: Environment): Post {
+  return async (route, body) => {
+    const url = new URL(webhookAddress(`${apiUrl}/${route}`, apiUrl.includes('.execute-api.') ? environment['AWS_ENDPOINT_URL'] : undefined));
+    const { protocol, hostname, host, pathname: path } = url;
+    const signer = await sts(environment).config.signer();
+    const request = { method: 'POST', protocol, hostname, path, headers: { host, 'content-type': 'application/json' }, body };
+    const { headers } = await signer.sign(request, { signingService: 'execute-api' });
+    try {
+      const response = await fetch(url, { method: 'POST', headers, body, redirect: 'manual', signal: AbortSignal.timeout(timeoutMs) });
+      return { statusCode: response.status, body: await response.text() };
+    } catch (error) {
+      const { cause, name } = error as Error & { cause?: { code?: string } };
+      return { statusCode: 0, body: `no response from ${host} (${cause?.code ?? name})` };
+    }
+  };
+}

@@ -1,0 +1,80 @@
+import type { Decision } from '../../../shared/approvals/decision.ts';
+import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { alreadyDecided, answerQuestion, saidVerdict } from '../../../shared/run/answer-question.ts';
+import { type Answered, answeredBefore, findQuestion } from '../../../shared/run/questions.ts';
+import type { RunReport } from '../../../shared/run/report.ts';
+import { wayOnFrom } from '../../../shared/run/what-became.ts';
+import { utc } from '../../../shared/surfaces/words.ts';
+import type { Give } from '../backends/backend.ts';
+import type { Input, VerdictCommand } from '../model/input.ts';
+import type { Answer } from '../model/result.ts';
+import { asSuccess } from '../model/result.ts';
+import type { Store } from '../model/session.ts';
+import type { Typed } from '../output/next-command.ts';
+import { runAnswer } from '../output/run-result.ts';
+import { reportOfRun } from '../runs/run-report.ts';
+import type { CommandHandler } from './command.ts';
+
+type Verdict = Decision['verdict'];
+
+/** `approve` and `reject`: records the user's decision and waits for the run. */
+export function decideCommand(verdict: VerdictCommand): CommandHandler<Input<'digest'>> {
+  return (input, { backend, reporter }) =>
+    backend.write('decide', async (writer) => {
+      // A user who approved this plan may now be rejecting it, so its run must not resume yet.
+      await writer.resumeRuns(input.digest);
+      const { run, q, digest } = await answered(
+        writer.store,
+        writer.repository.id,
+        input.digest,
+        { verdict, person: writer.user },
+        reporter.note,
+        writer.decide,
+      );
+      const decided = await writer.waitForDecision({ run: run.id, q, digest });
+      return answerOfVerdict(verdict, await reportOfRun(writer.store, decided), input);
+    });
+}
+
+/**
+ * Writes the answer and wakes the run. An answer that was given before, by a command that did not live to tell what came of it, is
+ * not given twice: what came of it is shown.
+ *
+ * @throws LockkeeperError USAGE, QUESTION_UNKNOWN; ALREADY_DECIDED when the same person has answered otherwise. The newest question of a plan counts.
+ */
+export async function answered(
+  store: Store,
+  repository: string,
+  wanted: string,
+  answer: Pick<Decision, 'verdict' | 'person'>,
+  note: (text: string) => void,
+  give: Give = answerQuestion,
+) {
+  try {
+    const open = await findQuestion(store, repository, wanted);
+    const stands = await give(store, open.run, open, answer);
+    if (stands.verdict !== answer.verdict) throw alreadyDecided(stands, open.run);
+    return open;
+  } catch (error) {
+    const unknown = error instanceof LockkeeperError && error.code === 'QUESTION_UNKNOWN';
+    const before = unknown ? await answeredBefore(store, repository, wanted, answer) : undefined;
+    if (!before) throw error;
+    if (before.decision.verdict !== answer.verdict) throw answeredOtherwise(before);
+    note(`You ${saidVerdict[answer.verdict]} plan ${before.digest.slice(0, 12)} at ${utc(before.decision.at)}: this is what came of it.`);
+    return before;
+  }
+}
+
+/** The question is closed, by the other answer of the same person: what came of that is not what is wanted now. */
+function answeredOtherwise({ run, digest, decision }: Answered): LockkeeperError {
+  const is = run.phase === 'done' ? `which has ended as ${run.outcome}` : `which is at work (${run.phase})`;
+  const message = `Plan ${digest.slice(0, 12)} is not open any more: you ${saidVerdict[decision.verdict]} it at ${utc(decision.at)} in run ${run.id.slice(0, 12)}, ${is}.`;
+  const hint = wayOnFrom(run);
+  return new LockkeeperError({ code: 'QUESTION_UNKNOWN', message, ...(hint === undefined ? {} : { hint }) });
+}
+
+/** A rejection has done what it was to do when its run ended so. */
+export function answerOfVerdict(verdict: Verdict, report: RunReport, typed: Typed): Answer {
+  const answer = runAnswer(report, typed);
+  return verdict === 'reject' && report.status === 'rejected' ? asSuccess(answer) : answer;
+}

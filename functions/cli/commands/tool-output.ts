@@ -1,0 +1,37 @@
+import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { findRun } from '../../../shared/run/find-run.ts';
+import { readRunLine } from '../../../shared/run/run-store.ts';
+import type { Input } from '../model/input.ts';
+import type { Answer } from '../model/result.ts';
+import { diffText, printable, readSealed } from '../output/tool-text.ts';
+import type { View } from './view.ts';
+import { readCommand } from './view.ts';
+
+export const toolOutputCommand = readCommand<Input<'run' | 'other'>>(words);
+
+/**
+ * `tool-output`, and its alias `words`: what a line's tool printed last and the diff of its plan, with known secrets masked. It takes access to both
+ * the table and the bucket, because a tool prints values that nobody knows to be secret.
+ *
+ * @throws LockkeeperError NOT_FOUND, USAGE; SEAL_UNREADABLE.
+ */
+export async function words({ store, repository, run: wanted, other: line }: View): Promise<Answer> {
+  if (wanted === undefined || line === undefined) throw new LockkeeperError({ code: 'USAGE', message: 'Name the run and one of its lines.' });
+  const run = await findRun(store, repository.id, wanted);
+  const found = await readRunLine(store.table, run.id, line);
+  const kept = [found?.result?.stack, found?.applied?.stack].find((stack) => stack?.words ?? stack?.diff);
+  const [text = '', diff] = await Promise.all([kept?.words, kept?.diff].map(async (sealed) => (await readSealed(store, sealed))?.toString('utf8')));
+  if (text === '' && diff === undefined) {
+    const id = run.id.slice(0, 12);
+    throw new LockkeeperError({
+      code: 'NOT_FOUND',
+      message: found ? `Run ${id} has no tool output for line ${line}.` : `Run ${id} has no line ${line}.`,
+      hint: `Tool output is kept for 90 days, for Terraform, OpenTofu and Pulumi lines only. See what the run did with \`lockkeeper log ${id}\`.`,
+    });
+  }
+  return {
+    exit: 0,
+    document: { run: run.id, line, words: text, ...(diff === undefined ? {} : { diff }) },
+    text: ({ paint }) => `${printable(text).trimEnd()}\n${diff === undefined ? '' : `\nPlanned changes:\n\n${diffText(diff, paint)}\n`}`,
+  };
+}

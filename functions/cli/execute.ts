@@ -1,0 +1,37 @@
+import type { Backend } from './backends/backend.ts';
+import { judgeWhere } from './backends/check-target.ts';
+import type { CommandName, CommandSpec } from './command-table.ts';
+import { commandTable } from './command-table.ts';
+import type { CommandHandler } from './commands/command.ts';
+import type { Surroundings } from './model/context.ts';
+import type { Target } from './model/input.ts';
+import type { Answer } from './model/result.ts';
+
+export type InputOf<Name extends CommandName> = Target & Parameters<Awaited<ReturnType<(typeof commandTable)[Name]['load']>>>[0];
+
+/**
+ * Runs a command against the backend that its input selects. Every front end enters here.
+ *
+ * @throws LockkeeperError, Interrupted
+ */
+export async function execute<Name extends CommandName>(name: Name, input: InputOf<Name>, context: Surroundings): Promise<Answer> {
+  const { access = 'write', load }: CommandSpec = commandTable[name];
+  if (access !== 'files') await judgeWhere(input, context.cwd, access);
+  const handler = (await load()) as CommandHandler<InputOf<Name>>;
+  return handler(input, { ...context, backend: selectBackend(name, input, context) });
+}
+
+/** Loads the implementation on first use, so that commands such as `validate` do not load the AWS SDK. */
+export function selectBackend(command: string, target: Target, context: Surroundings): Backend {
+  const load = async (): Promise<Backend> =>
+    target.stack === undefined
+      ? (await import('./backends/local/backend.ts')).createLocalBackend({ ...target, command }, context)
+      : (await import('./backends/remote/backend.ts')).createRemoteBackend(target.stack, context);
+  return {
+    read: async (use) => (await load()).read(use),
+    readScope: async (selector, use) => (await load()).readScope(selector, use),
+    write: async (purpose, use) => (await load()).write(purpose, use),
+    run: async (request) => (await load()).run(request),
+    scan: async (request) => (await load()).scan(request),
+  };
+}

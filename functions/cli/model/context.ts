@@ -1,0 +1,32 @@
+import type { Redactor } from '../../../shared/redact/redactor.ts';
+
+/** Tells that something is going on. */
+export interface Progress {
+  /** `step` names what is being done, `detail` how far it is. */
+  show(step: string, detail?: string): void;
+  /** Takes the line away, before anything else is written. */
+  clear(): void;
+}
+
+/** Callbacks through which a command reports while it runs. The receiver must mask secrets with the context's redactor. */
+export interface Reporter {
+  readonly note: (text: string) => void;
+  readonly progress: Progress;
+}
+
+/** What a front end supplies to commands and backends in place of process state. */
+export interface Surroundings {
+  /** The project folder. Relative paths in the input are resolved against it. */
+  readonly cwd: string;
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  readonly reporter: Reporter;
+  readonly redactor: Redactor;
+  /** Aborting stops the wait for a run. It does not cancel the run. */
+  readonly signal: AbortSignal;
+  /** Receives the local emulator's debug log. */
+  readonly log: (message: string, error?: unknown) => void;
+  /** Lockkeeper's version. */
+  readonly version: string;
+  /** Opens the input that the file name `-` refers to. */
+  readonly stdin?: () => NodeJS.ReadableStream;
+}

@@ -1,0 +1,25 @@
+import { replaceInvisible, unicodeEscape } from '../../../shared/errors/invisible.ts';
+import { maskUrlPasswords } from '../../../shared/redact/url-passwords.ts';
+import { openObject } from '../../../shared/stacks/sealed-object.ts';
+import type { SealedObject } from '../../../shared/stacks/tool-work.ts';
+import type { Painter } from '../../../shared/surfaces/paint.ts';
+import type { Store } from '../model/session.ts';
+
+/** Decrypts an object with the caller's own access to the bucket. Undefined if there is none, or it has expired. @throws LockkeeperError SEAL_UNREADABLE */
+export async function readSealed({ objects }: Pick<Store, 'objects'>, sealed: SealedObject | undefined): Promise<Buffer | undefined> {
+  const stored = sealed && (await objects.get(sealed.object));
+  return sealed && stored && openObject(stored.body, sealed);
+}
+
+/** Keeps indentation and line length, and replaces the characters that could control a terminal. */
+export const printable = (text: string): string =>
+  replaceInvisible(maskUrlPasswords(text).replaceAll('\r\n', '\n'), (found) => (/[\n\t]/.test(found) ? found : unicodeEscape(found)));
+
+/** A stored diff with its symbols coloured. */
+export const diffText = (diff: string, paint: Painter): string =>
+  printable(diff)
+    .replace(
+      /^( {0,10})([-+~]|-\/\+|\+\/-) /gm,
+      (_row, indent: string, symbol: string) => `${indent}${paint(symbol === '+' ? 'done' : symbol === '~' ? 'open' : 'bad', symbol)} `,
+    )
+    .replace(/# forces replacement$/gm, (note) => paint('bad', note));

@@ -1,0 +1,55 @@
+import type { Problem } from '../../../shared/errors/error.ts';
+import { isLive, readLease } from '../../../shared/lease/lease.ts';
+import type { Run } from '../../../shared/run/items.ts';
+import type { RunReport } from '../../../shared/run/report.ts';
+import { runScope } from '../../../shared/run/run-scope.ts';
+import type { Invocation } from '../model/input.ts';
+import type { LastingSession, Store } from '../model/session.ts';
+import type { Stayed, Staying } from './await-event.ts';
+import { untilOver } from './await-event.ts';
+import type { Patience } from './await-run.ts';
+import { defaultWait } from './await-run.ts';
+import { reportOfRun } from './run-report.ts';
+
+export interface RunOutcome {
+  readonly report: RunReport;
+  readonly facts?: PlanFacts | undefined;
+  /** Set if `waitTimeout` passed while the run was still waiting for an event. */
+  readonly timeout?: Problem | undefined;
+}
+
+/** Reads the outcome of a paused or finished run. With `wait`, first waits for the events that the run needs. */
+export async function awaitOutcome(
+  sessions: LastingSession,
+  paused: Run,
+  polling: Patience,
+  { wait, waitTimeout = defaultWait }: Pick<Invocation, 'wait' | 'waitTimeout'>,
+  options: Omit<Staying, 'seconds'> = {},
+): Promise<RunOutcome> {
+  const { run, problem }: Stayed = wait ? await untilOver(sessions, paused, polling, { ...options, seconds: waitTimeout }) : { run: paused };
+  const { store } = sessions.current();
+  return { report: await reportOfRun(store, run), facts: await planFacts(store, run), timeout: problem };
+}
+
+/** What only a plan tells. */
+export interface PlanFacts {
+  readonly planHash: string;
+  readonly requiresApproval: boolean;
+  /** The protected environments that an apply of it would write: each has a say. */
+  readonly protects: readonly string[];
+  /** Who is at work in the scope. A plan takes no lease, so it is somebody else. */
+  readonly lock: { readonly holder: string; readonly acquiredAt: string; readonly expiresAt: string } | null;
+}
+
+/** The facts of a plan that has ended; undefined of any other run, and of a plan that found no plan file. */
+export async function planFacts(store: Store, run: Run): Promise<PlanFacts | undefined> {
+  const { intent, plan, protects = [] } = run;
+  if (intent !== 'plan' || plan.hash === undefined) return undefined;
+  return { planHash: plan.hash, requiresApproval: protects.length > 0, protects, lock: await lockOf(store, runScope(run)) };
+}
+
+async function lockOf(store: Store, scope: string): Promise<PlanFacts['lock']> {
+  const lease = await readLease(store, scope);
+  if (!lease || !isLive(lease, store.clock.now())) return null;
+  return { holder: lease.holder, acquiredAt: new Date(lease.grantedAt).toISOString(), expiresAt: new Date(lease.expiresAt).toISOString() };
+}
