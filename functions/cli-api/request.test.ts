@@ -7,8 +7,8 @@ import { commandKey } from '../../shared/table/keys.ts';
 import { postAs, stackAs } from '../../test/ports/cli-api.ts';
 import { answer, askedRun, knowPeople, principalOf, putPolicy } from '../../test/ports/people.ts';
 import { openWorkbench, repository, type Workbench } from '../../test/ports/workbench.ts';
-import type { Post } from '../cli/stack/api.ts';
-import { sendWithdrawal } from '../cli/stack/withdraw.ts';
+import type { Post } from '../cli/backends/remote/api.ts';
+import { sendWithdrawal } from '../cli/backends/remote/decisions.ts';
 import { githubDeadlineMs } from './policy.ts';
 import { handleRequest } from './request.ts';
 

@@ -1,5 +1,5 @@
 /** What the reference pages say of statuses, kinds of drift and states of values. The compiler sees to it that none is left out. */
-import { byStatus } from '../../functions/cli/exit-code.ts';
+import { byStatus } from '../../functions/cli/output/exit-code.ts';
 import type { AppliedStatus, DriftKind, InputState, PlannedStatus, RunStatus } from '../../shared/run/report.ts';
 import { driftWords, statusWords } from '../../shared/surfaces/words.ts';
 import { code, table } from './markdown.ts';

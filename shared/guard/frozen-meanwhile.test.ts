@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { problemOfReport } from '../../functions/cli/exit-code.ts';
+import { problemOfReport } from '../../functions/cli/output/exit-code.ts';
 import { disagreements } from '../../test/ports/agreement.ts';
 import { comesFrom, deliverUntil } from '../../test/ports/deliver-until.ts';
 import { askedRun, atMachine, putPolicy, wake, writeAnswer } from '../../test/ports/people.ts';

@@ -1,5 +1,5 @@
-import { sendCommand } from '../../functions/cli/stack/command.ts';
-import { stackOf } from '../../functions/cli/stack/stack.ts';
+import { sendCommand } from '../../functions/cli/backends/remote/command.ts';
+import { stackOf } from '../../functions/cli/backends/remote/installation.ts';
 import { openOf } from '../../shared/run/questions.ts';
 import { deliverPull, openPull, planOf, type Stage, until } from '../e2e/stage.ts';
 import { roleOf, signedIn } from './signed-in.ts';

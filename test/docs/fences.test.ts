@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parseCommandLine } from '../../functions/cli/command-line.ts';
-import { commands } from '../../functions/cli/invocation.ts';
+import { commands } from '../../functions/cli/command-table.ts';
 import { problemOf } from '../../shared/errors/error.ts';
 import { fences, pages, root, textOf, wordsOf } from './fences.ts';
 
@@ -68,7 +68,7 @@ describe('every example of the documentation', () => {
       'as it was printed; its shape is judged in test/docs/readme.test.ts': 2,
       'an address to open; judged in test/docs/deploy.test.ts': 1,
       'an excerpt for a root of your own': 1,
-      'shortened; see functions/cli/envelope.test.ts': 1,
+      'shortened; see functions/cli/output/envelope.test.ts': 1,
     });
   });
 

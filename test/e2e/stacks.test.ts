@@ -2,12 +2,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import * as outputs from '../../functions/cli/backends/remote/outputs.ts';
+import { cloned } from '../../functions/cli/checkout/clone.fixture.ts';
 import { parseCommandLine } from '../../functions/cli/command-line.ts';
-import { lookCommand } from '../../functions/cli/commands/look.ts';
-import type { Invocation } from '../../functions/cli/invocation.ts';
-import { cloned } from '../../functions/cli/stack/clone.fixture.ts';
-import * as outputs from '../../functions/cli/stack/outputs.ts';
-import type { Surroundings } from '../../functions/cli/surroundings.ts';
+import { execute } from '../../functions/cli/execute.ts';
+import type { Reporter, Surroundings } from '../../functions/cli/model/context.ts';
+import type { Invocation } from '../../functions/cli/model/input.ts';
 import { recordedTool } from '../tools/terraform/play.ts';
 import { everyItem, everyVersion } from './sinks.ts';
 import { allowStacks, approve, cancel, created, openStackPull, roleOf } from './stack-lines.ts';
@@ -46,7 +46,8 @@ async function showFull(digest: string): Promise<unknown> {
   onTestFinished(clone.remove);
   vi.spyOn(outputs, 'outputsOf').mockResolvedValueOnce(stage.stack.outputs as Record<string, string>);
   const { invocation } = parseCommandLine(['show', digest, '--full', '--stack', 'Lockkeeper'], '1') as { invocation: Invocation };
-  const answer = await lookCommand({ ...invocation, command: 'show' }, { cwd: clone.folder, environment: stage.stack.environment } as Surroundings);
+  const reporter: Reporter = { note: vi.fn(), progress: { show: vi.fn(), clear: vi.fn() } };
+  const answer = await execute('show', invocation, { reporter, cwd: clone.folder, environment: stage.stack.environment } as Surroundings);
   return answer.document['diffs'];
 }
 

@@ -1,4 +1,4 @@
-import { type Clone, cloned } from '../../functions/cli/stack/clone.fixture.ts';
+import { type Clone, cloned } from '../../functions/cli/checkout/clone.fixture.ts';
 import { canaries } from '../e2e/house.ts';
 import { check } from '../e2e/story/expect.ts';
 import type { Sim } from '../sim/sim.ts';

@@ -1,6 +1,6 @@
 /** Lockkeeper as it stands deployed at the endpoint, with the face of the house the story is told in (`test/e2e/house.ts`). */
 import { setTimeout } from 'node:timers/promises';
-import { webhookAddress } from '../../functions/cli/doctor/webhook-address.ts';
+import { webhookAddress } from '../../functions/cli/backends/remote/webhook-address.ts';
 import type { LocalStack } from '../../infra/local/stack.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { dynamoTable } from '../../shared/platform/dynamo-table.ts';

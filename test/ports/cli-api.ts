@@ -1,7 +1,7 @@
 /** The CLI's API client connected to the API function in memory. This file plays API Gateway, which names the caller. */
 
-import { type Post, stackApi } from '../../functions/cli/stack/api.ts';
-import type { DeployedStack } from '../../functions/cli/stack/stack.ts';
+import { type Post, stackApi } from '../../functions/cli/backends/remote/api.ts';
+import type { DeployedStack } from '../../functions/cli/backends/remote/installation.ts';
 import { handleRequest } from '../../functions/cli-api/request.ts';
 import type { CliApiWorld } from '../../functions/cli-api/world.ts';
 

@@ -1,6 +1,6 @@
 /** What the moves of one scenario work on: a house, the pull requests by their branch, and what the last move came to. */
 import { stringify } from 'yaml';
-import type { Answer } from '../../functions/cli/answer.ts';
+import type { Answer } from '../../functions/cli/model/result.ts';
 import type { Problem } from '../../shared/errors/error.ts';
 import { canaries } from '../canaries/values.ts';
 import type { ClockedCloud } from '../house/cloud.ts';

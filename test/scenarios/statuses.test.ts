@@ -7,7 +7,7 @@ import type { Expectation } from './expectation.ts';
 import { scenarioFiles } from './run-files.ts';
 import { readScenario } from './scenario.ts';
 
-/** A scenario that ends with each. The compiler sees to it that none is missing; how each is told is in `functions/cli/run-statuses.test.ts`. */
+/** A scenario that ends with each. The compiler sees to it that none is missing; how each is told is in `functions/cli/output/run-statuses.test.ts`. */
 const ofRuns: Readonly<Record<RunStatus, string>> = {
   complete: 'gate/asks-and-applies.yaml',
   partial: 'values/text.yaml',

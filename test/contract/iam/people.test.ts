@@ -1,6 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { awsProblem } from '../../../functions/cli/backends/remote/aws-problem.ts';
+import { sendCommand, startedRun } from '../../../functions/cli/backends/remote/command.ts';
+import { giveThrough, sendWithdrawal } from '../../../functions/cli/backends/remote/decisions.ts';
+import { type DeployedStack, sessionOf, stackOf } from '../../../functions/cli/backends/remote/installation.ts';
 import { log } from '../../../functions/cli/commands/log.ts';
 import { diffPlans, showPlan } from '../../../functions/cli/commands/plans.ts';
 import { latestReceipt, receiptOfRun } from '../../../functions/cli/commands/receipt.ts';
@@ -8,11 +12,6 @@ import { runs } from '../../../functions/cli/commands/runs.ts';
 import { show } from '../../../functions/cli/commands/show.ts';
 import { untilRest } from '../../../functions/cli/runs/await-run.ts';
 import { reportOfRun } from '../../../functions/cli/runs/run-report.ts';
-import { awsProblem } from '../../../functions/cli/stack/aws-problem.ts';
-import { sendCommand, startedRun } from '../../../functions/cli/stack/command.ts';
-import { type DeployedStack, sessionOf, stackOf } from '../../../functions/cli/stack/stack.ts';
-import { giveThrough } from '../../../functions/cli/stack/verdict.ts';
-import { sendWithdrawal } from '../../../functions/cli/stack/withdraw.ts';
 import { account, arn, region } from '../../../infra/local/template/place.ts';
 import type { Run } from '../../../shared/run/items.ts';
 import { knownRepository } from '../../../shared/run/known-repository.ts';
@@ -159,7 +158,6 @@ async function decides(): Promise<void> {
   const seen = {
     store,
     repository: run.repository,
-    run: undefined,
     digest: question.digest.slice(0, 12),
     other: question.digest,
     typed: { sim: false, local: false, stateDir: '.lockkeeper', stack: stackName },

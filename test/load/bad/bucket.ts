@@ -1,6 +1,8 @@
 /** Objects in the bucket, damaged: receipts, reports, plans that were approved, at each reader that there is. */
+
+import type { ScopePlace } from '../../../functions/cli/checkout/release.ts';
 import { latestReceipt, receiptOfRun } from '../../../functions/cli/commands/receipt.ts';
-import type { ScopePlace, View } from '../../../functions/cli/commands/view.ts';
+import type { View } from '../../../functions/cli/commands/view.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { painter } from '../../../shared/surfaces/paint.ts';
 import { scopeKey, scopePath } from '../../../shared/table/keys.ts';

@@ -2,13 +2,13 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Readable } from 'node:stream';
-import type { Answer } from '../../../functions/cli/answer.ts';
 import { parseCommandLine } from '../../../functions/cli/command-line.ts';
+import { commands } from '../../../functions/cli/command-table.ts';
+import { ingestCommand } from '../../../functions/cli/commands/drift-ingest.ts';
 import { validate } from '../../../functions/cli/commands/validate.ts';
-import { createConsole } from '../../../functions/cli/console.ts';
-import { ingestCommand } from '../../../functions/cli/drift/ingest.ts';
-import { commands } from '../../../functions/cli/invocation.ts';
+import type { Answer } from '../../../functions/cli/model/result.ts';
+import { createConsole } from '../../../functions/cli/output/console.ts';
+import { printDiagnostics } from '../../../functions/cli/output/print-result.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import type { Random } from '../../weave/random.ts';
@@ -117,8 +117,9 @@ async function carriedOut(random: Random): Promise<Answered> {
     } else {
       put('tool.json', toolOutput(random));
       const argv = ['drift', 'ingest', join(cwd, 'tool.json'), '--member', 'network', ...(random.chance(0.3) ? ['--text'] : [])];
-      answer = await ingestCommand(invocationOf(argv), { cwd, console, redactor, environment: {} }, '0.0.0', Readable.from([]));
+      answer = await ingestCommand(invocationOf(argv), { cwd, reporter: console, redactor, environment: {}, version: '0.0.0' });
     }
+    printDiagnostics(console, answer);
     console.result(answer.text(console.screen));
     console.end();
     return judged(answer.problem?.code ?? `exit ${answer.exit}`, said.join('').replaceAll(cwd, ''), hidden);

@@ -6,36 +6,35 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Said } from '../../../events/said.ts';
-import type { Answer } from '../../../functions/cli/answer.ts';
+import type { Give } from '../../../functions/cli/backends/backend.ts';
+import { type Asked, doneCommand, sendCommand, startedRun } from '../../../functions/cli/backends/remote/command.ts';
+import { giveThrough, sendWithdrawal, untilHeard } from '../../../functions/cli/backends/remote/decisions.ts';
+import type { Asker } from '../../../functions/cli/backends/remote/identity.ts';
+import type { DeployedStack } from '../../../functions/cli/backends/remote/installation.ts';
 import { parseCommandLine } from '../../../functions/cli/command-line.ts';
 import { absorbAnswer, absorbInto } from '../../../functions/cli/commands/absorb.ts';
-import { answered, answerOfVerdict, type Give } from '../../../functions/cli/commands/answered.ts';
-import { answerOfCancel } from '../../../functions/cli/commands/cancel.ts';
+import { answered, answerOfVerdict } from '../../../functions/cli/commands/decide.ts';
 import { freezeAnswer, freezeSaid } from '../../../functions/cli/commands/freeze.ts';
-import { initCommand } from '../../../functions/cli/commands/init.ts';
+import { initialize } from '../../../functions/cli/commands/init.ts';
 import { log } from '../../../functions/cli/commands/log.ts';
 import { diffPlans, showPlan } from '../../../functions/cli/commands/plans.ts';
 import { receiptOfRun } from '../../../functions/cli/commands/receipt.ts';
-import { runAnswer } from '../../../functions/cli/commands/run-answer.ts';
+import { answerOfCancel } from '../../../functions/cli/commands/run-action.ts';
 import { runs } from '../../../functions/cli/commands/runs.ts';
 import { show } from '../../../functions/cli/commands/show.ts';
+import { words } from '../../../functions/cli/commands/tool-output.ts';
 import { validate } from '../../../functions/cli/commands/validate.ts';
 import type { View } from '../../../functions/cli/commands/view.ts';
 import { answerOfWithdrawal } from '../../../functions/cli/commands/withdraw.ts';
-import { words } from '../../../functions/cli/commands/words.ts';
-import type { Store } from '../../../functions/cli/folder/store.ts';
-import { type Invocation, type RunCommand, saidOf } from '../../../functions/cli/invocation.ts';
-import { ledgerOptions, worksFromLedger } from '../../../functions/cli/ledger-command.ts';
+import { type Invocation, ledgerOptions, type RunCommand, saidOf, worksFromLedger } from '../../../functions/cli/model/input.ts';
+import type { Answer } from '../../../functions/cli/model/result.ts';
+import type { Store } from '../../../functions/cli/model/session.ts';
+import type { Typed } from '../../../functions/cli/output/next-command.ts';
+import { printDiagnostics } from '../../../functions/cli/output/print-result.ts';
+import { runAnswer } from '../../../functions/cli/output/run-result.ts';
 import { rests } from '../../../functions/cli/runs/await-run.ts';
-import { planFacts } from '../../../functions/cli/runs/plan-facts.ts';
+import { planFacts } from '../../../functions/cli/runs/outcome.ts';
 import { reportOfRun } from '../../../functions/cli/runs/run-report.ts';
-import type { Asker } from '../../../functions/cli/stack/asker.ts';
-import { type Asked, doneCommand, sendCommand, startedRun } from '../../../functions/cli/stack/command.ts';
-import { typedFor } from '../../../functions/cli/stack/follow.ts';
-import type { DeployedStack } from '../../../functions/cli/stack/stack.ts';
-import { giveThrough, untilHeard } from '../../../functions/cli/stack/verdict.ts';
-import { sendWithdrawal } from '../../../functions/cli/stack/withdraw.ts';
-import type { Typed } from '../../../functions/cli/typed.ts';
 import { decide } from '../../../shared/approvals/decision.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import { problemOf } from '../../../shared/errors/error.ts';
@@ -65,14 +64,13 @@ import { demo } from '../../sim/seed.ts';
 import { move } from '../move.ts';
 import type { Step } from '../scenario.ts';
 import { askedDigests, type Outcome, planPath, principalOf, type Stage, settle } from '../stage.ts';
-import { driftIngest, driftRead } from './drift-read.ts';
+import { consoleOf, driftIngest, driftRead } from './drift-read.ts';
 
 const stack = 'lockkeeper';
 const repository = { id: String(demo.repositoryId), owner: demo.owner, name: demo.repository, defaultBranch: 'main' };
 const aborted = AbortSignal.abort();
 /** The flags that whatever is printed to be typed gets: those of the stack, or none on a machine. */
-const typedOn = ({ scenario }: Stage): Typed =>
-  scenario.host === 'machine' ? { sim: false, local: false, stateDir: '.lockkeeper' } : typedFor({ name: stack } as Parameters<typeof typedFor>[0]);
+const typedOn = ({ scenario }: Stage): Typed => ({ sim: false, local: false, stateDir: '.lockkeeper', ...(scenario.host === 'machine' ? {} : { stack }) });
 /** Nobody waits: everything has come to rest before anybody looks. */
 const patience = { progress: { show: () => undefined, clear: () => undefined }, signal: aborted };
 
@@ -84,6 +82,7 @@ export const command = {
   command: move(z.string(), async (stage, line, step) => {
     try {
       const answer = await perform(stage, invocationOf(stage, line), step);
+      printDiagnostics(consoleOf(stage).reporter, answer);
       const text = answer.text({ paint: painter(false), colour: false, width: 100 });
       stage.printed.push(text, JSON.stringify(answer.document));
       return { answer, exit: answer.exit, ...(answer.problem ? { problem: answer.problem } : {}) };
@@ -142,10 +141,7 @@ async function perform(stage: Stage, invocation: Invocation, step: Step): Promis
   throw new Error(`scenarios do not know the command ${name} yet: test/scenarios/moves/command.ts`);
 }
 
-const viewOf = (stage: Stage, invocation: Invocation): View => {
-  const { run, digest, other, full } = invocation;
-  return { store: storeOf(stage), repository, run, digest, other, full, typed: invocation };
-};
+const viewOf = (stage: Stage, invocation: Invocation): View => ({ ...invocation, store: storeOf(stage), repository, typed: invocation });
 
 /** A plan by its digest, else what is managed where somebody stands. */
 function shown(stage: Stage, invocation: Invocation): Promise<Answer> {
@@ -180,7 +176,7 @@ async function begun(stage: Stage, invocation: Invocation, step: Step): Promise<
   const path = join(folder, planPath);
   try {
     if (stage.plan !== 'none') writeFileSync(path, stage.plan);
-    const answer = await initCommand(invocation, { cwd: folder }, (plan) => start(stage, plan, step));
+    const answer = await initialize(invocation, { cwd: folder }, () => start(stage, { ...invocation, command: 'plan' }, step));
     if (!invocation.dryRun) stage.plan = readFileSync(path, 'utf8');
     stage.printed.push(stage.plan);
     return answer;
@@ -359,7 +355,7 @@ async function frozen(stage: Stage, invocation: Invocation & { command: 'freeze'
     await settle(stage, step);
     await doneCommand(store, id, patience);
   }
-  return freezeAnswer(environment, { made: await readFreeze(store, repository.id, environment), before }, typedOn(stage));
+  return freezeAnswer(environment, { current: await readFreeze(store, repository.id, environment), before }, typedOn(stage));
 }
 
 async function again(stage: Stage, invocation: Invocation, step: Step): Promise<Answer> {

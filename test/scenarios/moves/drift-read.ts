@@ -2,23 +2,24 @@
 
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import type { Answer } from '../../../functions/cli/answer.ts';
-import { type Console, createConsole } from '../../../functions/cli/console.ts';
-import { driftAnswer } from '../../../functions/cli/drift/answer.ts';
-import { ingestCommand } from '../../../functions/cli/drift/ingest.ts';
+import { type Asked, sendCommand, startedRun } from '../../../functions/cli/backends/remote/command.ts';
+import type { Asker } from '../../../functions/cli/backends/remote/identity.ts';
+import { ingestCommand } from '../../../functions/cli/commands/drift-ingest.ts';
 import { documentOfScan } from '../../../functions/cli/drift/live.ts';
-import { type ReadAsked, readAsked } from '../../../functions/cli/drift/read-asked.ts';
+import { type ReadAsked, readAsked } from '../../../functions/cli/drift/read-request.ts';
+import { driftAnswer } from '../../../functions/cli/drift/result.ts';
 import { documentOfLedger } from '../../../functions/cli/drift/state.ts';
-import type { Store } from '../../../functions/cli/folder/store.ts';
-import type { Invocation } from '../../../functions/cli/invocation.ts';
-import type { Asker } from '../../../functions/cli/stack/asker.ts';
-import { type Asked, sendCommand, startedRun } from '../../../functions/cli/stack/command.ts';
+import type { Invocation } from '../../../functions/cli/model/input.ts';
+import type { Answer } from '../../../functions/cli/model/result.ts';
+import type { Store } from '../../../functions/cli/model/session.ts';
+import { type Console, createConsole } from '../../../functions/cli/output/console.ts';
 import { registry } from '../../../shared/adapters/registry.ts';
 import type { ReadDocument } from '../../../shared/drift/read-document.ts';
 import { readPlan } from '../../../shared/plan/read.ts';
 import { scopeName } from '../../../shared/plan/scope.ts';
 import { createRedactor, type Redactor } from '../../../shared/redact/redactor.ts';
 import { createRun } from '../../../shared/run/create-run.ts';
+import { readFindings } from '../../../shared/scans/store-findings.ts';
 import { scopeKey } from '../../../shared/table/keys.ts';
 import { stackAs } from '../../ports/cli-api.ts';
 import { demo } from '../../sim/seed.ts';
@@ -43,13 +44,13 @@ export function driftIngest(stage: Stage, invocation: Invocation): Promise<Answe
   const inRecordings = (path: string): string => join(import.meta.dirname, '..', '..', 'recordings', path);
   const { ingest = '', beside } = invocation;
   const named = { ...invocation, ingest: inRecordings(ingest), ...(beside === undefined ? {} : { beside: inRecordings(beside) }) };
-  return ingestCommand(named, { cwd: inRecordings('.'), environment: {}, ...consoleOf(stage) }, version);
+  return ingestCommand(named, { cwd: inRecordings('.'), environment: {}, ...consoleOf(stage), version });
 }
 
-function consoleOf(stage: Stage): { readonly console: Console; readonly redactor: Redactor } {
+export function consoleOf(stage: Stage): { readonly reporter: Console; readonly redactor: Redactor } {
   const write = (text: string) => void stage.printed.push(text);
   const redactor = createRedactor();
-  return { console: createConsole({ stdout: { write }, stderr: { write }, redactor, colour: false }), redactor };
+  return { reporter: createConsole({ stdout: { write }, stderr: { write }, redactor, colour: false }), redactor };
 }
 
 function stateOf(stage: Stage, { environment, branch, pullRequest }: Where, asked: ReadAsked): Promise<ReadDocument> {
@@ -70,6 +71,10 @@ async function liveOf(
   step: Step,
 ): Promise<ReadDocument> {
   const store: Store = stage.house.world();
+  const documentOf = async (id: string): Promise<ReadDocument> => {
+    const run = await stage.house.run(id);
+    return documentOfScan({ run, findings: await readFindings(store, run) }, asked, version);
+  };
   if (stage.scenario.host === 'machine') {
     const object = `plans/${createHash('sha256').update(stage.plan).digest('hex')}.yaml`;
     await store.objects.put(object, stage.plan, { ifAbsent: true });
@@ -79,10 +84,10 @@ async function liveOf(
     const plan = { name: 'main', path: planPath, object };
     const id = await createRun(store, slot, { intent: 'drift', repository, plan, scope, options: { busy: 'fail', scan }, ...where });
     await settle(stage, step);
-    return documentOfScan(store, await stage.house.run(id), asked, version);
+    return documentOf(id);
   }
   const about = { intent: 'drift', owner: demo.owner, name: demo.repository, path, reconcile: false, ...where } as const;
   const id = await sendCommand(stackAs(stage.house.world(), person.principal), line === undefined ? about : { ...about, only: line });
   await settle(stage, step);
-  return documentOfScan(store, await stage.house.run(await startedRun(store, id, patience)), asked, version);
+  return documentOf(await startedRun(store, id, patience));
 }
