@@ -43,7 +43,7 @@ describe('a repository that names a stack', () => {
     expect(await where('apply', '--stack', 'Releases')).toBeUndefined();
   });
 
-  it('names it in the working tree, in the commit, or on the default branch: one of them is enough', async () => {
+  it('names it in the working tree, in the commit, or on the default branch: one of them is enough [SEC-95]', async () => {
     clone.write({ 'lockkeeper.yaml': 'version: 1\n' });
     await expect(where('apply')).rejects.toMatchObject({ code: 'STACK_EXISTS' });
     clone.commit({});

@@ -19,7 +19,7 @@ const managed = (AttachmentCount: number, IsDefaultVersion: boolean) => ({
 });
 const findingFor = (...pages: GetAccountAuthorizationDetailsResponse[]) => tableWritersFinding({ iamDetails: async () => pages }, 'State');
 
-it('names every policy that lets people write to the table, and says to remove it', async () => {
+it('names every policy that lets people write to the table, and says to remove it [SEC-102]', async () => {
   const finding = await findingFor(
     {
       UserDetailList: [{ UserName: 'ada', UserPolicyList: inline(oldDecide) }],
