@@ -1,6 +1,6 @@
 /** Request bodies of the IAM-authenticated routes that `--stack` calls. None has a field for the caller: API Gateway supplies that. */
 import { z } from 'zod';
-import { commandIntake } from './command-intake.ts';
+import { commandRecord } from './command-intake.ts';
 
 /** Each is `POST /cli/<route>`, and a separate IAM resource. */
 export const cliRoutes = ['run', 'decide'] as const;
@@ -10,7 +10,7 @@ export type CliRoute = (typeof cliRoutes)[number];
 const requestId = z.string().regex(/^[0-9A-Za-z]{20,64}$/);
 const repositoryPart = z.string().regex(/^[\w.-]{1,100}$/);
 
-export const runRequest = commandIntake
+export const runRequest = commandRecord
   .pick({
     intent: true,
     again: true,

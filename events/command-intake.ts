@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { said } from './said.ts';
+import { lineCommand } from './said.ts';
 
 const name = z.string().min(1).max(512);
 const commitSha = z.string().regex(/^[0-9a-f]{40}([0-9a-f]{24})?$/);
@@ -18,7 +18,7 @@ const problem = z.strictObject({
  * A CLI command sent to an installation, stored as `COMMAND#<id>` / `COMMAND` (keys omitted). The CLI API (or an older CLI) writes it once and
  * the controller adds the result (P6). The controller looks up the repository id, policy, commit and user itself.
  */
-export const commandIntake = z.strictObject({
+export const commandRecord = z.strictObject({
   /** Format 2 marks a line command or intent that a format 1 reader would mistake for an apply. */
   format: z.literal([1, 2]),
   kind: z.literal('command'),
@@ -44,7 +44,7 @@ export const commandIntake = z.strictObject({
   /** Performs the prune or recovery instead of previewing it. */
   confirmed: z.literal(true).optional(),
   /** A line command, recorded before the run starts. */
-  said: said.optional(),
+  said: lineCommand.optional(),
   /** For `freeze`: the end time as typed, and the reason. */
   freeze: z.strictObject({ until: z.string().min(1).max(64), reason: z.string().min(1).max(1000) }).optional(),
   /** The caller's AWS principal. An older CLI also writes the GitHub login that the policy maps it to. */
@@ -61,4 +61,4 @@ export const commandIntake = z.strictObject({
   /** DynamoDB expiry time, in epoch seconds. */
   ttl: z.int().positive(),
 });
-export type CommandIntake = z.infer<typeof commandIntake>;
+export type CommandRecord = z.infer<typeof commandRecord>;

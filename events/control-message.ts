@@ -27,7 +27,7 @@ const stateMessage = z.strictObject({
  * Asks the controller to poll GitHub for missed events, because the schedule function has no GitHub credentials. Older versions return this
  * message to the queue.
  */
-const lookMessage = z.strictObject({ format: z.literal(3), look: z.literal('lost'), group: z.literal('schedule') });
+const missedEventsMessage = z.strictObject({ format: z.literal(3), look: z.literal('lost'), group: z.literal('schedule') });
 
 /**
  * Nightly request to clean up after closed pull requests and deleted branches. `after` is the last scope checked by a previous message that
@@ -60,7 +60,7 @@ const toolEndedMessage = z.strictObject({
   group: z.literal('tool-job'),
 });
 
-export const controlMessage = z.union([wakeMessage, stateMessage, lookMessage, cleanUpMessage, dashboardMessage, scanMessage, toolEndedMessage]);
+export const controlMessage = z.union([wakeMessage, stateMessage, missedEventsMessage, cleanUpMessage, dashboardMessage, scanMessage, toolEndedMessage]);
 export type ControlMessage = z.infer<typeof controlMessage>;
 export type DashboardMessage = z.infer<typeof dashboardMessage>;
 export type CleanUpMessage = z.infer<typeof cleanUpMessage>;

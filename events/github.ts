@@ -8,7 +8,7 @@ const name = z.string().check(z.minLength(1), z.maxLength(512));
 const sha = z.string().check(z.regex(/^[0-9a-f]{40}([0-9a-f]{24})?$/));
 const id = z.int().check(z.positive());
 
-const around = {
+const commonFields = {
   repository: z.object({ id, name, owner: z.object({ login: name }), default_branch: name }),
   sender: z.object({ login: name, type: name }),
 };
@@ -23,38 +23,38 @@ export const pullRequestPayload = z.object({
   }),
   /** For `edited`: `base` is present if the base branch changed. */
   changes: z.optional(z.object({ base: z.optional(z.unknown()) })),
-  ...around,
+  ...commonFields,
 });
 
 export const deploymentStatusPayload = z.object({
   action: z.literal('created'),
   deployment: z.object({ sha, environment: z.string().check(z.maxLength(512)) }),
   deployment_status: z.object({ state: z.string().check(z.maxLength(64)), target_url: z.optional(z.nullable(z.string())) }),
-  ...around,
+  ...commonFields,
 });
 
 /** `ref` is `refs/heads/<branch>` or `refs/tags/<tag>`. `after` is all zeros if the ref was deleted. */
-export const pushPayload = z.object({ ref: name, after: sha, deleted: z.boolean(), ...around });
+export const pushPayload = z.object({ ref: name, after: sha, deleted: z.boolean(), ...commonFields });
 
 /** Sent to the app that created the check. `external_id` is empty if the app set none. `requested_action` identifies the clicked button. */
 export const checkRunPayload = z.object({
   action: z.enum(['rerequested', 'requested_action']),
   check_run: z.object({ id, head_sha: sha, external_id: z.nullish(z.string().check(z.maxLength(512))) }),
   requested_action: z.optional(z.object({ identifier: z.string().check(z.maxLength(64)) })),
-  ...around,
+  ...commonFields,
 });
 
-export const checkSuitePayload = z.object({ action: z.literal('rerequested'), check_suite: z.object({ head_sha: sha }), ...around });
+export const checkSuitePayload = z.object({ action: z.literal('rerequested'), check_suite: z.object({ head_sha: sha }), ...commonFields });
 
 /** A merge queue asks for checks on its temporary commit. `head_ref` is `refs/heads/gh-readonly-queue/<base>/pr-<number>-<sha>`. */
-export const mergeGroupPayload = z.object({ action: z.literal('checks_requested'), merge_group: z.object({ head_sha: sha, head_ref: name }), ...around });
+export const mergeGroupPayload = z.object({ action: z.literal('checks_requested'), merge_group: z.object({ head_sha: sha, head_ref: name }), ...commonFields });
 
 /** A comment on an issue or a pull request: the latter has `pull_request`. */
 export const issueCommentPayload = z.object({
   action: z.literal('created'),
   issue: z.object({ number: id, state: name, pull_request: z.optional(z.unknown()) }),
   comment: z.object({ id, body: z.string() }),
-  ...around,
+  ...commonFields,
 });
 
 /** The author and the start of the body identify the dashboard issue. An empty body is null. */
@@ -63,7 +63,7 @@ export const issuesPayload = z.object({
   issue: z.object({ number: id, body: z.nullish(z.string()), user: z.nullish(z.object({ login: name, type: name })) }),
   /** The previous body, if the body was edited. */
   changes: z.optional(z.object({ body: z.optional(z.object({ from: z.string() })) })),
-  ...around,
+  ...commonFields,
 });
 
-export type Around = Pick<z.infer<typeof pushPayload>, 'repository' | 'sender'>;
+export type CommonPayload = Pick<z.infer<typeof pushPayload>, 'repository' | 'sender'>;

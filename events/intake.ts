@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import type { Pressed } from './pressed.ts';
-import { said } from './said.ts';
+import type { CheckButton } from './pressed.ts';
+import { lineCommand } from './said.ts';
 
-const pressed: z.ZodType<Pressed> = z.discriminatedUnion('verb', [
+const checkButton: z.ZodType<CheckButton> = z.discriminatedUnion('verb', [
   z.strictObject({ verb: z.enum(['approve', 'reject']), digest: z.string().regex(/^[0-9a-f]{12}$/), question: z.string().regex(/^[\w-]{6}$/) }),
   z.strictObject({ verb: z.literal('reconcile') }),
 ]);
@@ -13,11 +13,11 @@ const instant = z.iso.datetime();
 const number = z.int().min(1);
 
 /** First 32 hex digits of the SHA-256 of the source and delivery id. */
-const intakeId = z.string().regex(/^[0-9a-f]{32}$/);
+const eventId = z.string().regex(/^[0-9a-f]{32}$/);
 
 const common = {
   kind: z.literal('intake'),
-  id: intakeId,
+  id: eventId,
   source: z.literal('github'),
   deliveryId: names,
   receivedAt: instant,
@@ -33,7 +33,7 @@ const common = {
 };
 
 /** `edited` (format 6) means the base branch changed. */
-const pullRequestIntake = z.strictObject({
+const pullRequestEvent = z.strictObject({
   ...common,
   format: z.literal([1, 6]),
   event: z.literal('pull_request'),
@@ -41,7 +41,7 @@ const pullRequestIntake = z.strictObject({
   pullRequest: z.strictObject({ number, headSha: commitSha, headBranch: names, fork: z.boolean() }),
 });
 
-const deploymentIntake = z.strictObject({
+const deploymentEvent = z.strictObject({
   ...common,
   format: z.literal(1),
   event: z.literal('deployment_status'),
@@ -49,7 +49,7 @@ const deploymentIntake = z.strictObject({
   deployment: z.strictObject({ sha: commitSha, environment: z.string().max(512), state: z.string().max(64), targetUrl: z.string().max(2048).optional() }),
 });
 
-const pushIntake = z.strictObject({
+const pushEvent = z.strictObject({
   ...common,
   format: z.literal(2),
   event: z.literal('push'),
@@ -57,16 +57,16 @@ const pushIntake = z.strictObject({
 });
 
 /** A click on "Re-run" or on one of a check's buttons (`pressed`, format 4). The external id identifies the check. */
-const checkRunIntake = z.strictObject({
+const checkRunEvent = z.strictObject({
   ...common,
   format: z.literal([2, 4]),
   event: z.literal('check_run'),
   action: z.enum(['rerequested', 'requested_action']),
-  check: z.strictObject({ sha: commitSha, externalId: names, id: number.optional(), pressed: pressed.optional() }),
+  check: z.strictObject({ sha: commitSha, externalId: names, id: number.optional(), pressed: checkButton.optional() }),
 });
 
 /** "Re-run all checks" of a commit. */
-const checkSuiteIntake = z.strictObject({
+const checkSuiteEvent = z.strictObject({
   ...common,
   format: z.literal(2),
   event: z.literal('check_suite'),
@@ -78,17 +78,17 @@ const checkSuiteIntake = z.strictObject({
 const prune = z.strictObject({ line: names.optional(), all: z.literal(true).optional() });
 
 /** A decision on the approval request with this digest prefix. */
-const answered = z.strictObject({ verdict: z.enum(['approve', 'reject']), digest: names });
+const decision = z.strictObject({ verdict: z.enum(['approve', 'reject']), digest: names });
 
 /** `of` is a run id prefix or, for `withdraw`, a plan digest prefix. */
-const wished = z.strictObject({ verb: z.enum(['withdraw', 'cancel', 'undo']), of: names, restore: z.literal(true).optional() });
+const commentCommand = z.strictObject({ verb: z.enum(['withdraw', 'cancel', 'undo']), of: names, restore: z.literal(true).optional() });
 
 /**
  * A `/lockkeeper` comment on a pull request: a line command (`said`), a prune, a decision (`answered`), a withdraw, cancel or undo (`wished`),
  * or otherwise a retry. The controller verifies the text and the author's permission with GitHub. `id` is the comment id, which older versions
  * omitted in formats 2 and 3.
  */
-const commentIntake = z.strictObject({
+const commentEvent = z.strictObject({
   ...common,
   format: z.literal([2, 3, 4, 5]),
   event: z.literal('issue_comment'),
@@ -96,15 +96,15 @@ const commentIntake = z.strictObject({
   comment: z.strictObject({
     pullRequest: number,
     id: number.optional(),
-    said: said.optional(),
+    said: lineCommand.optional(),
     prune: prune.optional(),
-    answered: answered.optional(),
-    wished: wished.optional(),
+    answered: decision.optional(),
+    wished: commentCommand.optional(),
   }),
 });
 
 /** A change to the dashboard issue. The controller reads the content and the editor from GitHub. */
-const issueIntake = z.strictObject({
+const issueEvent = z.strictObject({
   ...common,
   format: z.literal(7),
   event: z.literal('issues'),
@@ -113,7 +113,7 @@ const issueIntake = z.strictObject({
 });
 
 /** A merge queue asks for checks on the tip of its temporary branch. */
-const mergeGroupIntake = z.strictObject({
+const mergeGroupEvent = z.strictObject({
   ...common,
   format: z.literal(8),
   event: z.literal('merge_group'),
@@ -128,15 +128,15 @@ const mergeGroupIntake = z.strictObject({
  * it. Formats: 1 pull request, deployment; 2 push, re-run, retry comment; 3 line command, prune; 4 decision; 5 withdraw, cancel, undo; 6 base
  * branch change; 7 dashboard issue; 8 merge group.
  */
-export const intake = z.discriminatedUnion('event', [
-  pullRequestIntake,
-  deploymentIntake,
-  pushIntake,
-  checkRunIntake,
-  checkSuiteIntake,
-  commentIntake,
-  issueIntake,
-  mergeGroupIntake,
+export const inboundEvent = z.discriminatedUnion('event', [
+  pullRequestEvent,
+  deploymentEvent,
+  pushEvent,
+  checkRunEvent,
+  checkSuiteEvent,
+  commentEvent,
+  issueEvent,
+  mergeGroupEvent,
 ]);
-export type Intake = z.infer<typeof intake>;
-export type IntakeOf<Event extends Intake['event']> = Extract<Intake, { event: Event }>;
+export type InboundEvent = z.infer<typeof inboundEvent>;
+export type InboundEventOf<Event extends InboundEvent['event']> = Extract<InboundEvent, { event: Event }>;

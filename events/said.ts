@@ -3,11 +3,11 @@ import { z } from 'zod';
 const name = z.string().min(1).max(512);
 
 /** A user's command for one line, as typed. `until` and `reason` apply to `accept`. The controller validates and authorizes it. */
-export const said = z.strictObject({
+export const lineCommand = z.strictObject({
   verb: z.enum(['adopt', 'accept', 'reconcile', 'recreate', 'confirm']),
   line: name,
   /** A date, a timestamp, or a duration counted from when the command was given. */
   until: z.string().max(64).optional(),
   reason: z.string().max(1000).optional(),
 });
-export type Said = z.infer<typeof said>;
+export type Said = z.infer<typeof lineCommand>;

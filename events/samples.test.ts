@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { commandIntake } from './command-intake.ts';
+import { commandRecord } from './command-intake.ts';
 import { controlMessage } from './control-message.ts';
 import { checkRunPayload, checkSuitePayload, deploymentStatusPayload, issueCommentPayload, issuesPayload, pullRequestPayload, pushPayload } from './github.ts';
-import { intake } from './intake.ts';
+import { inboundEvent } from './intake.ts';
 import { lineMessage } from './line-message.ts';
 import { blockActions } from './slack.ts';
 import { slackClick } from './slack-click.ts';
@@ -23,25 +23,25 @@ const strict = {
   'control-message-scan': controlMessage,
   'control-message-tool-ended': controlMessage,
   'line-message': lineMessage,
-  'intake-pull-request': intake,
-  'intake-pull-request-edited': intake,
-  'intake-deployment-status': intake,
-  'intake-push': intake,
-  'intake-issues': intake,
-  'intake-check-run': intake,
-  'intake-check-run-pressed': intake,
-  'intake-comment-answered': intake,
-  'intake-comment-wished': intake,
-  'intake-check-suite': intake,
-  'intake-issue-comment': intake,
-  'intake-comment-said': intake,
-  'command-intake': commandIntake,
-  'command-intake-prune': commandIntake,
-  'command-intake-cancel': commandIntake,
-  'intake-comment-prune': intake,
-  'command-intake-said': commandIntake,
-  'command-intake-freeze': commandIntake,
-  'command-intake-drift': commandIntake,
+  'intake-pull-request': inboundEvent,
+  'intake-pull-request-edited': inboundEvent,
+  'intake-deployment-status': inboundEvent,
+  'intake-push': inboundEvent,
+  'intake-issues': inboundEvent,
+  'intake-check-run': inboundEvent,
+  'intake-check-run-pressed': inboundEvent,
+  'intake-comment-answered': inboundEvent,
+  'intake-comment-wished': inboundEvent,
+  'intake-check-suite': inboundEvent,
+  'intake-issue-comment': inboundEvent,
+  'intake-comment-said': inboundEvent,
+  'command-intake': commandRecord,
+  'command-intake-prune': commandRecord,
+  'command-intake-cancel': commandRecord,
+  'intake-comment-prune': inboundEvent,
+  'command-intake-said': commandRecord,
+  'command-intake-freeze': commandRecord,
+  'command-intake-drift': commandRecord,
   'slack-click': slackClick,
 };
 const foreign = {

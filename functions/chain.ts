@@ -17,7 +17,7 @@ export interface Logging {
 export type InvocationContext = Context & Logging;
 
 /** A log on stdout that masks the credentials in `environment`. With a `context`, every line carries the request id. */
-export function loggingOf(environment: Environment, context?: Context): Logging {
+export function createLogging(environment: Environment, context?: Context): Logging {
   const redactor = createRedactor();
   redactor.registerEnvironment(environment);
   return { redactor, log: jsonLog(redactor, systemClock, (line) => process.stdout.write(line), context) };
@@ -35,7 +35,7 @@ export function lambdaHandler<E, R>(
   // Middy's early time-out answers just before Lambda's. Lambda would then freeze the process instead of resetting it, and the
   // unfinished work would resume during a later invocation, after its claim has expired.
   const chain = middy<E, R, Error, InvocationContext>({ timeoutEarlyInMillis: 0 })
-    .before(({ context }) => void Object.assign(context, loggingOf(process.env, context)))
+    .before(({ context }) => void Object.assign(context, createLogging(process.env, context)))
     .onError((request) => {
       const { log, redactor } = request.context;
       const { code, message } = problemOf(request.error);

@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { githubCodeHost } from '../shared/platform/github/code-host.ts';
 import { readSecret } from '../shared/platform/secrets-manager.ts';
-import { codeHostOf } from './code-hosts.ts';
+import { createCodeHost } from './code-hosts.ts';
 
 vi.mock('../shared/platform/secrets-manager.ts', () => ({ readSecret: vi.fn() }));
 vi.mock('../shared/platform/github/code-host.ts', () => ({ GITHUB_API_URL: '', githubCodeHost: vi.fn(() => ({ repository: async () => undefined })) }));
@@ -12,7 +12,7 @@ test('a rotated GitHub App key is used after five minutes, and an unchanged one 
   const keysAfter = async (minutes: number, privateKey: string): Promise<unknown[]> => {
     vi.advanceTimersByTime(minutes * 60_000);
     vi.mocked(readSecret).mockResolvedValue(JSON.stringify({ appId: '1', privateKey }));
-    await codeHostOf({ AWS_REGION: 'eu-central-1', GITHUB_APP_SECRET_ID: 'app' }).repository({
+    await createCodeHost({ AWS_REGION: 'eu-central-1', GITHUB_APP_SECRET_ID: 'app' }).repository({
       id: '1',
       defaultBranch: 'main',
       owner: 'acme',

@@ -19,34 +19,34 @@ interface Connection {
 
 /** A GitHub App client that reads its secret on first use. */
 function deployedCodeHost(environment: Environment): CodeHost {
-  const host = () => connected(environment);
+  const host = () => getConnection(environment);
   return {
-    repository: async (...asked) => (await host()).repository(...asked),
-    file: async (...asked) => (await host()).file(...asked),
-    archive: async (...asked) => (await host()).archive(...asked),
-    pullRequest: async (...asked) => (await host()).pullRequest(...asked),
-    pullRequestsAt: async (...asked) => (await host()).pullRequestsAt(...asked),
-    openPullRequests: async (...asked) => (await host()).openPullRequests(...asked),
-    mergedPullRequest: async (...asked) => (await host()).mergedPullRequest(...asked),
-    defaultTip: async (...asked) => (await host()).defaultTip(...asked),
-    branchTip: async (...asked) => (await host()).branchTip(...asked),
-    mergeBase: async (...asked) => (await host()).mergeBase(...asked),
-    ancestry: async (...asked) => (await host()).ancestry(...asked),
-    comment: async (...asked) => (await host()).comment(...asked),
-    permission: async (...asked) => (await host()).permission(...asked),
-    isPerson: async (...asked) => (await host()).isPerson(...asked),
-    inTeam: async (...asked) => (await host()).inTeam(...asked),
-    authorsOf: async (...asked) => (await host()).authorsOf(...asked),
+    repository: async (...args) => (await host()).repository(...args),
+    file: async (...args) => (await host()).file(...args),
+    archive: async (...args) => (await host()).archive(...args),
+    pullRequest: async (...args) => (await host()).pullRequest(...args),
+    pullRequestsAt: async (...args) => (await host()).pullRequestsAt(...args),
+    openPullRequests: async (...args) => (await host()).openPullRequests(...args),
+    mergedPullRequest: async (...args) => (await host()).mergedPullRequest(...args),
+    defaultTip: async (...args) => (await host()).defaultTip(...args),
+    branchTip: async (...args) => (await host()).branchTip(...args),
+    mergeBase: async (...args) => (await host()).mergeBase(...args),
+    ancestry: async (...args) => (await host()).ancestry(...args),
+    comment: async (...args) => (await host()).comment(...args),
+    permission: async (...args) => (await host()).permission(...args),
+    isPerson: async (...args) => (await host()).isPerson(...args),
+    inTeam: async (...args) => (await host()).inTeam(...args),
+    authorsOf: async (...args) => (await host()).authorsOf(...args),
     issues: {
-      find: async (...asked) => issuesOf(await host()).find(...asked),
-      create: async (...asked) => issuesOf(await host()).create(...asked),
-      read: async (...asked) => issuesOf(await host()).read(...asked),
-      write: async (...asked) => issuesOf(await host()).write(...asked),
-      edits: async (...asked) => issuesOf(await host()).edits(...asked),
+      find: async (...args) => issuesOf(await host()).find(...args),
+      create: async (...args) => issuesOf(await host()).create(...args),
+      read: async (...args) => issuesOf(await host()).read(...args),
+      write: async (...args) => issuesOf(await host()).write(...args),
+      edits: async (...args) => issuesOf(await host()).edits(...args),
     },
     surfaces: {
-      upsertComment: async (...asked) => surfacesOf(await host()).upsertComment(...asked),
-      upsertCheck: async (...asked) => surfacesOf(await host()).upsertCheck(...asked),
+      upsertComment: async (...args) => surfacesOf(await host()).upsertComment(...args),
+      upsertCheck: async (...args) => surfacesOf(await host()).upsertCheck(...args),
       checkUrl: (repository, id) => checkUrl(apiUrlOf(environment), repository, id),
       repositoryUrl: (repository) => repositoryUrl(apiUrlOf(environment), repository),
     },
@@ -54,7 +54,7 @@ function deployedCodeHost(environment: Environment): CodeHost {
       async *since(moment) {
         yield* deliveriesOf(await host()).since(moment);
       },
-      again: async (id) => deliveriesOf(await host()).again(id),
+      redeliver: async (id) => deliveriesOf(await host()).redeliver(id),
     },
   };
 }
@@ -66,27 +66,27 @@ const deliveriesOf = (host: CodeHost) => host.deliveries as NonNullable<CodeHost
 
 const apiUrlOf = (environment: Environment): string => environment['GITHUB_API_URL'] || GITHUB_API_URL;
 
-async function connected(environment: Environment): Promise<CodeHost> {
+async function getConnection(environment: Environment): Promise<CodeHost> {
   const secretId = environment['GITHUB_APP_SECRET_ID'] ?? '';
   const baseUrl = apiUrlOf(environment);
-  const place = JSON.stringify([secretId, baseUrl, environment['AWS_ENDPOINT_URL_SECRETS_MANAGER']]);
-  let known = hosts.get(place);
-  if (!known || known.until <= systemClock.now()) {
-    known = { connection: connect(environment, secretId, baseUrl, known?.connection), until: systemClock.now() + SECRET_TTL_MS };
-    hosts.set(place, known);
-    known.connection.catch(() => hosts.delete(place));
+  const cacheKey = JSON.stringify([secretId, baseUrl, environment['AWS_ENDPOINT_URL_SECRETS_MANAGER']]);
+  let cached = hosts.get(cacheKey);
+  if (!cached || cached.until <= systemClock.now()) {
+    cached = { connection: connect(environment, secretId, baseUrl, cached?.connection), until: systemClock.now() + SECRET_TTL_MS };
+    hosts.set(cacheKey, cached);
+    cached.connection.catch(() => hosts.delete(cacheKey));
   }
-  return (await known.connection).host;
+  return (await cached.connection).host;
 }
 
 /** Keeps the earlier connection, with its installation tokens, while the secret is unchanged. */
 async function connect(environment: Environment, secretId: string, baseUrl: string, earlier?: Promise<Connection>): Promise<Connection> {
   const secret = await readSecret(secretsManager(environment), secretId);
   const kept = await earlier;
-  return kept?.secret === secret ? kept : { secret, host: githubCodeHost({ baseUrl, credentials: appOf(secretId, secret), clock: systemClock }) };
+  return kept?.secret === secret ? kept : { secret, host: githubCodeHost({ baseUrl, credentials: parseAppSecret(secretId, secret), clock: systemClock }) };
 }
 
-function appOf(secretId: string, text: string): { appId: string; privateKey: string } {
+function parseAppSecret(secretId: string, text: string): { appId: string; privateKey: string } {
   try {
     const { appId, privateKey } = JSON.parse(text) as Record<string, unknown>;
     if ((typeof appId === 'string' || typeof appId === 'number') && typeof privateKey === 'string') return { appId: String(appId), privateKey };
@@ -97,7 +97,7 @@ function appOf(secretId: string, text: string): { appId: string; privateKey: str
 }
 
 /** Uses the local git checkout if `GIT_FOLDER` is set, and GitHub otherwise. */
-export const codeHostOf = (environment: Environment): CodeHost => {
+export const createCodeHost = (environment: Environment): CodeHost => {
   const folder = environment['GIT_FOLDER'];
   // `--sim` works on any branch.
   if (folder && environment['SECRETS_SOURCE'] === 'simulated') return { ...gitCodeHost(folder), isUnpushed: async () => false };

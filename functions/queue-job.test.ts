@@ -1,9 +1,9 @@
 import type { Context, SQSEvent } from 'aws-lambda';
 import { describe, expect, it } from 'vitest';
-import { Again } from '../shared/run/again.ts';
+import { RetryLater } from '../shared/run/again.ts';
 import { recordOf } from '../test/house/mail.ts';
 import { openWorkbench } from '../test/ports/workbench.ts';
-import { deadJob } from './dead-letter/job.ts';
+import { deadLetterJob } from './dead-letter/job.ts';
 import { lineJob } from './line-worker/job.ts';
 import { controlJob } from './run-controller/job.ts';
 
@@ -30,7 +30,7 @@ async function handled(which: 'control' | 'lines' | 'dead', body: string, { brok
       handBack,
       () => bench.log,
     ),
-    dead: deadJob(open, handBack, () => bench.log),
+    dead: deadLetterJob(open, handBack, () => bench.log),
   };
   const record = { ...recordOf({ queue: 'control', message: wake, at: 0 }, 3, 'm-7'), body };
   const { batchItemFailures } = await jobs[which]({ Records: [record] } as SQSEvent, {} as Context);
@@ -91,7 +91,7 @@ describe('a job that fails', () => {
   it('and only has to come again is handed back, and is no failure to tell of', async () => {
     const bench = openWorkbench();
     const world = bench.world();
-    const table = { ...world.table, get: () => Promise.reject(new Again('somebody is at it', 7)) };
+    const table = { ...world.table, get: () => Promise.reject(new RetryLater('somebody is at it', 7)) };
     const handedBack: number[] = [];
     const job = controlJob(
       async () => ({ ...world, table }),

@@ -3,24 +3,24 @@ import type { Context, SQSBatchResponse, SQSEvent, SQSRecord } from 'aws-lambda'
 import type { z } from 'zod';
 import { problemOf } from '../shared/errors/error.ts';
 import type { Log } from '../shared/ports/log.ts';
-import { Again } from '../shared/run/again.ts';
-import type { World } from '../shared/run/world.ts';
-import { messageIn } from './message-in.ts';
+import { RetryLater } from '../shared/run/again.ts';
+import type { WorkerPorts } from '../shared/run/world.ts';
+import { parseMessage } from './message-in.ts';
 import { redeliverySeconds } from './redelivery.ts';
 
 /** Makes the message visible in its source queue again after `seconds`. */
-export type HandBack = (record: SQSRecord, seconds: number) => Promise<void>;
+export type Requeue = (record: SQSRecord, seconds: number) => Promise<void>;
 
-type Speaking = Pick<World, 'log' | 'redactor' | 'timing'>;
+type LoggingPorts = Pick<WorkerPorts, 'log' | 'redactor' | 'timing'>;
 
-export interface QueueJob<M extends object, W extends Speaking> {
+export interface QueueJob<M extends object, W extends LoggingPorts> {
   readonly message: z.ZodType<M>;
   /** Creates the ports for one record. */
   readonly open: () => W | Promise<W>;
   /** Fallback logger for failures that occur before the ports exist. */
   readonly log: () => Log;
-  readonly handBack: HandBack;
-  readonly work: (world: W, message: M) => Promise<void>;
+  readonly handBack: Requeue;
+  readonly work: (ports: W, message: M) => Promise<void>;
   /** Retry delay in seconds when another worker holds the claim. Defaults to the claim's remaining time. */
   readonly claimDelay?: (claimEnds: number, receives: number) => number;
 }
@@ -30,24 +30,31 @@ export interface QueueJob<M extends object, W extends Speaking> {
  * other error, including an unreadable body, is retried after the visibility timeout until the message is dead-lettered. Every failure is
  * logged, but ordinary waits are not.
  */
-export function queueJob<M extends object, W extends Speaking>({ message, open, log, handBack, work, claimDelay = (claimEnds) => claimEnds }: QueueJob<M, W>) {
-  const one = async (record: SQSRecord): Promise<void> => {
-    let read: M | undefined;
-    let world: W | undefined;
+export function queueJob<M extends object, W extends LoggingPorts>({
+  message,
+  open,
+  log,
+  handBack,
+  work,
+  claimDelay = (claimEnds) => claimEnds,
+}: QueueJob<M, W>) {
+  const processRecord = async (record: SQSRecord): Promise<void> => {
+    let parsed: M | undefined;
+    let ports: W | undefined;
     try {
-      read = messageIn(record.body, message);
-      world = await open();
-      await work(world, read);
+      parsed = parseMessage(record.body, message);
+      ports = await open();
+      await work(ports, parsed);
     } catch (error) {
-      if (error instanceof Again && error.because !== 'unavailable') {
+      if (error instanceof RetryLater && error.because !== 'unavailable') {
         const seconds = error.because === 'claimed' ? claimDelay(error.seconds, Number(record.attributes.ApproximateReceiveCount)) : error.seconds;
         await handBack(record, seconds);
         throw error;
       }
-      const retrySeconds = redeliverySeconds(error, record, visibilitySeconds(world));
-      const fields = { ...whose(record, read), ...why(error, world), retrySeconds };
-      (world?.log ?? log())[error instanceof Again ? 'warn' : 'error'](
-        read ? 'job failed; the message will be retried' : 'cannot parse the queue message',
+      const retrySeconds = redeliverySeconds(error, record, visibilitySeconds(ports));
+      const fields = { ...messageFields(record, parsed), ...errorFields(error, ports), retrySeconds };
+      (ports?.log ?? log())[error instanceof RetryLater ? 'warn' : 'error'](
+        parsed ? 'job failed; the message will be retried' : 'cannot parse the queue message',
         fields,
       );
       if (retrySeconds !== undefined) await handBack(record, retrySeconds);
@@ -56,22 +63,22 @@ export function queueJob<M extends object, W extends Speaking>({ message, open, 
   };
   // BatchProcessor holds a batch's failures, and the local emulator runs invocations concurrently, so each invocation needs its own.
   return (event: SQSEvent, context: Context): Promise<SQSBatchResponse> =>
-    processPartialResponse(event, one, new BatchProcessor(EventType.SQS), { context, throwOnFullBatchFailure: false }) as Promise<SQSBatchResponse>;
+    processPartialResponse(event, processRecord, new BatchProcessor(EventType.SQS), { context, throwOnFullBatchFailure: false }) as Promise<SQSBatchResponse>;
 }
 
 /** The queue's visibility time-out, which a lease outlasts: six function time-outs. */
-const visibilitySeconds = (world: Speaking | undefined): number => (6 * (world?.timing.functionTimeout ?? 30_000)) / 1000;
+const visibilitySeconds = (ports: LoggingPorts | undefined): number => (6 * (ports?.timing.functionTimeout ?? 30_000)) / 1000;
 
 /** Log fields that identify the message. The rest of the body is never logged. */
-function whose({ messageId, eventSourceARN, attributes }: SQSRecord, read: object | undefined): Record<string, unknown> {
-  const about = Object.entries(read ?? {}).filter(([field]) => ['run', 'line', 'phase', 'look', 'group'].includes(field));
+function messageFields({ messageId, eventSourceARN, attributes }: SQSRecord, parsed: object | undefined): Record<string, unknown> {
+  const about = Object.entries(parsed ?? {}).filter(([field]) => ['run', 'line', 'phase', 'look', 'group'].includes(field));
   return { messageId, queue: eventSourceARN?.split(':').at(-1), receives: Number(attributes.ApproximateReceiveCount), ...Object.fromEntries(about) };
 }
 
-function why(error: unknown, world: Speaking | undefined): Record<string, unknown> {
-  const { code, message, hint } = error instanceof Again ? { code: 'STORE_UNREACHABLE', message: error.message, hint: undefined } : problemOf(error);
-  return { code, why: world?.redactor.mask(message) ?? message, hint };
+function errorFields(error: unknown, ports: LoggingPorts | undefined): Record<string, unknown> {
+  const { code, message, hint } = error instanceof RetryLater ? { code: 'STORE_UNREACHABLE', message: error.message, hint: undefined } : problemOf(error);
+  return { code, why: ports?.redactor.mask(message) ?? message, hint };
 }
 
 /** Control steps are short and their queue allows many receives, so back off exponentially instead of waiting for the claim to expire. */
-export const soonThenLessOften = (claimEnds: number, receives: number): number => Math.min(claimEnds, 2 ** (receives - 1));
+export const controlBackoff = (claimEnds: number, receives: number): number => Math.min(claimEnds, 2 ** (receives - 1));

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import type { SQSRecord } from 'aws-lambda';
 import { isPermanent, problemOf } from '../shared/errors/error.ts';
-import { AnswerLost } from '../shared/ports/table.ts';
-import { Again } from '../shared/run/again.ts';
+import { ResponseLost } from '../shared/ports/table.ts';
+import { RetryLater } from '../shared/run/again.ts';
 
 /** Only a dead-letter queue delivers a message more often. It has no limit, so fast retries must end here. */
-const MOST_FAST_RECEIVES = 10;
+const MAX_FAST_RECEIVES = 10;
 
 /**
  * Seconds until a message is delivered again after an AWS request failed; undefined for any other error.
@@ -15,9 +15,9 @@ const MOST_FAST_RECEIVES = 10;
  */
 export function redeliverySeconds(error: unknown, { messageId, attributes }: SQSRecord, longest: number): number | undefined {
   const problem = problemOf(error);
-  if (!(error instanceof Again || error instanceof AnswerLost || problem.code === 'STORE_UNREACHABLE')) return undefined;
+  if (!(error instanceof RetryLater || error instanceof ResponseLost || problem.code === 'STORE_UNREACHABLE')) return undefined;
   const receives = Number(attributes.ApproximateReceiveCount);
-  if (isPermanent(problem) && receives <= MOST_FAST_RECEIVES) return 1;
+  if (isPermanent(problem) && receives <= MAX_FAST_RECEIVES) return 1;
   // The message id is random already, and keeps simulations repeatable.
   const jitter = createHash('sha256').update(`${messageId} ${receives}`).digest().readUInt8() / 512;
   return Math.ceil(Math.min(longest, 5 ** receives) * (1 - jitter));

@@ -1,8 +1,8 @@
 import { opBinder } from '../shared/adapters/bind.ts';
 import { publicFetch } from '../shared/adapters/http/public-fetch.ts';
 import { registry } from '../shared/adapters/registry.ts';
-import { assumedRoles, noRolesHere } from '../shared/platform/assumed-roles.ts';
-import { byScheme, terminalOnly } from '../shared/platform/by-scheme.ts';
+import { assumedRoles, localRoles } from '../shared/platform/assumed-roles.ts';
+import { localOnlyReason, routeByScheme } from '../shared/platform/by-scheme.ts';
 import {
   codebuild,
   dynamoReads,
@@ -32,27 +32,27 @@ import { simulatedSource } from '../shared/platform/simulated-source.ts';
 import { sqsQueues } from '../shared/platform/sqs-queues.ts';
 import { stepFunctions } from '../shared/platform/state-machine.ts';
 import { proxySettings } from '../shared/policy/proxy-settings.ts';
-import type { ControlWorld, JobWorld, Timing, World } from '../shared/run/world.ts';
+import type { BasePorts, Ports, Timing, WorkerPorts } from '../shared/run/world.ts';
 import type { SecretSource } from '../shared/secrets/source.ts';
-import { type Logging, loggingOf } from './chain.ts';
-import { chatOf } from './chat.ts';
-import { codeHostOf } from './code-hosts.ts';
+import { createLogging, type Logging } from './chain.ts';
+import { createChat } from './chat.ts';
+import { createCodeHost } from './code-hosts.ts';
 import { allowList } from './github-webhook/allow-list.ts';
-import { variable } from './variable.ts';
+import { requireVariable } from './variable.ts';
 
 /** Composition root: builds the ports from environment variables on each invocation. Clients and keys are cached per process. */
 
-export function jobWorld(environment: Environment, { log, redactor }: Logging = loggingOf(environment)): JobWorld & Pick<World, 'redactor'> {
+export function createBasePorts(environment: Environment, { log, redactor }: Logging = createLogging(environment)): BasePorts & Pick<WorkerPorts, 'redactor'> {
   const timing = timingOf(environment);
   const queues = sqsQueues({
     client: sqs(environment),
-    control: variable(environment, 'CONTROL_QUEUE_URL'),
+    control: requireVariable(environment, 'CONTROL_QUEUE_URL'),
     lines: environment['LINES_QUEUE_URL'] ?? '',
     clock: systemClock,
   });
   return {
     table: dynamoTable({
-      name: variable(environment, 'TABLE_NAME'),
+      name: requireVariable(environment, 'TABLE_NAME'),
       writes: dynamoWrites(environment),
       reads: dynamoReads(environment),
       writeTimeout: timing.storeTimeout,
@@ -66,8 +66,8 @@ export function jobWorld(environment: Environment, { log, redactor }: Logging = 
   };
 }
 
-export async function lineWorld(environment: Environment, logging?: Logging): Promise<World> {
-  const base = jobWorld(environment, logging);
+export async function createWorkerPorts(environment: Environment, logging?: Logging): Promise<WorkerPorts> {
+  const base = createBasePorts(environment, logging);
   const http = {
     baseUrls: environment,
     ...simulatedApis(environment),
@@ -77,18 +77,18 @@ export async function lineWorld(environment: Environment, logging?: Logging): Pr
     random: Math.random,
     timeoutMs: base.timing.httpTimeout,
   };
-  return { ...base, ...toolsOf(environment), registry, bindOp: opBinder(http), keys: await keysOf(environment) };
+  return { ...base, ...createToolPorts(environment), registry, bindOp: opBinder(http), keys: await loadKeys(environment) };
 }
 
 /** Returns no ports for templates that predate Terraform and Pulumi support. */
-function toolsOf(environment: Environment): Pick<World, 'objects' | 'tools' | 'roles' | 'simulated'> {
+function createToolPorts(environment: Environment): Pick<WorkerPorts, 'objects' | 'tools' | 'roles' | 'simulated'> {
   const { BUCKET_NAME: bucket, TOOL_PLAN_PROJECT: plan, TOOL_APPLY_PROJECT: apply } = environment;
   if (!bucket || !plan || !apply) return {};
   return {
     ...(environment['SECRETS_SOURCE'] === 'simulated' ? { simulated: true as const } : {}),
     objects: s3Objects({ bucket, writes: s3Writes(environment), reads: s3Reads(environment), clock: systemClock }),
     tools: codebuildRunner({ client: codebuild(environment), projects: { plan, apply }, clock: systemClock }),
-    roles: environment['GIT_FOLDER'] ? noRolesHere : assumedRoles(sts(environment)),
+    roles: environment['GIT_FOLDER'] ? localRoles : assumedRoles(sts(environment)),
   };
 }
 
@@ -98,17 +98,17 @@ function simulatedApis(environment: Environment): { simulatedApis?: string } {
   return address !== undefined && environment['SECRETS_SOURCE'] === 'simulated' ? { simulatedApis: address } : {};
 }
 
-export async function controlWorld(environment: Environment, logging?: Logging): Promise<ControlWorld> {
-  const world = await lineWorld(environment, logging);
-  const chat = chatOf(environment, world);
+export async function createControllerPorts(environment: Environment, logging?: Logging): Promise<Ports> {
+  const ports = await createWorkerPorts(environment, logging);
+  const chat = createChat(environment, ports);
   return {
-    ...world,
+    ...ports,
     ...(chat ? { chat } : {}),
-    objects: s3Objects({ bucket: variable(environment, 'BUCKET_NAME'), writes: s3Writes(environment), reads: s3Reads(environment), clock: systemClock }),
-    codeHost: codeHostOf(environment),
-    secrets: secretSourceOf(environment, world),
-    bus: eventBus(eventBridge(environment), variable(environment, 'EVENT_BUS_NAME')),
-    machine: stepFunctions(sfn(environment), variable(environment, 'STATE_MACHINE_ARN')),
+    objects: s3Objects({ bucket: requireVariable(environment, 'BUCKET_NAME'), writes: s3Writes(environment), reads: s3Reads(environment), clock: systemClock }),
+    codeHost: createCodeHost(environment),
+    secrets: createSecretSource(environment, ports),
+    bus: eventBus(eventBridge(environment), requireVariable(environment, 'EVENT_BUS_NAME')),
+    machine: stepFunctions(sfn(environment), requireVariable(environment, 'STATE_MACHINE_ARN')),
     // Only the local emulator sets this variable.
     stack: environment['EMBEDDED_STACK'] === 'yes' ? 'embedded' : 'deployed',
     // Commands suggested for the local emulator use its flag instead of `--stack <name>`.
@@ -119,18 +119,18 @@ export async function controlWorld(environment: Environment, logging?: Logging):
 }
 
 /** An installation reads secrets from AWS. Local runs use environment variables and CLI tools. Simulations use fake values. */
-function secretSourceOf(environment: Environment, { redactor, timing }: Pick<World, 'redactor' | 'timing'>): SecretSource {
+function createSecretSource(environment: Environment, { redactor, timing }: Pick<WorkerPorts, 'redactor' | 'timing'>): SecretSource {
   const where = environment['SECRETS_SOURCE'];
   if (where === 'simulated') return simulatedSource;
-  const prefix = where === 'environment' ? environment['SECRETS_PREFIX'] || 'lockkeeper' : variable(environment, 'SECRETS_PREFIX');
+  const prefix = where === 'environment' ? environment['SECRETS_PREFIX'] || 'lockkeeper' : requireVariable(environment, 'SECRETS_PREFIX');
   // In local runs these clients call the emulator, which serves both schemes from its state file.
   const aws = { 'aws-sm': anySecretSource(secretsManager(environment), prefix), ssm: parameterSource(parameterStore(environment), prefix) };
   if (where !== 'environment') {
-    const refused = { doppler: terminalOnly('doppler', prefix), op: terminalOnly('op', prefix) };
-    return byScheme({ env: secretsManagerSource(secretsManager(environment), prefix), ...aws, ...refused });
+    const refused = { doppler: localOnlyReason('doppler', prefix), op: localOnlyReason('op', prefix) };
+    return routeByScheme({ env: secretsManagerSource(secretsManager(environment), prefix), ...aws, ...refused });
   }
   const commands = { environment, redactor, timeoutMs: Math.min(30_000, timing.functionTimeout / 2) };
-  return byScheme({ env: environmentSource(environment), ...aws, doppler: commandSource('doppler', commands), op: commandSource('op', commands) });
+  return routeByScheme({ env: environmentSource(environment), ...aws, doppler: commandSource('doppler', commands), op: commandSource('op', commands) });
 }
 
 /** All values are in milliseconds. Provider and DynamoDB timeouts are a fraction of the function timeout, capped at 30 s and 5 s. */
@@ -152,13 +152,13 @@ function timingOf(environment: Environment): Timing {
 const keys = new Map<string, Promise<Keys>>();
 
 /** Loads the fingerprint and encryption keys once per process. Failures are not cached. */
-function keysOf(environment: Environment): Promise<Keys> {
-  const ids = { fingerprint: variable(environment, 'FINGERPRINT_KEY_SECRET_ID'), sealing: variable(environment, 'SEALING_KEY_SECRET_ID') };
-  const place = JSON.stringify([ids, environment['AWS_ENDPOINT_URL_SECRETS_MANAGER']]);
-  const known = keys.get(place) ?? readKeys(secretsManager(environment), ids);
-  keys.set(place, known);
-  known.catch(() => keys.delete(place));
-  return known;
+function loadKeys(environment: Environment): Promise<Keys> {
+  const ids = { fingerprint: requireVariable(environment, 'FINGERPRINT_KEY_SECRET_ID'), sealing: requireVariable(environment, 'SEALING_KEY_SECRET_ID') };
+  const cacheKey = JSON.stringify([ids, environment['AWS_ENDPOINT_URL_SECRETS_MANAGER']]);
+  const cached = keys.get(cacheKey) ?? readKeys(secretsManager(environment), ids);
+  keys.set(cacheKey, cached);
+  cached.catch(() => keys.delete(cacheKey));
+  return cached;
 }
 
 function behindProxy(environment: Environment): { publicFetch?: typeof fetch } {

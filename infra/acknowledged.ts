@@ -7,7 +7,7 @@ import { storedPolicies } from './grants.ts';
 import { stackRoles } from './tool-projects.ts';
 
 /** Suppresses cdk-nag findings for the controller's wildcard resources one by one, so that a new wildcard is still reported. */
-export function acknowledgeControllerNames(role: IConstruct, { bucket }: LockkeeperBucket, secretsPrefix: string): void {
+export function acknowledgeControllerWildcards(role: IConstruct, { bucket }: LockkeeperBucket, secretsPrefix: string): void {
   const stack = Stack.of(role);
   const logicalId = stack.getLogicalId(bucket.node.defaultChild as CfnBucket);
   for (const folder of foldersInUse) {
@@ -26,7 +26,7 @@ export function acknowledgeControllerNames(role: IConstruct, { bucket }: Lockkee
   });
 }
 
-export function acknowledgeWorkerNames(role: IConstruct, { bucket }: LockkeeperBucket): void {
+export function acknowledgeWorkerWildcards(role: IConstruct, { bucket }: LockkeeperBucket): void {
   const logicalId = Stack.of(role).getLogicalId(bucket.node.defaultChild as CfnBucket);
   for (const folder of lineFoldersInUse) {
     Validations.of(role).acknowledge({

@@ -11,7 +11,7 @@ import type { LockkeeperQueues } from './queues.ts';
 import { controlTimeoutOf, type Timing, visibilityOf } from './timing.ts';
 
 /** Hours an approval request may stay open before an alarm fires: half its default lifetime. */
-const QUESTION_HOURS = 12;
+const PENDING_APPROVAL_HOURS = 12;
 
 /** Log messages that the metric filters match. A test checks that the functions log exactly this text. */
 export const runEndedLine = 'run ended';
@@ -56,26 +56,26 @@ export class LockkeeperAlarms extends Construct {
     const stuck = (timeoutSeconds: number) => ATTEMPTS * visibilityOf(timeoutSeconds);
     this.#alarm('oldest-control-step', 'A control step has been queued for too long', oldest(queues.control), stuck(controlTimeoutOf(timing)));
     this.#alarm('oldest-line', 'A line job has been queued for too long', oldest(queues.lines), stuck(timing.lineTimeoutSeconds));
-    const looks = this.#oldestQuestion(scheduleLog);
-    this.#alarm('oldest-question', `An approval request has been open for ${QUESTION_HOURS} hours`, looks, QUESTION_HOURS * 3600);
+    const approvalAge = this.#oldestQuestion(scheduleLog);
+    this.#alarm('oldest-question', `An approval request has been open for ${PENDING_APPROVAL_HOURS} hours`, approvalAge, PENDING_APPROVAL_HOURS * 3600);
     this.#alarm('overdue-scans', 'An environment has had no completed drift scan for three intervals', this.#overdueScans(scheduleLog), 0);
     this.#alarm(
       'stopped-schedule',
       'The scheduled sweep has not run for an hour',
-      looks.with({ statistic: 'SampleCount', period: Duration.hours(1) }),
+      approvalAge.with({ statistic: 'SampleCount', period: Duration.hours(1) }),
       1,
-      silent,
+      belowOrMissing,
     );
     this.#alarm('runaway-control-steps', 'The controller has been invoked unusually often for an hour', invocations(controller), RUNAWAY.control, forAnHour);
     this.#alarm('runaway-lines', 'The line worker has been invoked unusually often for an hour', invocations(worker), RUNAWAY.lines, forAnHour);
     this.topic.addToResourcePolicy(this.#tellsFromHere());
   }
 
-  #alarm(name: string, what: string, metric: IMetric, threshold: number, when: When = tooMuch): void {
+  #alarm(name: string, description: string, metric: IMetric, threshold: number, when: AlarmCondition = aboveThreshold): void {
     this.#names.push(name);
     const alarm = new Alarm(this, name, {
       alarmName: alarmName(name),
-      alarmDescription: `${what}. What to do: docs/runbook.md, section ${name}.`,
+      alarmDescription: `${description}. What to do: docs/runbook.md, section ${name}.`,
       metric,
       threshold,
       evaluationPeriods: 1,
@@ -119,14 +119,14 @@ export class LockkeeperAlarms extends Construct {
 
   /** The sweep runs every 15 minutes, so a 30-minute period always has a data point. */
   #oldestQuestion(log: ILogGroup): Metric {
-    const looked = FilterPattern.stringValue('$.message', '=', sweptLine);
-    return this.#counted('OldestQuestionSeconds', log, looked, '$.oldestQuestionSeconds').with({ statistic: 'Maximum', period: Duration.minutes(30) });
+    const pattern = FilterPattern.stringValue('$.message', '=', sweptLine);
+    return this.#counted('OldestQuestionSeconds', log, pattern, '$.oldestQuestionSeconds').with({ statistic: 'Maximum', period: Duration.minutes(30) });
   }
 
   /** The sweep logs this count only when drift scans are configured. */
   #overdueScans(log: ILogGroup): Metric {
-    const looked = FilterPattern.all(FilterPattern.stringValue('$.message', '=', sweptLine), FilterPattern.numberValue('$.scansOverdue', '>=', 0));
-    return this.#counted('OverdueScans', log, looked, '$.scansOverdue').with({ statistic: 'Maximum', period: Duration.minutes(30) });
+    const pattern = FilterPattern.all(FilterPattern.stringValue('$.message', '=', sweptLine), FilterPattern.numberValue('$.scansOverdue', '>=', 0));
+    return this.#counted('OverdueScans', log, pattern, '$.scansOverdue').with({ statistic: 'Maximum', period: Duration.minutes(30) });
   }
 
   /** Creates a log metric. The namespace keeps installations in one account separate. */
@@ -145,14 +145,14 @@ export class LockkeeperAlarms extends Construct {
 /** Failed deliveries a message may go through before its age triggers an alarm. */
 const ATTEMPTS = 3;
 
-type When = Pick<AlarmProps, 'comparisonOperator' | 'treatMissingData'> & { readonly evaluationPeriods?: number };
+type AlarmCondition = Pick<AlarmProps, 'comparisonOperator' | 'treatMissingData'> & { readonly evaluationPeriods?: number };
 
-const tooMuch: When = { comparisonOperator: ComparisonOperator.GREATER_THAN_THRESHOLD, treatMissingData: TreatMissingData.NOT_BREACHING };
-const silent: When = { comparisonOperator: ComparisonOperator.LESS_THAN_THRESHOLD, treatMissingData: TreatMissingData.BREACHING };
+const aboveThreshold: AlarmCondition = { comparisonOperator: ComparisonOperator.GREATER_THAN_THRESHOLD, treatMissingData: TreatMissingData.NOT_BREACHING };
+const belowOrMissing: AlarmCondition = { comparisonOperator: ComparisonOperator.LESS_THAN_THRESHOLD, treatMissingData: TreatMissingData.BREACHING };
 
 /** Invocations in five minutes. One loop without a delay exceeds them; a large plan does too, but not for an hour. */
 const RUNAWAY = { control: 600, lines: 1500 } as const;
-const forAnHour: When = { ...tooMuch, evaluationPeriods: 12 };
+const forAnHour: AlarmCondition = { ...aboveThreshold, evaluationPeriods: 12 };
 
 const invocations = (of: IFunction): IMetric => of.metricInvocations({ period: Duration.minutes(5), statistic: 'Sum' });
 

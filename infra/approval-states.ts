@@ -3,7 +3,7 @@ const HOUR_SECONDS = 3600;
 const WORK_SECONDS = 24 * HOUR_SECONDS;
 const SEND_SECONDS = 300;
 
-export interface ApprovalPlace {
+export interface ApprovalTarget {
   readonly controlQueueUrl: string;
   readonly partition: string;
 }
@@ -14,20 +14,20 @@ export interface ApprovalPlace {
  * The input is `{ enter, run, group, expiresSeconds }`, where `enter` selects the first state. A task result replaces the state input, so a
  * result of `ask` must include `expiresSeconds`. `run` and `group` always come from the execution input.
  */
-export function approvalStates(place: ApprovalPlace): object {
-  const asked = { TimeoutSecondsPath: '$.expiresSeconds', Catch: [{ ErrorEquals: ['States.Timeout'], Next: 'TellExpired' }] };
+export function approvalStates(target: ApprovalTarget): object {
+  const expiry = { TimeoutSecondsPath: '$.expiresSeconds', Catch: [{ ErrorEquals: ['States.Timeout'], Next: 'TellExpired' }] };
   return {
     Comment: 'Requests approval, checks it, and plans again if the plan is out of date',
     // mutation-point: state-machine.start
     StartAt: 'Enter',
     States: {
       Enter: choice('$.enter', { ask: 'RequestApproval', guard: 'Guard', replan: 'Replan' }),
-      RequestApproval: waiting(place, 'ask', asked),
-      Guard: waiting(place, 'guard', { TimeoutSeconds: WORK_SECONDS }),
-      Replan: waiting(place, 'replan', { TimeoutSeconds: WORK_SECONDS }),
+      RequestApproval: callbackTask(target, 'ask', expiry),
+      Guard: callbackTask(target, 'guard', { TimeoutSeconds: WORK_SECONDS }),
+      Replan: callbackTask(target, 'replan', { TimeoutSeconds: WORK_SECONDS }),
       Route: choice('$.next', { ask: 'RequestApproval', guard: 'Guard', replan: 'Replan', done: 'Done' }),
       TellExpired: {
-        ...sending(place, '', { format: 2, ...about, step: 'expired' }),
+        ...sendMessageTask(target, '', { format: 2, ...runFields, step: 'expired' }),
         TimeoutSeconds: SEND_SECONDS,
         Next: 'Done',
       },
@@ -38,13 +38,13 @@ export function approvalStates(place: ApprovalPlace): object {
   };
 }
 
-const about = { 'run.$': '$$.Execution.Input.run', 'group.$': '$$.Execution.Input.group' };
+const runFields = { 'run.$': '$$.Execution.Input.run', 'group.$': '$$.Execution.Input.group' };
 
 /** A state that waits for its task token. A retry issues a new token with the same entry time, so the retry count is needed to order tokens. */
-const waiting = (place: ApprovalPlace, step: string, timing: object): object => ({
-  ...sending(place, '.waitForTaskToken', {
+const callbackTask = (target: ApprovalTarget, step: string, timing: object): object => ({
+  ...sendMessageTask(target, '.waitForTaskToken', {
     format: 2,
-    ...about,
+    ...runFields,
     step,
     'token.$': '$$.Task.Token',
     'entered.$': "States.Format('{}#{}', $$.State.EnteredTime, $$.State.RetryCount)",
@@ -54,16 +54,16 @@ const waiting = (place: ApprovalPlace, step: string, timing: object): object => 
   Next: 'Route',
 });
 
-const sending = ({ controlQueueUrl, partition }: ApprovalPlace, pattern: '' | '.waitForTaskToken', message: object): object => ({
+const sendMessageTask = ({ controlQueueUrl, partition }: ApprovalTarget, pattern: '' | '.waitForTaskToken', message: object): object => ({
   Type: 'Task',
   Resource: `arn:${partition}:states:::sqs:sendMessage${pattern}`,
-  Parameters: { QueueUrl: controlQueueUrl, 'MessageGroupId.$': about['group.$'], MessageBody: message },
+  Parameters: { QueueUrl: controlQueueUrl, 'MessageGroupId.$': runFields['group.$'], MessageBody: message },
   // Retries SQS failures only.
   Retry: [{ ErrorEquals: ['SQS.AmazonSQSException', 'SQS.SdkClientException'], IntervalSeconds: 2, MaxAttempts: 4, BackoffRate: 2 }],
 });
 
-const choice = (variable: string, ways: Readonly<Record<string, string>>): object => ({
+const choice = (variable: string, branches: Readonly<Record<string, string>>): object => ({
   Type: 'Choice',
-  Choices: Object.entries(ways).map(([value, state]) => ({ Variable: variable, StringEquals: value, Next: state })),
+  Choices: Object.entries(branches).map(([value, state]) => ({ Variable: variable, StringEquals: value, Next: state })),
   Default: 'Unknown',
 });

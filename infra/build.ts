@@ -1,7 +1,7 @@
 import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { type Bundled, bundle } from './bundle.ts';
+import { type BundleResult, bundle } from './bundle.ts';
 import { synthesizeTemplate } from './template.ts';
 import { localTiming } from './timing.ts';
 
@@ -12,23 +12,23 @@ const root = join(import.meta.dirname, '..');
  * so a concurrent command never sees a partial build.
  * @throws Error if `strict` is set and an entry point has no handler.
  */
-export async function buildAll({ strict }: { readonly strict: boolean }): Promise<Bundled> {
-  const made = join(root, `dist.${process.pid}`);
+export async function buildAll({ strict }: { readonly strict: boolean }): Promise<BundleResult> {
+  const staging = join(root, `dist.${process.pid}`);
   try {
-    const bundled = await bundle(root, made);
+    const bundled = await bundle(root, staging);
     if (strict && bundled.missing.length > 0) throw new Error(`These entry points have no handler: ${bundled.missing.join(', ')}`);
-    mkdirSync(made, { recursive: true });
-    writeFileSync(join(made, 'template.json'), `${JSON.stringify(synthesizeTemplate({ timing: localTiming }), null, 1)}\n`);
-    putInPlace(made, join(root, 'dist'));
+    mkdirSync(staging, { recursive: true });
+    writeFileSync(join(staging, 'template.json'), `${JSON.stringify(synthesizeTemplate({ timing: localTiming }), null, 1)}\n`);
+    replaceDirectory(staging, join(root, 'dist'));
     return bundled;
   } finally {
-    rmSync(made, { recursive: true, force: true });
+    rmSync(staging, { recursive: true, force: true });
   }
 }
 
 /** Retries if a concurrent build creates `dist` between the two renames. */
-function putInPlace(made: string, dist: string): void {
-  const old = `${made}.old`;
+function replaceDirectory(staging: string, dist: string): void {
+  const old = `${staging}.old`;
   for (;;) {
     try {
       renameSync(dist, old);
@@ -37,7 +37,7 @@ function putInPlace(made: string, dist: string): void {
     }
     rmSync(old, { recursive: true, force: true });
     try {
-      renameSync(made, dist);
+      renameSync(staging, dist);
       return;
     } catch (error) {
       if (!['ENOTEMPTY', 'EEXIST'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
@@ -45,7 +45,7 @@ function putInPlace(made: string, dist: string): void {
   }
 }
 
-export function sizeTable({ bundles, missing }: Bundled): string {
+export function sizeTable({ bundles, missing }: BundleResult): string {
   const width = Math.max(0, ...bundles.map(({ name }) => name.length));
   const lines = bundles.map(({ name, bytes }) => `${name.padEnd(width)}  ${(bytes / 1024).toFixed(0).padStart(6)} KiB`);
   return [...lines, ...missing.map((file) => `Skipped ${file}: file not found`)].join('\n');

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Bundled, bundle, entries } from './bundle.ts';
+import { type BundleResult, bundle, entries } from './bundle.ts';
 
 const handler = `
 import { SQSClient } from '@aws-sdk/client-sqs';
@@ -17,7 +17,7 @@ export const emulator = startFauxqs;
 `;
 
 let root = '';
-let made: Bundled;
+let made: BundleResult;
 
 function write(file: string, text: string): void {
   mkdirSync(join(root, file, '..'), { recursive: true });

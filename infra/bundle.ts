@@ -11,14 +11,14 @@ export interface Bundle {
   readonly bytes: number;
 }
 
-export interface Bundled {
+export interface BundleResult {
   readonly bundles: readonly Bundle[];
   /** Source files of entries that do not exist, relative to the root. */
   readonly missing: readonly string[];
 }
 
 /** Packages left out of the bundle: native code, emulators and build tools. */
-const beside = ['dynalite', 'fauxqs', 'classic-level', 'aws-cdk-lib', 'aws-cdk-lib/*', 'constructs', 'cdk-nag', 'esbuild'];
+const externalPackages = ['dynalite', 'fauxqs', 'classic-level', 'aws-cdk-lib', 'aws-cdk-lib/*', 'constructs', 'cdk-nag', 'esbuild'];
 
 /**
  * Each function is one file that includes the AWS SDK, which speeds up cold starts and pins versions. Identifiers are not minified, so stack
@@ -44,15 +44,15 @@ const options = {
 const alias = (root: string) => ({ 'lockkeeper/adapter': join(root, 'shared/adapters/kit.ts') });
 
 /** Bundles each function into `outdir`/functions/<entry>/index.mjs and the CLI into `outdir`/cli, replacing earlier output. @throws if esbuild fails. */
-export async function bundle(root: string, outdir: string, logLevel: LogLevel = 'warning'): Promise<Bundled> {
+export async function bundle(root: string, outdir: string, logLevel: LogLevel = 'warning'): Promise<BundleResult> {
   const { bundles, missing } = await bundleFunctions(root, outdir, logLevel);
   return { bundles: [...bundles, ...(await bundleCli(root, outdir, logLevel))], missing };
 }
 
 /** Bundles the deployed code into `outdir`/functions. `plugins` apply to the Lambda functions. */
-export async function bundleFunctions(root: string, outdir: string, logLevel: LogLevel = 'warning', plugins: Plugin[] = []): Promise<Bundled> {
+export async function bundleFunctions(root: string, outdir: string, logLevel: LogLevel = 'warning', plugins: Plugin[] = []): Promise<BundleResult> {
   const sources = entries.map((entry) => ({ entry, file: `functions/${entry}/handler.ts` }));
-  const there = sources.filter(({ file }) => existsSync(join(root, file)));
+  const existing = sources.filter(({ file }) => existsSync(join(root, file)));
   rmSync(join(outdir, 'functions'), { recursive: true, force: true });
   const functions = await build({
     ...options,
@@ -60,11 +60,11 @@ export async function bundleFunctions(root: string, outdir: string, logLevel: Lo
     logLevel,
     plugins,
     absWorkingDir: root,
-    entryPoints: there.map(({ entry, file }) => ({ in: file, out: `functions/${entry}/index` })),
+    entryPoints: existing.map(({ entry, file }) => ({ in: file, out: `functions/${entry}/index` })),
     outdir,
   });
   const bundles = [...sizes(functions.metafile), ...(await bundleToolJob(root, outdir, logLevel))];
-  return { bundles, missing: sources.filter((source) => !there.includes(source)).map(({ file }) => file) };
+  return { bundles, missing: sources.filter((source) => !existing.includes(source)).map(({ file }) => file) };
 }
 
 /** Tool job entry point. It targets the CodeBuild image's Node.js, which is older than the Lambda runtime. */
@@ -88,9 +88,18 @@ export async function bundleCli(root: string, outdir: string, logLevel: LogLevel
   rmSync(join(outdir, 'cli'), { recursive: true, force: true });
   const entryPoints = cliSources.filter((source) => existsSync(join(root, source.in)));
   if (entryPoints.length === 0) return [];
-  const made = await build({ ...options, alias: alias(root), target: 'node22', logLevel, absWorkingDir: root, external: beside, entryPoints, outdir });
+  const result = await build({
+    ...options,
+    alias: alias(root),
+    target: 'node22',
+    logLevel,
+    absWorkingDir: root,
+    external: externalPackages,
+    entryPoints,
+    outdir,
+  });
   // The tool job's size is already reported with the functions.
-  return sizes(made.metafile).filter(({ name }) => `${name}/main.ts` !== toolJob);
+  return sizes(result.metafile).filter(({ name }) => `${name}/main.ts` !== toolJob);
 }
 
 function sizes({ outputs }: Metafile): Bundle[] {

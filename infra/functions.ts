@@ -3,18 +3,17 @@ import { EventSourceMapping, type Function as LambdaFunction } from 'aws-cdk-lib
 import type { ILogGroup } from 'aws-cdk-lib/aws-logs';
 import type { IQueue } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
-import { acknowledgeControllerNames, acknowledgeStoredPolicies, acknowledgeWorkerNames } from './acknowledged.ts';
+import { acknowledgeControllerWildcards, acknowledgeStoredPolicies, acknowledgeWorkerWildcards } from './acknowledged.ts';
 import type { LockkeeperApprovalFlow } from './approval-flow.ts';
 import type { LockkeeperBucket } from './bucket.ts';
 import type { LockkeeperBus } from './bus.ts';
 import { concurrencyOf } from './concurrency.ts';
 import { type CodeSource, EntryFunction } from './entry-function.ts';
 import {
-  announce,
   assumeStackRoles,
   completeTasks,
   consume,
-  endTools,
+  publishEvents,
   putClicks,
   putRunItems,
   queryIndex,
@@ -26,6 +25,7 @@ import {
   runTools,
   send,
   startExecutions,
+  stopTools,
   useItems,
   useObjects,
   useToolObjects,
@@ -84,15 +84,15 @@ export class LockkeeperFunctions extends Construct {
     const concurrency = concurrencyOf(this);
     const control = controller(this, props);
     this.logs = { controllerLog: control.logGroup, scheduleLog: scheduled.logGroup, interactionLog: clicks.logGroup };
-    readOneByOne('Control', queues.control, control, concurrency.control);
+    consumeQueue('Control', queues.control, control, concurrency.control);
     const lines = worker(this, props);
     this.controller = control.function;
     this.worker = lines.function;
     this.lineWorkerRoleArn = lines.role.roleArn;
-    readOneByOne('Lines', queues.lines, lines, concurrency.lines);
+    consumeQueue('Lines', queues.lines, lines, concurrency.lines);
     const dead = deadLetter(this, props);
-    readOneByOne('ControlDead', queues.controlDead, dead, concurrency.dead);
-    readOneByOne('LinesDead', queues.linesDead, dead, concurrency.dead);
+    consumeQueue('ControlDead', queues.controlDead, dead, concurrency.dead);
+    consumeQueue('LinesDead', queues.linesDead, dead, concurrency.dead);
   }
 }
 
@@ -131,7 +131,7 @@ function interaction(scope: Construct, { table, queues, secrets, code }: Functio
 }
 
 function cliApi(scope: Construct, { table, bucket, queues, secrets, code }: FunctionsProps): EntryFunction {
-  const made = new EntryFunction(scope, 'CliApi', {
+  const entry = new EntryFunction(scope, 'CliApi', {
     entry: 'cli-api',
     description: 'Records commands and decisions under the IAM caller that API Gateway verified',
     timeoutSeconds: CLI_API_TIMEOUT_SECONDS,
@@ -145,8 +145,8 @@ function cliApi(scope: Construct, { table, bucket, queues, secrets, code }: Func
     permissions: [...recordCliRequests(table.table), readStoredPolicies(bucket.bucket), send(queues.control), readSecrets(secrets.githubApp)],
     code,
   });
-  acknowledgeStoredPolicies(made.role, bucket);
-  return made;
+  acknowledgeStoredPolicies(entry.role, bucket);
+  return entry;
 }
 
 function schedule(scope: Construct, { table, queues, timing, code }: FunctionsProps): EntryFunction {
@@ -168,7 +168,7 @@ function schedule(scope: Construct, { table, queues, timing, code }: FunctionsPr
 
 function controller(scope: Construct, props: FunctionsProps): EntryFunction {
   const { table, bucket, queues, bus, approvals, tools, secrets, secretsPrefix, repositories, timing, code } = props;
-  const made = new EntryFunction(scope, 'RunController', {
+  const entry = new EntryFunction(scope, 'RunController', {
     entry: 'run-controller',
     recursive: true,
     description: 'Executes one control step of a run',
@@ -198,20 +198,20 @@ function controller(scope: Construct, props: FunctionsProps): EntryFunction {
       send(queues.control, queues.lines),
       readSecrets(secrets.githubApp, secrets.slack, secrets.fingerprintKey, secrets.sealingKey, secrets.ofPlans),
       readParameters(secrets.parametersOfPlans),
-      announce(bus.bus),
+      publishEvents(bus.bus),
       startExecutions(approvals.arn),
       completeTasks(approvals.arn),
-      endTools(tools),
+      stopTools(tools),
     ],
     code,
   });
-  acknowledgeControllerNames(made.role, bucket, secretsPrefix);
-  return made;
+  acknowledgeControllerWildcards(entry.role, bucket, secretsPrefix);
+  return entry;
 }
 
 function worker(scope: Construct, props: FunctionsProps): EntryFunction {
   const { table, bucket, queues, secrets, tools, timing, code } = props;
-  const made = new EntryFunction(scope, 'LineWorker', {
+  const entry = new EntryFunction(scope, 'LineWorker', {
     entry: 'line-worker',
     recursive: true,
     description: 'Executes one line of a run',
@@ -235,8 +235,8 @@ function worker(scope: Construct, props: FunctionsProps): EntryFunction {
     ],
     code,
   });
-  acknowledgeWorkerNames(made.role, bucket);
-  return made;
+  acknowledgeWorkerWildcards(entry.role, bucket);
+  return entry;
 }
 
 function deadLetter(scope: Construct, props: FunctionsProps): EntryFunction {
@@ -273,7 +273,7 @@ const jobVariables = ({ table, queues, timing }: FunctionsProps, timeoutSeconds:
  * Delivers one message per invocation. A claim assumes the full function timeout, which a second message in a batch would not have, and a
  * timeout would fail the whole batch.
  */
-function readOneByOne(id: string, queue: IQueue, reader: EntryFunction, maxConcurrency: number): void {
+function consumeQueue(id: string, queue: IQueue, reader: EntryFunction, maxConcurrency: number): void {
   new EventSourceMapping(reader, `From${id}`, {
     target: reader.function,
     eventSourceArn: queue.queueArn,

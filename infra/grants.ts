@@ -68,7 +68,7 @@ export const runTools = (projects: LockkeeperToolProjects): PolicyStatement =>
   allow(['codebuild:StartBuild', 'codebuild:StopBuild', 'codebuild:BatchGetBuilds'], ...projects.arns);
 
 /** Allows stopping the apply of a run that lost its lease (P9). Plan jobs hold no lease. */
-export const endTools = (projects: LockkeeperToolProjects): PolicyStatement =>
+export const stopTools = (projects: LockkeeperToolProjects): PolicyStatement =>
   allow(['codebuild:StopBuild', 'codebuild:BatchGetBuilds'], projects.apply.attrArn);
 
 /** Allows assuming the stack roles named in the policy, whose credentials go to tool jobs. */
@@ -87,7 +87,7 @@ export const readVersions = (bucket: Bucket): PolicyStatement[] => [
   allow(['s3:ListBucketVersions'], bucket.bucketArn),
 ];
 
-export const announce = (bus: EventBus): PolicyStatement => allow(['events:PutEvents'], bus.eventBusArn);
+export const publishEvents = (bus: EventBus): PolicyStatement => allow(['events:PutEvents'], bus.eventBusArn);
 
 export const startExecutions = (stateMachineArn: string): PolicyStatement => allow(['states:StartExecution'], stateMachineArn);
 

@@ -92,15 +92,15 @@ function outputs(stack: Stack, values: Readonly<Record<string, string>>): void {
 }
 
 /** Options set with `-c name=value`. CDK does not save them, so pass them to every deploy and destroy. */
-export interface Chosen {
+export interface DeployOptions {
   /** CloudFormation stack name. */
   readonly stack: string;
   readonly secretsPrefix: string;
 }
 
 /** @throws Error for a name that CloudFormation or Secrets Manager would reject. */
-export function chosenFor(scope: Construct): Chosen {
-  const choice = (name: keyof Chosen, byDefault: string, pattern: RegExp): string => {
+export function readDeployOptions(scope: Construct): DeployOptions {
+  const choice = (name: keyof DeployOptions, byDefault: string, pattern: RegExp): string => {
     const value: unknown = scope.node.tryGetContext(name) ?? byDefault;
     if (typeof value !== 'string' || !pattern.test(value))
       throw new Error(`Invalid option -c ${name}=${String(value)}: the value must match ${pattern.source}`);
@@ -114,6 +114,6 @@ export function chosenFor(scope: Construct): Chosen {
 
 /** Creates the production CloudFormation stack, with function code from `dist/functions`. */
 export function deployableStack(scope: Construct): LockkeeperStack {
-  const { stack, secretsPrefix } = chosenFor(scope);
+  const { stack, secretsPrefix } = readDeployOptions(scope);
   return new LockkeeperStack(scope, stack, { timing: awsTiming, code: 'bundle', secretsPrefix, description: 'Lockkeeper: release control plane' });
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { App } from 'aws-cdk-lib';
 import { describe, expect, it } from 'vitest';
 import { ofType } from '../test/template/reading.ts';
-import { chosenFor } from './lockkeeper-stack.ts';
+import { readDeployOptions } from './lockkeeper-stack.ts';
 import { synthesizeTemplate } from './template.ts';
 import { awsTiming, shortTiming } from './timing.ts';
 
@@ -36,11 +36,11 @@ describe('the template', () => {
   });
 
   it('is one of several in an account by the name of its stack and of its secrets, both chosen with -c', () => {
-    expect(chosenFor(new App({ analyticsReporting: false }))).toEqual({ stack: 'Lockkeeper', secretsPrefix: 'lockkeeper' });
+    expect(readDeployOptions(new App({ analyticsReporting: false }))).toEqual({ stack: 'Lockkeeper', secretsPrefix: 'lockkeeper' });
     const context = { stack: 'Lockkeeper-Staging', secretsPrefix: 'staging-lockkeeper' };
-    expect(chosenFor(new App({ analyticsReporting: false, context }))).toEqual(context);
+    expect(readDeployOptions(new App({ analyticsReporting: false, context }))).toEqual(context);
     for (const wrong of [{ stack: '1st' }, { stack: 'a/b' }, { secretsPrefix: 'a/b' }, { secretsPrefix: '' }, { stack: 7 }]) {
-      expect(() => chosenFor(new App({ analyticsReporting: false, context: wrong }))).toThrow(`-c ${Object.keys(wrong)[0]}=`);
+      expect(() => readDeployOptions(new App({ analyticsReporting: false, context: wrong }))).toThrow(`-c ${Object.keys(wrong)[0]}=`);
     }
     const second = synthesizeTemplate({ timing: awsTiming, secretsPrefix: context.secretsPrefix });
     const fixed = (one: typeof template): unknown[] => ofType(one, 'AWS::SecretsManager::Secret').map(([, { Properties }]) => Properties?.['Name']);

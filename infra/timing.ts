@@ -32,22 +32,22 @@ export const controlTimeoutOf = (timing: Timing): number => timing.controlTimeou
 export function checkTiming(timing: Timing): void {
   const { lineTimeoutSeconds: line, leaseTtlSeconds: ttl, skewSeconds: skew } = timing;
   const control = controlTimeoutOf(timing);
-  const broken: string[] = [];
+  const problems: string[] = [];
   for (const [name, seconds] of [
     ['line', line],
     ['control', control],
   ] as const) {
     if (!Number.isInteger(seconds) || seconds < 1 || seconds > LAMBDA_MAX_SECONDS)
-      broken.push(`the ${name} timeout is ${seconds} s; Lambda requires whole seconds from 1 to ${LAMBDA_MAX_SECONDS}`);
+      problems.push(`the ${name} timeout is ${seconds} s; Lambda requires whole seconds from 1 to ${LAMBDA_MAX_SECONDS}`);
     const claim = seconds + CLAIM_MARGIN_SECONDS + 2 * skew;
     if (visibilityOf(seconds) < claim)
-      broken.push(
+      problems.push(
         `the ${name} visibility timeout of ${visibilityOf(seconds)} s is shorter than a claim (${claim} s): every redelivery would find an active claim`,
       );
   }
-  if (!(skew >= 0)) broken.push(`the clock skew is ${skew} s; it must be 0 or more`);
-  if (ttl < TTL_FACTOR * line) broken.push(`the lease TTL of ${ttl} s is below ${TTL_FACTOR} × the line timeout of ${line} s = ${TTL_FACTOR * line} s (P3)`);
+  if (!(skew >= 0)) problems.push(`the clock skew is ${skew} s; it must be 0 or more`);
+  if (ttl < TTL_FACTOR * line) problems.push(`the lease TTL of ${ttl} s is below ${TTL_FACTOR} × the line timeout of ${line} s = ${TTL_FACTOR * line} s (P3)`);
   if (ttl < 3 * control + 2 * skew)
-    broken.push(`the lease TTL of ${ttl} s is below 3 × the control timeout of ${control} s + 2 × the skew of ${skew} s: a step could outlive its lease`);
-  if (broken.length > 0) throw new Error(`Invalid timing settings:\n${broken.map((line) => `- ${line}`).join('\n')}`);
+    problems.push(`the lease TTL of ${ttl} s is below 3 × the control timeout of ${control} s + 2 × the skew of ${skew} s: a step could outlive its lease`);
+  if (problems.length > 0) throw new Error(`Invalid timing settings:\n${problems.map((line) => `- ${line}`).join('\n')}`);
 }

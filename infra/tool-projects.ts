@@ -20,7 +20,7 @@ const PROGRAM = 'tool-job';
 const IMAGE = 'aws/codebuild/amazonlinux-x86_64-standard:5.0';
 const NODE = 22;
 /** Upper limit. Each job sets its own timeout when it starts. */
-const MOST_MINUTES = 480;
+const MAX_MINUTES = 480;
 /** How long a job may wait for build capacity. */
 const QUEUED_MINUTES = 15;
 
@@ -52,7 +52,7 @@ export class LockkeeperToolProjects extends Construct {
     const program = props.code === 'bundle' ? new Asset(this, 'Program', { path: join(bundles, PROGRAM) }) : undefined;
     this.plan = project(this, 'plan', props, program);
     this.apply = project(this, 'apply', props, program);
-    ends(this, props.control, [this.plan, this.apply]);
+    forwardBuildEvents(this, props.control, [this.plan, this.apply]);
   }
 
   get arns(): string[] {
@@ -83,7 +83,7 @@ function project(scope: Construct, purpose: Purpose, { bucket: { bucket } }: Too
     },
   });
   acknowledgeFolders(role, stack.getLogicalId(bucket.node.defaultChild as CfnBucket), [`tools/${purpose}`, ...foldersOf[purpose]]);
-  const made = new CfnProject(scope, id, {
+  const buildProject = new CfnProject(scope, id, {
     description: purpose === 'plan' ? 'Plans infrastructure stacks' : 'Applies infrastructure stacks',
     serviceRole: role.roleArn,
     source: program ? { type: 'S3', location: `${program.s3BucketName}/${program.s3ObjectKey}`, buildSpec } : { type: 'NO_SOURCE', buildSpec },
@@ -100,20 +100,20 @@ function project(scope: Construct, purpose: Purpose, { bucket: { bucket } }: Too
     },
     // Tool output can contain secrets, so it leaves the job only through the mailbox.
     logsConfig: { cloudWatchLogs: { status: 'DISABLED' }, s3Logs: { status: 'DISABLED' } },
-    timeoutInMinutes: MOST_MINUTES,
+    timeoutInMinutes: MAX_MINUTES,
     queuedTimeoutInMinutes: QUEUED_MINUTES,
   });
-  made.addMetadata(PROGRAM_METADATA, PROGRAM);
-  Validations.of(made).acknowledge({
+  buildProject.addMetadata(PROGRAM_METADATA, PROGRAM);
+  Validations.of(buildProject).acknowledge({
     id: 'AwsSolutions-CB4',
     reason:
       'These builds produce no artifacts, logs or cache for a KMS key to protect. Job results are encrypted for the requesting worker, and again at rest in the bucket.',
   });
-  return made;
+  return buildProject;
 }
 
 /** Forwards build completion events to the control queue, to resume the waiting line. */
-function ends(scope: Construct, control: Queue, projects: readonly CfnProject[]): void {
+function forwardBuildEvents(scope: Construct, control: Queue, projects: readonly CfnProject[]): void {
   new Rule(scope, 'Ended', {
     description: 'Resumes a line when its tool job finishes',
     eventPattern: {

@@ -5,7 +5,7 @@ import { runLifetime } from '../../shared/run/run-log.ts';
 import { absent } from '../../shared/table/condition.ts';
 import { commandIdOf, commandKey } from '../../shared/table/keys.ts';
 import { write } from '../../shared/table/write.ts';
-import type { CliApiWorld } from './world.ts';
+import type { CliApiPorts } from './world.ts';
 
 /** Stored as format 2, so that a reader of format 1 does not mistake them for an apply. */
 const newerIntents: ReadonlySet<RunRequest['intent']> = new Set(['prune', 'recover', 'cancel', 'undo', 'freeze', 'unfreeze', 'drift']);
@@ -16,17 +16,17 @@ const newerIntents: ReadonlySet<RunRequest['intent']> = new Set(['prune', 'recov
  *
  * @throws LockkeeperError USAGE if the request id belongs to a different command or caller.
  */
-export async function recordCommand(world: CliApiWorld, { requestId, owner, name, ...asked }: RunRequest, principal: string): Promise<{ command: string }> {
+export async function recordCommand(ports: CliApiPorts, { requestId, owner, name, ...request }: RunRequest, principal: string): Promise<{ command: string }> {
   const id = commandIdOf(requestId);
-  const now = world.clock.now();
+  const now = ports.clock.now();
   const receivedAt = new Date(now).toISOString();
   const repository = { id: `${owner}/${name}`.toLowerCase(), owner, name };
-  const format = asked.said || newerIntents.has(asked.intent) ? 2 : 1;
-  const command = { format, kind: 'command', id, repository, ...asked, person: { principal } };
+  const format = request.said || newerIntents.has(request.intent) ? 2 : 1;
+  const command = { format, kind: 'command', id, repository, ...request, person: { principal } };
   const put = { ...command, receivedAt, status: 'recorded', since: receivedAt, ttl: Math.floor(now / 1000) + runLifetime };
-  const written = await write(world, commandKey(id), { put }, absent);
+  const written = await write(ports, commandKey(id), { put }, absent);
   if (!written.won && !isDeepStrictEqual(written.found, { ...written.found, ...command }))
     throw new LockkeeperError({ code: 'USAGE', message: `Request id ${requestId} was already used for another command.`, hint: 'Run the command again.' });
-  await world.queues.control({ format: 1, run: id, group: repository.id });
+  await ports.queues.control({ format: 1, run: id, group: repository.id });
   return { command: id };
 }

@@ -2,17 +2,17 @@ import type { DecideRequest } from '../../events/cli-request.ts';
 import { channelRefusal, sessionNameRefusal } from '../../shared/approvals/channel-rules.ts';
 import type { Decision, Person } from '../../shared/approvals/decision.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
-import { notAPerson } from '../../shared/policy/not-a-person.ts';
-import { personBehind } from '../../shared/policy/policy.ts';
-import { answerQuestion, takenBack } from '../../shared/run/answer-question.ts';
+import { unmappedPrincipalError } from '../../shared/policy/not-a-person.ts';
+import { loginForPrincipal } from '../../shared/policy/policy.ts';
+import { alreadyWithdrawn, submitDecision } from '../../shared/run/answer-question.ts';
 import type { Run } from '../../shared/run/items.ts';
 import { queueStep } from '../../shared/run/phase.ts';
-import { openOf } from '../../shared/run/questions.ts';
+import { openRequestOf } from '../../shared/run/questions.ts';
 import { logEvent, readLog } from '../../shared/run/run-log.ts';
 import { readRun } from '../../shared/run/run-store.ts';
 import { withdrawFrom } from '../../shared/run/withdraw-answer.ts';
 import { policyOfRun } from './policy.ts';
-import type { CliApiWorld } from './world.ts';
+import type { CliApiPorts } from './world.ts';
 
 /**
  * Records or withdraws the decision of the user the policy maps the caller to. The write happens before the response, so a rejection or
@@ -20,24 +20,24 @@ import type { CliApiWorld } from './world.ts';
  * @returns for `approve` and `reject`, the user's current decision.
  * @throws LockkeeperError QUESTION_UNKNOWN, APPROVER_NOT_A_PERSON, NOT_AN_APPROVER, ALREADY_DECIDED, NOT_FOUND, TOO_LATE.
  */
-export async function handleDecision(world: CliApiWorld, request: DecideRequest, principal: string): Promise<{ decision?: Decision }> {
+export async function handleDecision(ports: CliApiPorts, request: DecideRequest, principal: string): Promise<{ decision?: Decision }> {
   const { q, digest } = request;
-  const run = await readRun(world.table, request.run);
-  if (run && request.action === 'wake') return queueStep(world, run).then(() => ({}));
+  const run = await readRun(ports.table, request.run);
+  if (run && request.action === 'wake') return queueStep(ports, run).then(() => ({}));
   if (request.action === 'wake' || run?.question?.q !== q || run.question.digest !== digest) throw notPending(request);
-  const person = await identify(world, run, principal, request.action);
-  if (request.action === 'withdraw') return withdrawDecision(world, run, request, person).then(() => ({}));
-  if (!(await openOf(world, run))) throw notPending(request);
-  const decision = await answerQuestion(world, run, { q, digest }, { verdict: request.action, person, told: request.requestId });
-  if (decision.withdrawn !== undefined) throw takenBack(decision);
+  const person = await identify(ports, run, principal, request.action);
+  if (request.action === 'withdraw') return withdrawDecision(ports, run, request, person).then(() => ({}));
+  if (!(await openRequestOf(ports, run))) throw notPending(request);
+  const decision = await submitDecision(ports, run, { q, digest }, { verdict: request.action, person, told: request.requestId });
+  if (decision.withdrawn !== undefined) throw alreadyWithdrawn(decision);
   return { decision };
 }
 
 /** Refuses before the write, because a person has one decision item and a refused request must not replace it. */
-async function identify(world: CliApiWorld, run: Run, principal: string, action: Decision['verdict'] | 'withdraw'): Promise<Person> {
-  const policy = await policyOfRun(world, run);
-  const name = personBehind(policy, principal);
-  if (name === undefined) throw notAPerson(principal);
+async function identify(ports: CliApiPorts, run: Run, principal: string, action: Decision['verdict'] | 'withdraw'): Promise<Person> {
+  const policy = await policyOfRun(ports, run);
+  const name = loginForPrincipal(policy, principal);
+  if (name === undefined) throw unmappedPrincipalError(principal);
   const person = { name, through: 'aws', principal } as const;
   const environments = run.protects ?? [run.environment];
   const refusal = action === 'withdraw' ? sessionNameRefusal(policy, environments, person) : channelRefusal(policy, environments, person, action);
@@ -46,17 +46,17 @@ async function identify(world: CliApiWorld, run: Run, principal: string, action:
 }
 
 async function withdrawDecision(
-  world: CliApiWorld,
+  ports: CliApiPorts,
   run: Run,
   { q, digest, decidedAt }: Extract<DecideRequest, { action: 'withdraw' }>,
   by: Person,
 ): Promise<void> {
   const before = decidedAt && new Date(Date.parse(decidedAt) + 1).toISOString();
-  await withdrawFrom(world, { run, q, digest }, by, new Date(world.clock.now()).toISOString(), before ? { approve: before, reject: before } : undefined);
+  await withdrawFrom(ports, { run, q, digest }, by, new Date(ports.clock.now()).toISOString(), before ? { approve: before, reject: before } : undefined);
   // A retry writes the event if the first attempt crashed before it, and does not repeat it otherwise.
   const detail = `by ${by.name}`;
-  const isLogged = (await readLog(world, run.id)).some((entry) => entry.event === 'withdrawn' && entry.detail === detail && entry.at >= (decidedAt ?? ''));
-  if (!isLogged) await logEvent(world, run, 'withdrawn', { detail });
+  const isLogged = (await readLog(ports, run.id)).some((entry) => entry.event === 'withdrawn' && entry.detail === detail && entry.at >= (decidedAt ?? ''));
+  if (!isLogged) await logEvent(ports, run, 'withdrawn', { detail });
 }
 
 const notPending = ({ run, digest }: DecideRequest): LockkeeperError =>

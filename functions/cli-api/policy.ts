@@ -2,9 +2,9 @@ import { LockkeeperError } from '../../shared/errors/error.ts';
 import { policyFrom } from '../../shared/policy/read.ts';
 import type { Policy } from '../../shared/policy/types.ts';
 import type { Run } from '../../shared/run/items.ts';
-import { policyText } from '../../shared/run/load-policy.ts';
-import { storedSeen } from '../../shared/run/seen.ts';
-import type { CliApiWorld } from './world.ts';
+import { fetchPolicyText } from '../../shared/run/load-policy.ts';
+import { readHostSnapshot } from '../../shared/run/seen.ts';
+import type { CliApiPorts } from './world.ts';
 
 /** Leaves time to record the decision within API Gateway's 30 seconds when GitHub hangs. */
 export const githubDeadlineMs = 10_000;
@@ -14,11 +14,11 @@ export const githubDeadlineMs = 10_000;
  * needs that fallback. The approval check verifies the mapping again.
  * @throws LockkeeperError POLICY_INVALID, or GitHub's error if the run has no stored copy.
  */
-export async function policyOfRun(world: CliApiWorld, run: Run): Promise<Policy> {
-  const text = await withinDeadline(policyText(world, run.repository)).catch(async (error: unknown) => {
-    const stored = await storedSeen(world, run);
+export async function policyOfRun(ports: CliApiPorts, run: Run): Promise<Policy> {
+  const text = await withinDeadline(fetchPolicyText(ports, run.repository)).catch(async (error: unknown) => {
+    const stored = await readHostSnapshot(ports, run);
     if (!stored) throw error;
-    world.log.warn('cannot read the policy from GitHub; using the copy stored with the run', { run: run.id });
+    ports.log.warn('cannot read the policy from GitHub; using the copy stored with the run', { run: run.id });
     return stored.policy;
   });
   // The controller validates lease durations.

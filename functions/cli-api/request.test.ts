@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { readDecisions } from '../../shared/approvals/decision.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
-import { questionOf, type Run } from '../../shared/run/items.ts';
+import { approvalRequestOf, type Run } from '../../shared/run/items.ts';
 import { readLog } from '../../shared/run/run-log.ts';
 import { commandKey } from '../../shared/table/keys.ts';
 import { postAs, stackAs } from '../../test/ports/cli-api.ts';
@@ -24,7 +24,7 @@ beforeEach(async () => {
   bench.code.repository = { id: repository.id, defaultBranch: 'main' };
   knowPeople(bench, ['ada', 'bob'], ['ada', 'bob'], 2);
   run = await askedRun(bench, [{ id: 'a', things: { x: '1' } }]);
-  question = { run: run.id, q: questionOf(run).q, digest: questionOf(run).digest };
+  question = { run: run.id, q: approvalRequestOf(run).q, digest: approvalRequestOf(run).digest };
 });
 afterEach(() => void vi.useRealTimers());
 

@@ -2,10 +2,10 @@ import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import type { z } from 'zod';
 import { decideRequest, runRequest } from '../../events/cli-request.ts';
 import { LockkeeperError, problemOf } from '../../shared/errors/error.ts';
-import { passes } from '../../shared/intake/passes.ts';
+import { isTransientProblem } from '../../shared/intake/passes.ts';
 import { recordCommand } from './command.ts';
 import { handleDecision } from './decision.ts';
-import type { CliApiWorld } from './world.ts';
+import type { CliApiPorts } from './world.ts';
 
 /** Payload format 2.0. API Gateway adds `authorizer.iam` after it has checked the signature and `execute-api:Invoke`. */
 export interface CliApiEvent extends Pick<APIGatewayProxyEventV2, 'routeKey' | 'body' | 'isBase64Encoded'> {
@@ -22,28 +22,28 @@ export interface CliApiResponse {
 const maxBodyBytes = 256 * 1024;
 
 /** Answers 200 with the result, or `{ problem }` with 4xx for a refusal and 503 for a failure worth retrying. */
-export async function handleRequest(world: CliApiWorld, event: CliApiEvent): Promise<CliApiResponse> {
+export async function handleRequest(ports: CliApiPorts, event: CliApiEvent): Promise<CliApiResponse> {
   const caller = event.requestContext.authorizer?.iam?.userArn;
   const fields = { route: event.routeKey, caller };
   try {
     if (!caller)
       throw new LockkeeperError({ code: 'AWS_ACCESS', message: 'API Gateway did not identify the caller. The route must use AWS_IAM authorization.' });
-    const result = await route(world, event, caller);
-    world.log.info('CLI request accepted', fields);
+    const result = await route(ports, event, caller);
+    ports.log.info('CLI request accepted', fields);
     return json(200, result);
   } catch (error) {
     const { code, message, hint } = problemOf(error);
     if (code === 'INTERNAL') throw error;
-    const problem = { code, message: world.redactor.mask(message), ...(hint !== undefined && { hint: world.redactor.mask(hint) }) };
-    world.log.warn('CLI request refused', { ...fields, code, reason: problem.message });
-    return json(passes(problem) ? 503 : caller ? 400 : 403, { problem });
+    const problem = { code, message: ports.redactor.mask(message), ...(hint !== undefined && { hint: ports.redactor.mask(hint) }) };
+    ports.log.warn('CLI request refused', { ...fields, code, reason: problem.message });
+    return json(isTransientProblem(problem) ? 503 : caller ? 400 : 403, { problem });
   }
 }
 
 /** The route selects the schema, because the route is what IAM authorised. */
-function route(world: CliApiWorld, event: CliApiEvent, caller: string): Promise<object> {
-  if (event.routeKey === 'POST /cli/run') return recordCommand(world, parseBody(runRequest, event), caller);
-  if (event.routeKey === 'POST /cli/decide') return handleDecision(world, parseBody(decideRequest, event), caller);
+function route(ports: CliApiPorts, event: CliApiEvent, caller: string): Promise<object> {
+  if (event.routeKey === 'POST /cli/run') return recordCommand(ports, parseBody(runRequest, event), caller);
+  if (event.routeKey === 'POST /cli/decide') return handleDecision(ports, parseBody(decideRequest, event), caller);
   throw invalid('the route is unknown');
 }
 

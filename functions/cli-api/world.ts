@@ -1,4 +1,4 @@
-import type { ControlWorld, JobWorld } from '../../shared/run/world.ts';
+import type { BasePorts, Ports } from '../../shared/run/world.ts';
 
 /** The function's dependencies. It uses the code host and the bucket only to read the policy. */
-export type CliApiWorld = JobWorld & Pick<ControlWorld, 'codeHost' | 'objects' | 'redactor'>;
+export type CliApiPorts = BasePorts & Pick<Ports, 'codeHost' | 'objects' | 'redactor'>;

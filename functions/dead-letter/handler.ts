@@ -1,8 +1,8 @@
 import type { SQSEvent, SQSRecord } from 'aws-lambda';
 import { lambdaHandler } from '../chain.ts';
-import { toSqs } from '../hand-back.ts';
-import { jobWorld } from '../worlds.ts';
-import { deadJob } from './job.ts';
+import { requeueToSqs } from '../hand-back.ts';
+import { createBasePorts } from '../worlds.ts';
+import { deadLetterJob } from './job.ts';
 
 /** Derives the queue URL from the record's ARN: `arn:aws:sqs:<region>:<account>:<name>`. */
 function queueUrlOf({ eventSourceARN }: SQSRecord): string {
@@ -12,9 +12,9 @@ function queueUrlOf({ eventSourceARN }: SQSRecord): string {
 
 /** Consumes the dead-letter queues for line jobs and control steps. */
 export const handler = lambdaHandler((event: SQSEvent, context) =>
-  deadJob(
-    () => jobWorld(process.env, context),
-    toSqs(queueUrlOf),
+  deadLetterJob(
+    () => createBasePorts(process.env, context),
+    requeueToSqs(queueUrlOf),
     () => context.log,
   )(event, context),
 );

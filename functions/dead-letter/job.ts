@@ -2,15 +2,15 @@ import { z } from 'zod';
 import { controlMessage } from '../../events/control-message.ts';
 import { lineMessage } from '../../events/line-message.ts';
 import type { Log } from '../../shared/ports/log.ts';
-import { deadLine, deadStep } from '../../shared/run/dead-letter.ts';
-import type { JobWorld, World } from '../../shared/run/world.ts';
-import { type HandBack, queueJob } from '../queue-job.ts';
+import { handleDeadLine, handleDeadStep } from '../../shared/run/dead-letter.ts';
+import type { BasePorts, WorkerPorts } from '../../shared/run/world.ts';
+import { queueJob, type Requeue } from '../queue-job.ts';
 
-export const deadJob = (open: () => JobWorld & Pick<World, 'redactor'>, handBack: HandBack, log: () => Log) =>
+export const deadLetterJob = (open: () => BasePorts & Pick<WorkerPorts, 'redactor'>, handBack: Requeue, log: () => Log) =>
   queueJob({
     message: z.union([lineMessage, controlMessage]),
     open,
     log,
     handBack,
-    work: async (world, message) => ('line' in message ? deadLine(world, message) : deadStep(world, message)),
+    work: async (ports, message) => ('line' in message ? handleDeadLine(ports, message) : handleDeadStep(ports, message)),
   });

@@ -1,6 +1,6 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import type { AllowList } from './allow-list.ts';
-import { type Happening, readEvent } from './intake-of.ts';
+import { type ParsedEvent, parseEvent } from './intake-of.ts';
 import { isSignedBy } from './signature.ts';
 
 /** GitHub sends up to 25 MB and Lambda accepts 6 MB, but the events we handle stay well below 512 KiB. The limit reduces the cost of a request flood. */
@@ -12,26 +12,26 @@ export interface AdmissionRules {
 }
 
 /** `reason` is fixed text, so it is safe to log and return. */
-export type Verdict =
-  | { readonly admitted: true; readonly delivery: string; readonly happening: Happening }
+export type Admission =
+  | { readonly admitted: true; readonly delivery: string; readonly happening: ParsedEvent }
   | { readonly admitted: false; readonly status: 200 | 204 | 400 | 401 | 403 | 413; readonly reason: string };
 
-const refused = (status: Exclude<Verdict, { admitted: true }>['status'], reason: string): Verdict => ({ admitted: false, status, reason });
+const refused = (status: Exclude<Admission, { admitted: true }>['status'], reason: string): Admission => ({ admitted: false, status, reason });
 
 /** Validates a delivery. The signature is verified before the body is parsed. */
-export async function admit(event: APIGatewayProxyEventV2, rules: AdmissionRules): Promise<Verdict> {
+export async function admit(event: APIGatewayProxyEventV2, rules: AdmissionRules): Promise<Admission> {
   if (bodyBytes(event) > MAX_BODY_BYTES) return refused(413, 'the body is too large');
 
   const bytes = Buffer.from(event.body ?? '', event.isBase64Encoded ? 'base64' : 'utf8');
   if (!isSignedBy(await rules.secret(), bytes, event.headers['x-hub-signature-256']))
     return refused(401, 'the signature does not match: check that GitHub and Lockkeeper use the same webhook secret');
 
-  const payload = parsed(bytes);
+  const payload = parseJsonObject(bytes);
   if (payload === undefined) return refused(400, 'the body is not a JSON object: set the webhook’s content type to application/json');
 
   const name = event.headers['x-github-event'] ?? '';
   if (name === 'ping') return refused(200, 'pong');
-  const happening = readEvent(name, payload);
+  const happening = parseEvent(name, payload);
   if (happening === 'nothing') return refused(204, 'the event requires no action');
 
   const delivery = event.headers['x-github-delivery'] ?? '';
@@ -46,7 +46,7 @@ function bodyBytes({ body = '', isBase64Encoded }: APIGatewayProxyEventV2): numb
   return isBase64Encoded ? Buffer.byteLength(body, 'base64') : Buffer.byteLength(body, 'utf8');
 }
 
-function parsed(bytes: Buffer): Record<string, unknown> | undefined {
+function parseJsonObject(bytes: Buffer): Record<string, unknown> | undefined {
   try {
     const value: unknown = JSON.parse(bytes.toString('utf8'));
     return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Record<string, unknown>) : undefined;

@@ -4,10 +4,10 @@ import { systemClock } from '../../shared/platform/clock.ts';
 import { readSecret } from '../../shared/platform/secrets-manager.ts';
 import type { Redactor } from '../../shared/redact/redactor.ts';
 import { type Logging, lambdaHandler } from '../chain.ts';
-import { recordingWorld } from '../recording/world.ts';
-import { variable } from '../variable.ts';
+import { createRecordPorts } from '../recording/world.ts';
+import { requireVariable } from '../variable.ts';
 import { allowList } from './allow-list.ts';
-import { type WebhookWorld, webhook } from './webhook.ts';
+import { type WebhookPorts, webhook } from './webhook.ts';
 
 /** Two attempts fit within GitHub's ten-second webhook timeout. */
 const WRITE_TIMEOUT_MS = 3_000;
@@ -17,8 +17,8 @@ const SECRET_TTL_MS = 300_000;
 const secrets = new Map<string, { readonly value: string; readonly until: number }>();
 
 /** The webhook secret, cached and registered with the invocation's redactor. */
-async function secretOf(environment: Environment, redactor: Redactor): Promise<string> {
-  const id = variable(environment, 'WEBHOOK_SECRET_ID');
+async function loadSecret(environment: Environment, redactor: Redactor): Promise<string> {
+  const id = requireVariable(environment, 'WEBHOOK_SECRET_ID');
   let secret = secrets.get(id);
   if (!secret || secret.until <= systemClock.now()) {
     secret = { value: await readSecret(secretsManager(environment), id), until: systemClock.now() + SECRET_TTL_MS };
@@ -28,13 +28,15 @@ async function secretOf(environment: Environment, redactor: Redactor): Promise<s
   return secret.value;
 }
 
-function worldOf(environment: Environment, { log, redactor }: Logging): WebhookWorld {
+function createPorts(environment: Environment, { log, redactor }: Logging): WebhookPorts {
   return {
-    secret: () => secretOf(environment, redactor),
+    secret: () => loadSecret(environment, redactor),
     allows: allowList(environment['REPOSITORIES'] ?? ''),
-    ...recordingWorld(environment, log, WRITE_TIMEOUT_MS),
+    ...createRecordPorts(environment, log, WRITE_TIMEOUT_MS),
   };
 }
 
 /** GitHub's webhooks, behind an HTTP API (payload format 2.0). */
-export const handler = lambdaHandler((event: APIGatewayProxyEventV2, context) => webhook(worldOf(process.env, context))(event, context), { statusCode: 503 });
+export const handler = lambdaHandler((event: APIGatewayProxyEventV2, context) => webhook(createPorts(process.env, context))(event, context), {
+  statusCode: 503,
+});

@@ -1,7 +1,7 @@
-import type { Intake } from '../../events/intake.ts';
+import type { InboundEvent } from '../../events/intake.ts';
 import { runKey } from '../../shared/table/keys.ts';
 import { putOnce, type RecordPorts } from '../recording/put-once.ts';
-import { type Happening, intakeIdOf } from './intake-of.ts';
+import { inboundEventId, type ParsedEvent } from './intake-of.ts';
 
 const NINETY_DAYS_S = 90 * 24 * 3600;
 
@@ -11,14 +11,14 @@ const NINETY_DAYS_S = 90 * 24 * 3600;
  * @returns the event id.
  * @throws AnswerLost if two DynamoDB responses are lost. Queue errors propagate.
  */
-export async function recordAndQueue(ports: RecordPorts, deliveryId: string, happening: Happening): Promise<string> {
+export async function recordAndQueue(ports: RecordPorts, deliveryId: string, event: ParsedEvent): Promise<string> {
   // mutation-point: webhook.event-id
-  const id = intakeIdOf(deliveryId);
+  const id = inboundEventId(deliveryId);
   const receivedAt = new Date(ports.clock.now()).toISOString();
   const ttl = Math.floor(ports.clock.now() / 1000) + NINETY_DAYS_S;
   const recorded = { status: 'recorded', receivedAt, since: receivedAt, writeId: ports.ids.fresh(), ttl } as const;
-  const intake: Intake = { kind: 'intake', id, source: 'github', deliveryId, ...happening, ...recorded };
+  const intake: InboundEvent = { kind: 'intake', id, source: 'github', deliveryId, ...event, ...recorded };
   await putOnce(ports.table, runKey(id), intake);
-  await ports.queues.control({ format: 1, run: id, group: happening.repository.id });
+  await ports.queues.control({ format: 1, run: id, group: event.repository.id });
   return id;
 }

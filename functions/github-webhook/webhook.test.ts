@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import type { APIGatewayProxyEventV2, Context } from 'aws-lambda';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { controlMessage } from '../../events/control-message.ts';
-import { intake } from '../../events/intake.ts';
+import { inboundEvent } from '../../events/intake.ts';
 import { isQueueBranch } from '../../shared/intake/merge-group.ts';
 import { countingIds } from '../../test/ports/counting-ids.ts';
 import { type ManualClock, manualClock } from '../../test/ports/manual-clock.ts';
@@ -12,7 +12,7 @@ import { type MemoryQueues, memoryQueues } from '../../test/ports/memory-queues.
 import { type MemoryTable, memoryTable } from '../../test/ports/memory-table.ts';
 import { MAX_BODY_BYTES } from './admission.ts';
 import { allowList } from './allow-list.ts';
-import { intakeIdOf } from './intake-of.ts';
+import { inboundEventId } from './intake-of.ts';
 import { webhook } from './webhook.ts';
 
 const secret = 'a secret of the webhook';
@@ -79,18 +79,18 @@ describe('a delivery that starts something', () => {
     const answer = await send();
 
     expect(answer.statusCode).toBe(202);
-    expect(JSON.parse(answer.body ?? '')).toEqual({ intake: intakeIdOf(delivery) });
+    expect(JSON.parse(answer.body ?? '')).toEqual({ intake: inboundEventId(delivery) });
     expect(table.calls.map((call) => call.op)).toEqual(['write']);
-    expect(queues.sent.map((one) => controlMessage.parse(one.message))).toEqual([{ format: 1, run: intakeIdOf(delivery), group: '1296269' }]);
+    expect(queues.sent.map((one) => controlMessage.parse(one.message))).toEqual([{ format: 1, run: inboundEventId(delivery), group: '1296269' }]);
     expect(lines).toHaveLength(1);
   });
 
   it('leaves an item that the controller can parse, due from now on', async () => {
     await send();
 
-    const { pk: _pk, sk: _sk, ...item } = table.peek(`RUN#${intakeIdOf(delivery)}`, 'META') ?? { pk: '', sk: '' };
+    const { pk: _pk, sk: _sk, ...item } = table.peek(`RUN#${inboundEventId(delivery)}`, 'META') ?? { pk: '', sk: '' };
     const now = new Date(clock.now()).toISOString();
-    expect(intake.parse(item)).toMatchObject({
+    expect(inboundEvent.parse(item)).toMatchObject({
       event: 'pull_request',
       action: 'opened',
       deliveryId: delivery,
@@ -104,14 +104,14 @@ describe('a delivery that starts something', () => {
       headBranch: 'feat/checkout',
       fork: false,
     });
-    expect(intake.parse(item).repository).toEqual({ id: '1296269', owner: 'acme', name: 'storefront', defaultBranch: 'main' });
+    expect(inboundEvent.parse(item).repository).toEqual({ id: '1296269', owner: 'acme', name: 'storefront', defaultBranch: 'main' });
   });
 
   it('keeps of a deployment what the controller needs, and no query of its address', async () => {
     await send({ body: sample('github-deployment-status'), event: 'deployment_status' });
 
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
-    expect(intake.safeParse(item).error).toBeUndefined();
+    expect(inboundEvent.safeParse(item).error).toBeUndefined();
     expect(item['deployment']).toEqual({
       sha: '6dcb09b5b57875f334f61aebed695e2e4193db5e',
       environment: 'Preview',
@@ -123,7 +123,7 @@ describe('a delivery that starts something', () => {
   it('keeps that a pull request goes to another branch, in a format that older code hands back', async () => {
     expect((await send({ body: sample('github-pull-request-edited') })).statusCode).toBe(202);
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
-    expect(intake.safeParse(item).error).toBeUndefined();
+    expect(inboundEvent.safeParse(item).error).toBeUndefined();
     expect(item).toMatchObject({ format: 6, event: 'pull_request', action: 'edited', pullRequest: { number: 42 } });
   });
 
@@ -152,7 +152,7 @@ describe('a delivery that starts something', () => {
   ])('keeps of %s what the controller needs, in the newer format', async (_, event, name, kept) => {
     expect((await send({ body: sample(name), event })).statusCode).toBe(202);
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
-    expect(intake.safeParse(item).error).toBeUndefined();
+    expect(inboundEvent.safeParse(item).error).toBeUndefined();
     expect(item).toMatchObject({ format: 2, event, sender: { login: 'mona', type: 'User' }, ...kept });
     expect(JSON.stringify(item)).not.toContain('Neon was down');
   });
@@ -164,7 +164,7 @@ describe('a delivery that starts something', () => {
     const body = change(sample('github-issues'));
     expect((await send({ body, event: 'issues' })).statusCode).toBe(202);
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
-    expect(intake.safeParse(item).error).toBeUndefined();
+    expect(inboundEvent.safeParse(item).error).toBeUndefined();
     expect(item).toMatchObject({ format: 7, event: 'issues', action: 'edited', issue: { number: 7 } });
     expect(JSON.stringify(item)).not.toContain('pending');
   });
@@ -181,7 +181,7 @@ describe('a delivery that starts something', () => {
   ])('hears in the comment %j what is said about a line, in a format that older code hands back', async (body, said) => {
     expect((await send({ body: comment((one) => ({ ...one, body })), event: 'issue_comment' })).statusCode).toBe(202);
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
-    expect(intake.safeParse(item).error).toBeUndefined();
+    expect(inboundEvent.safeParse(item).error).toBeUndefined();
     expect(item).toMatchObject({ format: 3, comment: { pullRequest: 42, id: 1, said } });
   });
 
@@ -193,7 +193,7 @@ describe('a delivery that starts something', () => {
     const body = sample('github-check-run-pressed').replace('a:3f2a9c81e4d0Vb3x_Q', identifier);
     expect((await send({ body, event: 'check_run' })).statusCode).toBe(202);
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
-    expect(intake.safeParse(item).error).toBeUndefined();
+    expect(inboundEvent.safeParse(item).error).toBeUndefined();
     expect(item).toMatchObject({ format: 4, event: 'check_run', action: 'requested_action', check: { id: 4, pressed } });
   });
 
@@ -205,7 +205,7 @@ describe('a delivery that starts something', () => {
     const body = comment((one) => ({ ...one, body: text }), { issue: { number: 42, state: 'closed', pull_request: {} } });
     expect((await send({ body, event: 'issue_comment' })).statusCode).toBe(202);
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
-    expect(intake.safeParse(item).error).toBeUndefined();
+    expect(inboundEvent.safeParse(item).error).toBeUndefined();
     expect(item).toMatchObject({ format: 5, comment: { pullRequest: 42, wished } });
     expect(JSON.stringify(item)).not.toContain('because');
   });
@@ -218,7 +218,7 @@ describe('a delivery that starts something', () => {
     const body = comment((one) => ({ ...one, body: text }), { issue: { number: 42, state: 'closed', pull_request: {} } });
     expect((await send({ body, event: 'issue_comment' })).statusCode).toBe(202);
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
-    expect(intake.safeParse(item).error).toBeUndefined();
+    expect(inboundEvent.safeParse(item).error).toBeUndefined();
     expect(item).toMatchObject({ format: 4, comment: { pullRequest: 42, answered } });
     expect(JSON.stringify(item)).not.toContain('because');
   });
@@ -386,7 +386,7 @@ describe('every payload that GitHub is known to have sent', () => {
       expect(statusCode, `${name} ${at}`).toBeLessThan(500);
       seen.set(statusCode, (seen.get(statusCode) ?? 0) + 1);
     }
-    for (const { pk: _pk, sk: _sk, ...item } of table.items()) expect(intake.safeParse(item).error).toBeUndefined();
+    for (const { pk: _pk, sk: _sk, ...item } of table.items()) expect(inboundEvent.safeParse(item).error).toBeUndefined();
     expect([...seen.keys()].sort()).toEqual([200, 202, 204]);
     expect(table.items()).toHaveLength(seen.get(202) ?? 0);
   });

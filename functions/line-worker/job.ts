@@ -1,9 +1,9 @@
 import { lineMessage } from '../../events/line-message.ts';
 import type { Log } from '../../shared/ports/log.ts';
 import { workLine } from '../../shared/run/work-line.ts';
-import type { World } from '../../shared/run/world.ts';
-import { type HandBack, queueJob } from '../queue-job.ts';
+import type { WorkerPorts } from '../../shared/run/world.ts';
+import { queueJob, type Requeue } from '../queue-job.ts';
 
 /** Processes each line message with its own set of ports. */
-export const lineJob = (open: () => Promise<World>, handBack: HandBack, log: () => Log) =>
+export const lineJob = (open: () => Promise<WorkerPorts>, handBack: Requeue, log: () => Log) =>
   queueJob({ message: lineMessage, open, log, handBack, work: workLine });

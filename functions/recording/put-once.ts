@@ -1,7 +1,7 @@
 import type { Clock } from '../../shared/ports/clock.ts';
 import type { Ids } from '../../shared/ports/ids.ts';
 import type { Queues } from '../../shared/ports/queue.ts';
-import { AnswerLost, type Key, type Table } from '../../shared/ports/table.ts';
+import { type Key, ResponseLost, type Table } from '../../shared/ports/table.ts';
 import { absent } from '../../shared/table/condition.ts';
 
 /** Ports of the HTTP functions that only store and queue an event. */
@@ -22,7 +22,7 @@ export async function putOnce(table: Pick<Table, 'write'>, key: Key, item: objec
   try {
     return (await put()).applied;
   } catch (error) {
-    if (!(error instanceof AnswerLost)) throw error;
+    if (!(error instanceof ResponseLost)) throw error;
     await put();
     return true;
   }

@@ -5,7 +5,7 @@ import { ulids } from '../../shared/platform/ids.ts';
 import { sqsQueues } from '../../shared/platform/sqs-queues.ts';
 import type { Clock } from '../../shared/ports/clock.ts';
 import type { Log } from '../../shared/ports/log.ts';
-import { variable } from '../variable.ts';
+import { requireVariable } from '../variable.ts';
 import type { RecordPorts } from './put-once.ts';
 
 const ids = ulids();
@@ -15,16 +15,16 @@ const ids = ulids();
  * installations in one process.
  * @param writeTimeout in milliseconds. It must fit within the sender's timeout.
  */
-export function recordingWorld(environment: Environment, log: Log, writeTimeout: number): RecordPorts & { readonly clock: Clock; readonly log: Log } {
+export function createRecordPorts(environment: Environment, log: Log, writeTimeout: number): RecordPorts & { readonly clock: Clock; readonly log: Log } {
   return {
     table: dynamoTable({
-      name: variable(environment, 'TABLE_NAME'),
+      name: requireVariable(environment, 'TABLE_NAME'),
       writes: dynamoWrites(environment),
       reads: dynamoReads(environment),
       writeTimeout,
     }),
     // These functions have no access to the lines queue.
-    queues: sqsQueues({ client: sqs(environment), control: variable(environment, 'CONTROL_QUEUE_URL'), lines: '', clock: systemClock }),
+    queues: sqsQueues({ client: sqs(environment), control: requireVariable(environment, 'CONTROL_QUEUE_URL'), lines: '', clock: systemClock }),
     clock: systemClock,
     ids,
     log,

@@ -1,9 +1,9 @@
 import { controlMessage } from '../../events/control-message.ts';
 import type { Log } from '../../shared/ports/log.ts';
 import { controlStep } from '../../shared/run/control-step.ts';
-import type { ControlWorld } from '../../shared/run/world.ts';
-import { type HandBack, queueJob, soonThenLessOften } from '../queue-job.ts';
+import type { Ports } from '../../shared/run/world.ts';
+import { controlBackoff, queueJob, type Requeue } from '../queue-job.ts';
 
 /** Processes each control message with its own set of ports. */
-export const controlJob = (open: () => Promise<ControlWorld>, handBack: HandBack, log: () => Log) =>
-  queueJob({ message: controlMessage, open, log, handBack, work: controlStep, claimDelay: soonThenLessOften });
+export const controlJob = (open: () => Promise<Ports>, handBack: Requeue, log: () => Log) =>
+  queueJob({ message: controlMessage, open, log, handBack, work: controlStep, claimDelay: controlBackoff });

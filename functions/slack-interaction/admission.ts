@@ -15,14 +15,14 @@ export interface AdmissionRules {
 export type Click = Pick<SlackClick, 'team' | 'user' | 'channel' | 'message' | 'verdict' | 'repository' | 'question'>;
 
 /** `reason` is fixed text, so it is safe to log. */
-export type Verdict =
+export type Admission =
   | { readonly admitted: true; readonly body: Uint8Array; readonly click: Click }
   | { readonly admitted: false; readonly status: 200 | 400 | 401 | 404 | 413; readonly reason: string };
 
-const refused = (status: Exclude<Verdict, { admitted: true }>['status'], reason: string): Verdict => ({ admitted: false, status, reason });
+const refused = (status: Exclude<Admission, { admitted: true }>['status'], reason: string): Admission => ({ admitted: false, status, reason });
 
 /** Validates a request. The signature is verified before the body is parsed. */
-export async function admit(event: APIGatewayProxyEventV2, { signingSecret, clock }: AdmissionRules): Promise<Verdict> {
+export async function admit(event: APIGatewayProxyEventV2, { signingSecret, clock }: AdmissionRules): Promise<Admission> {
   const body = Buffer.from(event.body ?? '', event.isBase64Encoded ? 'base64' : 'utf8');
   if (body.byteLength > MAX_BODY_BYTES) return refused(413, 'the body is too large');
 
@@ -31,14 +31,14 @@ export async function admit(event: APIGatewayProxyEventV2, { signingSecret, cloc
   if (!isSignedBySlack(secret, body, event.headers, clock.now()))
     return refused(401, 'the signature does not match or is older than five minutes: check that Slack and Lockkeeper use the same signing secret');
 
-  const payload = payloadIn(body);
+  const payload = parsePayload(body);
   if (payload === undefined) return refused(400, 'the body is not a form with a JSON payload');
-  const click = clickIn(payload);
+  const click = parseClick(payload);
   return click === undefined ? refused(200, 'the interaction is not a click on Approve or Reject') : { admitted: true, body, click };
 }
 
-function payloadIn(body: Buffer): unknown {
-  return jsonOf(new URLSearchParams(body.toString('utf8')).get('payload') ?? '');
+function parsePayload(body: Buffer): unknown {
+  return parseJson(new URLSearchParams(body.toString('utf8')).get('payload') ?? '');
 }
 
 const verdicts: ReadonlyMap<string, Click['verdict']> = new Map([
@@ -46,20 +46,20 @@ const verdicts: ReadonlyMap<string, Click['verdict']> = new Map([
   ['lockkeeper-reject', 'reject'],
 ]);
 
-function clickIn(payload: unknown): Click | undefined {
+function parseClick(payload: unknown): Click | undefined {
   const read = blockActions.safeParse(payload);
   if (!read.success) return undefined;
   const { user, team, container, actions } = read.data;
   const [pressed] = actions;
   const verdict = verdicts.get(pressed?.action_id ?? '');
-  const value = buttonValue.safeParse(jsonOf(pressed?.value ?? ''));
+  const value = buttonValue.safeParse(parseJson(pressed?.value ?? ''));
   const from = user.team_id ?? team?.id;
   if (verdict === undefined || !value.success || from === undefined) return undefined;
   const { repository, ...question } = value.data;
   return { team: from, user: user.id, channel: container.channel_id, message: container.message_ts, verdict, repository: { id: repository }, question };
 }
 
-function jsonOf(text: string): unknown {
+function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

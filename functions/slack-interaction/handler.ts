@@ -5,24 +5,24 @@ import { secretText } from '../../shared/platform/secrets-manager.ts';
 import { slackSecretOf } from '../../shared/platform/slack/secret.ts';
 import type { Redactor } from '../../shared/redact/redactor.ts';
 import { type Logging, lambdaHandler } from '../chain.ts';
-import { recordingWorld } from '../recording/world.ts';
-import { variable } from '../variable.ts';
-import { type InteractionWorld, interaction } from './interaction.ts';
+import { createRecordPorts } from '../recording/world.ts';
+import { requireVariable } from '../variable.ts';
+import { handleInteraction, type InteractionPorts } from './interaction.ts';
 
 /** Slack waits three seconds for a response. */
 const WRITE_TIMEOUT_MS = 1_000;
 /** A rotated secret takes effect within minutes. A missing secret is cached too, so unsigned requests cannot flood Secrets Manager. */
-const BELIEVED_MS = { there: 300_000, absent: 60_000 } as const;
+const SECRET_TTL_MS = { there: 300_000, absent: 60_000 } as const;
 
 const secrets = new Map<string, { readonly value: ReturnType<typeof slackSecretOf> | undefined; readonly until: number }>();
 
 /** The signing secret, cached and registered with the invocation's redactor. */
-async function signingSecretOf(environment: Environment, redactor: Redactor): Promise<string | undefined> {
-  const id = variable(environment, 'SLACK_SECRET_ID');
+async function loadSigningSecret(environment: Environment, redactor: Redactor): Promise<string | undefined> {
+  const id = requireVariable(environment, 'SLACK_SECRET_ID');
   let secret = secrets.get(id);
   if (!secret || secret.until <= systemClock.now()) {
     const read = await secretText(secretsManager(environment), id);
-    secret = { value: read.found ? slackSecretOf(id, read.value) : undefined, until: systemClock.now() + BELIEVED_MS[read.found ? 'there' : 'absent'] };
+    secret = { value: read.found ? slackSecretOf(id, read.value) : undefined, until: systemClock.now() + SECRET_TTL_MS[read.found ? 'there' : 'absent'] };
     secrets.set(id, secret);
   }
   if (!secret.value) return undefined;
@@ -31,10 +31,12 @@ async function signingSecretOf(environment: Environment, redactor: Redactor): Pr
   return secret.value.signingSecret;
 }
 
-const worldOf = (environment: Environment, { log, redactor }: Logging): InteractionWorld => ({
-  signingSecret: () => signingSecretOf(environment, redactor),
-  ...recordingWorld(environment, log, WRITE_TIMEOUT_MS),
+const createPorts = (environment: Environment, { log, redactor }: Logging): InteractionPorts => ({
+  signingSecret: () => loadSigningSecret(environment, redactor),
+  ...createRecordPorts(environment, log, WRITE_TIMEOUT_MS),
 });
 
 /** Clicks on Slack's cards, behind an HTTP API (payload format 2.0). */
-export const handler = lambdaHandler((event: APIGatewayProxyEventV2, context) => interaction(worldOf(process.env, context), event), { statusCode: 503 });
+export const handler = lambdaHandler((event: APIGatewayProxyEventV2, context) => handleInteraction(createPorts(process.env, context), event), {
+  statusCode: 503,
+});

@@ -1,13 +1,13 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import { expect, test } from 'vitest';
-import { AnswerLost } from '../../shared/ports/table.ts';
+import { ResponseLost } from '../../shared/ports/table.ts';
 import { countingIds } from '../../test/ports/counting-ids.ts';
 import { eventOf } from '../../test/ports/in-slack.ts';
 import { manualClock } from '../../test/ports/manual-clock.ts';
 import { memoryTable } from '../../test/ports/memory-table.ts';
 import { payloadOf, type SlackRequest, signed } from '../../test/sim/slack/press.ts';
 import { MAX_BODY_BYTES } from './admission.ts';
-import { interaction } from './interaction.ts';
+import { handleInteraction } from './interaction.ts';
 
 const secret = 'the signing secret of a workspace';
 const question = { run: '5d41402abc4b2a76b9719d911017c592', q: 1, digest: 'a'.repeat(64) };
@@ -33,7 +33,7 @@ function open({ setUp = true, lose = 0, full = false }: { setUp?: boolean; lose?
       async write(...write: Parameters<typeof memory.table.write>) {
         calls.push('put');
         const answer = await memory.table.write(...write);
-        if (left-- > 0) throw new AnswerLost('the test lost this answer');
+        if (left-- > 0) throw new ResponseLost('the test lost this answer');
         return answer;
       },
     },
@@ -45,7 +45,7 @@ function open({ setUp = true, lose = 0, full = false }: { setUp?: boolean; lose?
       },
     },
   };
-  const take = async (event: APIGatewayProxyEventV2) => (await interaction(world, event)).statusCode;
+  const take = async (event: APIGatewayProxyEventV2) => (await handleInteraction(world, event)).statusCode;
   return { clock, memory, sent, logged, calls, take, click: (payload: object = approve()) => signed(payload, secret, clock.now()) };
 }
 

@@ -4,31 +4,31 @@ import type { RecordPorts } from '../recording/put-once.ts';
 import { type AdmissionRules, admit } from './admission.ts';
 import { recordAndQueue } from './record.ts';
 
-export interface InteractionWorld extends RecordPorts, AdmissionRules {
+export interface InteractionPorts extends RecordPorts, AdmissionRules {
   readonly clock: RecordPorts['clock'];
   readonly log: Log;
 }
 
-type Answer = APIGatewayProxyStructuredResultV2;
+type HttpResponse = APIGatewayProxyStructuredResultV2;
 
 /**
  * Verifies, stores and queues a click. The controller does the rest, because Slack waits only three seconds and Lambda freezes after
  * responding. Duplicates also get 200, since Slack shows any other status as an error.
  */
-export async function interaction(world: InteractionWorld, event: APIGatewayProxyEventV2): Promise<Answer> {
+export async function handleInteraction(ports: InteractionPorts, event: APIGatewayProxyEventV2): Promise<HttpResponse> {
   try {
-    const verdict = await admit(event, world);
+    const verdict = await admit(event, ports);
     if (!verdict.admitted) {
-      world.log[verdict.status === 200 ? 'info' : 'warn'](`slack interaction returned ${verdict.status}: ${verdict.reason}`, { status: verdict.status });
+      ports.log[verdict.status === 200 ? 'info' : 'warn'](`slack interaction returned ${verdict.status}: ${verdict.reason}`, { status: verdict.status });
       return { statusCode: verdict.status };
     }
-    const delivery = await recordAndQueue(world, verdict.body, verdict.click);
-    const { question, verdict: said, user } = verdict.click;
-    if (delivery === undefined) world.log.warn('ignored a duplicate slack click', { run: question.run, user });
-    else world.log.info('slack click recorded and queued', { delivery, run: question.run, verdict: said, user });
+    const delivery = await recordAndQueue(ports, verdict.body, verdict.click);
+    const { question, verdict: decision, user } = verdict.click;
+    if (delivery === undefined) ports.log.warn('ignored a duplicate slack click', { run: question.run, user });
+    else ports.log.info('slack click recorded and queued', { delivery, run: question.run, verdict: decision, user });
     return { statusCode: 200 };
   } catch (error) {
-    world.log.error('slack interaction failed: whoever clicked is told to try again', {
+    ports.log.error('slack interaction failed: whoever clicked is told to try again', {
       status: 503,
       error: error instanceof Error ? error.message : 'unknown',
     });

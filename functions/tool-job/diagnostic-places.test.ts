@@ -4,15 +4,15 @@ import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { diagnosticSentences } from '../../shared/engine/stack-diagnostics.ts';
 import { publicDiagnostic } from './diagnostic-places.ts';
-import type { Workplace } from './driver.ts';
+import type { DriverContext } from './driver.ts';
 import { callFailed as pulumiFailed } from './pulumi/call.ts';
-import type { Exited } from './run-tool.ts';
-import { callFailed, streamed } from './terraform/call.ts';
+import type { ProcessOutput } from './run-tool.ts';
+import { callFailed, collectEvents } from './terraform/call.ts';
 import type { ToolFailed } from './tool-failed.ts';
-import { openWords } from './words.ts';
+import { createToolLog } from './words.ts';
 
-const words = openWords({ mask: ['CANARY-known'], variables: {}, secretVariables: [] });
-const exited = (stderr: string): Exited => ({ end: 'exited', exit: 1, stdout: Buffer.of(), stderr });
+const words = createToolLog({ mask: ['CANARY-known'], variables: {}, secretVariables: [] });
+const exited = (stderr: string): ProcessOutput => ({ end: 'exited', exit: 1, stdout: Buffer.of(), stderr });
 const sentences = ({ failure }: ToolFailed): string =>
   diagnosticSentences(failure.diagnostics.map((one) => publicDiagnostic(one, 'infra/net', words))).join(' ');
 
@@ -24,12 +24,12 @@ test.each([
   ['Invalid expression', '<value for var.size>', 'Configuration error (Invalid expression)'],
 ])('Terraform’s "%s" in %s is reported without a value', async (summary, filename, expected) => {
   const diagnostic = { severity: 'error', summary, detail: 'CANARY-unknown', address: 'a.b["CANARY-known"]', range: { filename, start: { line: 3 } } };
-  const { end, diagnostics } = await streamed(async (take) => {
+  const { end, diagnostics } = await collectEvents(async (take) => {
     take(JSON.stringify({ type: 'diagnostic', diagnostic }));
     return exited('');
   }, words);
   expect(sentences(callFailed(end, 'plan-failed', 'terraform plan', diagnostics))).toBe(`${expected} in a.b["[REDACTED]"].`);
-  expect(words.told()).toContain(`on ${filename} line 3`);
+  expect(words.text()).toContain(`on ${filename} line 3`);
 });
 
 test.each([
@@ -59,7 +59,7 @@ test.each([
     mkdirSync(dirname(join(root, file)), { recursive: true });
     writeFileSync(join(root, file), '');
   }
-  const [place, message] = [{ root, source: root, words } as Workplace, text.replaceAll('ROOT', root)];
+  const [place, message] = [{ root, source: root, words } as DriverContext, text.replaceAll('ROOT', root)];
   const failing = { what: 'pulumi preview', cause: 'plan-failed' } as const;
   expect(sentences(pulumiFailed(place, exited(message), failing))).toBe(expected);
   expect(sentences(pulumiFailed(place, exited(''), { ...failing, said: [{ severity: 'error', urn: undefined, message }] }))).toBe(expected);

@@ -1,13 +1,13 @@
 import { isAbsolute, join, normalize } from 'node:path';
 import type { Diagnostic } from '../../shared/stacks/tool-work.ts';
-import type { Words } from './words.ts';
+import type { ToolLog } from './words.ts';
 
 /**
  * Makes a diagnostic fit for a comment: its file is relative to the repository instead of the root, and nothing in it holds a known secret.
  *
  * @param root the root's folder in the repository.
  */
-export function publicDiagnostic({ file, line, address, ...rest }: Diagnostic, root: string, { mask }: Pick<Words, 'mask'>): Diagnostic {
+export function publicDiagnostic({ file, line, address, ...rest }: Diagnostic, root: string, { mask }: Pick<ToolLog, 'mask'>): Diagnostic {
   const path = file === undefined ? undefined : inRepository(file, root);
   return {
     ...rest,

@@ -1,9 +1,9 @@
-import type { StackChange, StackOutput, StackPlan, StateMark, ToolWarning, ToolWork } from '../../shared/stacks/tool-work.ts';
+import type { StackChange, StackOutput, StackPlan, StateVersion, ToolWarning, ToolWork } from '../../shared/stacks/tool-work.ts';
 import type { RunTool } from './run-tool.ts';
-import type { Words } from './words.ts';
+import type { ToolLog } from './words.ts';
 
 /** The folders and services available to a driver during one job. */
-export interface Workplace {
+export interface DriverContext {
   readonly work: ToolWork;
   /** Absolute path of the job's private checkout. */
   readonly source: string;
@@ -19,16 +19,16 @@ export interface Workplace {
   readonly began: string;
   readonly sleep: (ms: number) => Promise<void>;
   /** Collects tool output and masks secrets in it. */
-  readonly words: Words;
+  readonly words: ToolLog;
   /** Adds a warning to the run's report. */
   readonly warn: (warning: ToolWarning) => void;
 }
 
-export interface Applied {
+export interface ApplyResult {
   readonly changes: readonly StackChange[];
   readonly differs: readonly string[];
   readonly outputs: Readonly<Record<string, StackOutput>>;
-  readonly state?: StateMark;
+  readonly state?: StateVersion;
   readonly resources: readonly string[];
 }
 
@@ -37,7 +37,7 @@ export interface PlanToApply {
   /** Path of the saved plan, whose hash is already verified. Absent if the tool saves no plan. */
   readonly file?: string;
   readonly changes: readonly StackChange[];
-  readonly state?: StateMark;
+  readonly state?: StateVersion;
 }
 
 /** Runs one IaC tool. A job calls `version`, `prepare`, then `plan`, `apply` or both. Failures are thrown as `ToolFailed`. */
@@ -58,7 +58,7 @@ export interface ToolDriver {
    * Applies exactly the given plan, unless the state has changed since planning.
    * @throws ToolFailed `state-moved`, `busy`; or `apply-failed`, `timed-out`, `stopped`, which list the completed and remaining changes.
    */
-  apply(plan: PlanToApply): Promise<Applied>;
+  apply(plan: PlanToApply): Promise<ApplyResult>;
 }
 
-export type OpenDriver = (place: Workplace) => ToolDriver;
+export type DriverFactory = (job: DriverContext) => ToolDriver;

@@ -1,14 +1,14 @@
-export type Ending = 'timed-out' | 'stopped';
+export type AbortReason = 'timed-out' | 'stopped';
 
-export interface Endings {
+export interface Cancellation {
   /** Aborts with an {@link AbortReason}. */
   readonly signal: AbortSignal;
-  end(why: Ending): void;
+  end(reason: AbortReason): void;
   /** Removes the timers and signal handlers so that the process can exit. */
   close(): void;
 }
 
-export interface WatchedFor {
+export interface CancellationOptions {
   readonly timeoutMs: number;
   readonly isCancelled: () => Promise<boolean>;
   /** Interval between polls for a cancellation request. */
@@ -16,29 +16,29 @@ export interface WatchedFor {
 }
 
 /** Aborts on timeout, a cancellation request in the mailbox, SIGTERM or SIGINT. A failed poll is ignored, because it must not interrupt an apply. */
-export function watchForEnd({ timeoutMs, isCancelled, everyMs }: WatchedFor): Endings {
-  const ending = new AbortController();
-  const end = (why: Ending): void => ending.abort(why);
+export function watchCancellation({ timeoutMs, isCancelled, everyMs }: CancellationOptions): Cancellation {
+  const controller = new AbortController();
+  const end = (reason: AbortReason): void => controller.abort(reason);
   const onSignal = (): void => end('stopped');
   const limit = setTimeout(() => end('timed-out'), timeoutMs);
-  let asking = false;
-  const look = setInterval(() => {
-    if (asking) return;
-    asking = true;
+  let polling = false;
+  const poll = setInterval(() => {
+    if (polling) return;
+    polling = true;
     isCancelled()
       .then((cancelled) => (cancelled ? end('stopped') : undefined))
       .catch(() => undefined)
       .finally(() => {
-        asking = false;
+        polling = false;
       });
   }, everyMs);
   process.on('SIGTERM', onSignal).on('SIGINT', onSignal);
   return {
-    signal: ending.signal,
+    signal: controller.signal,
     end,
     close() {
       clearTimeout(limit);
-      clearInterval(look);
+      clearInterval(poll);
       process.off('SIGTERM', onSignal).off('SIGINT', onSignal);
     },
   };

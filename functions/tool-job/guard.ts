@@ -19,11 +19,11 @@ fi
 find "$1" -name errored.tfstate -type f 2>/dev/null | while IFS= read -r state; do kept=$(mktemp -d "$1-unsaved-XXXXXX") && mv "$state" "$kept/"; done
 rm -rf "$1"`;
 
-export interface Guard {
+export interface Watchdog {
   /** Registers the running process group. @param interrupted prevents a second interrupt, which would make the tool quit without saving. */
   watch(group: number | undefined, interrupted?: boolean): void;
   /** Reports that no process group is running. */
-  rest(): void;
+  unwatch(): void;
   /** Stops the watchdog after the job has removed its folder. */
   release(): void;
   /** Has the watchdog remove the folder, which the job failed to do, and exit. */
@@ -34,21 +34,21 @@ export interface Guard {
  * Starts a process that stops the tool and removes the job's folder if this process crashes. An unsupervised tool would keep writing (P9), and
  * the folder contains secrets.
  */
-export function guardJob(folder: string, graceMs = 45_000): Guard {
-  const guard = spawn('/bin/sh', ['-c', script, 'guard', folder, String(Math.ceil(graceMs / 100))], {
+export function startWatchdog(folder: string, graceMs = 45_000): Watchdog {
+  const watchdog = spawn('/bin/sh', ['-c', script, 'guard', folder, String(Math.ceil(graceMs / 100))], {
     detached: true,
     env: { PATH: '/usr/bin:/bin' },
     stdio: ['pipe', 'ignore', 'inherit'],
   });
-  guard.on('error', () => undefined);
-  guard.stdin.on('error', () => undefined);
-  guard.unref();
-  const tell = (line: string): void => void guard.stdin.write(`${line}\n`);
+  watchdog.on('error', () => undefined);
+  watchdog.stdin.on('error', () => undefined);
+  watchdog.unref();
+  const send = (line: string): void => void watchdog.stdin.write(`${line}\n`);
   return {
-    watch: (group, interrupted = false) => tell(group === undefined ? '' : `${group} ${interrupted}`),
-    rest: () => tell(''),
-    release: () => void guard.stdin.end('done\n'),
-    abandon: () => void guard.stdin.end('\n'),
+    watch: (group, interrupted = false) => send(group === undefined ? '' : `${group} ${interrupted}`),
+    unwatch: () => send(''),
+    release: () => void watchdog.stdin.end('done\n'),
+    abandon: () => void watchdog.stdin.end('\n'),
   };
 }
 

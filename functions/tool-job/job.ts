@@ -1,22 +1,22 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { besideApproved, besideOwn } from '../../shared/stacks/compare-changes.ts';
-import { openObject, sha256Of } from '../../shared/stacks/sealed-object.ts';
-import type { SealedObject, StackPlan, ToolFailure, ToolOutcome, ToolWarning, ToolWork } from '../../shared/stacks/tool-work.ts';
+import { unapprovedAddresses, unownedAddresses } from '../../shared/stacks/compare-changes.ts';
+import { decryptObject, sha256Of } from '../../shared/stacks/sealed-object.ts';
+import type { EncryptedObjectRef, StackPlan, ToolFailure, ToolOutcome, ToolWarning, ToolWork } from '../../shared/stacks/tool-work.ts';
 import { checkFetchedModules, checkOut, withGapNamed } from './checkout/check-out.ts';
 import type { SourceTree } from './checkout/tree.ts';
 import { publicDiagnostic } from './diagnostic-places.ts';
-import type { Applied, PlanToApply, ToolDriver, Workplace } from './driver.ts';
-import { driverOf } from './drivers.ts';
+import type { ApplyResult, DriverContext, PlanToApply, ToolDriver } from './driver.ts';
+import { createDriver } from './drivers.ts';
 import { installTool } from './install/install.ts';
 import { versionsToInstall, versionWarning } from './install/versions.ts';
 import type { PrivateFolder } from './private-folder.ts';
-import { toolRuns } from './run-tool.ts';
+import { createProcessRunner } from './run-tool.ts';
 import { pathInSource } from './source.ts';
 import { ToolFailed } from './tool-failed.ts';
-import { openWords, type Words } from './words.ts';
+import { createToolLog, type ToolLog } from './words.ts';
 
-export interface JobSurroundings {
+export interface JobRuntime {
   readonly folder: PrivateFolder;
   /** Reads an encrypted object from the bucket. Returns undefined if it does not exist. */
   readonly object: (name: string) => Promise<string | undefined>;
@@ -31,58 +31,58 @@ export interface JobSurroundings {
   readonly graceMs: number;
   readonly sleep: (ms: number) => Promise<void>;
   /** Replaces the process runner in tests. */
-  readonly runs?: typeof toolRuns;
+  readonly runs?: typeof createProcessRunner;
 }
 
 /** Runs the work and returns its outcome. Never throws, and always removes the job's folder. */
-export async function doWork(work: ToolWork, surroundings: JobSurroundings): Promise<ToolOutcome> {
-  const words = openWords(work);
+export async function executeWork(work: ToolWork, runtime: JobRuntime): Promise<ToolOutcome> {
+  const words = createToolLog(work);
   const warnings: ToolWarning[] = [];
   const warned = (): Pick<ToolOutcome, 'warnings'> => (warnings.length === 0 ? {} : { warnings });
   try {
-    const done = await inWorkplace(work, surroundings, words, (warning) => warnings.push(warning));
-    return { format: 1, words: words.told(), ...warned(), ...done };
+    const done = await prepareAndRun(work, runtime, words, (warning) => warnings.push(warning));
+    return { format: 1, words: words.text(), ...warned(), ...done };
   } catch (error) {
     const failed =
       error instanceof ToolFailed
         ? error
         : new ToolFailed({ cause: causeOf(work), message: 'The tool job failed unexpectedly. See the tool output for details.' });
-    if (!(error instanceof ToolFailed)) words.say(error instanceof Error ? (error.stack ?? error.message) : 'A value that is not an Error was thrown.');
+    if (!(error instanceof ToolFailed)) words.append(error instanceof Error ? (error.stack ?? error.message) : 'A value that is not an Error was thrown.');
     const diagnostics = failed.failure.diagnostics.map((one) => publicDiagnostic(one, work.root.path, words));
-    return { format: 1, words: words.told(), ...warned(), ...withoutSecrets(work, failed.failure), diagnostics };
+    return { format: 1, words: words.text(), ...warned(), ...withoutSecrets(work, failed.failure), diagnostics };
   } finally {
-    surroundings.folder.remove();
+    runtime.folder.remove();
   }
 }
 
 /** Masks secrets in resource addresses, which are stored in the ledger. */
 function withoutSecrets(work: ToolWork, { done, notDone, ...failure }: ToolFailure): ToolFailure {
-  const { mask } = openWords(work);
+  const { mask } = createToolLog(work);
   return { ...failure, ...(done ? { done: done.map(mask) } : {}), ...(notDone ? { notDone: notDone.map(mask) } : {}) };
 }
 
 const causeOf = (work: ToolWork): 'plan-failed' | 'apply-failed' => (work.do === 'plan' ? 'plan-failed' : 'apply-failed');
 
-type Done = { readonly did: 'planned'; readonly plan: StackPlan } | ({ readonly did: 'applied'; readonly plan?: StackPlan } & Applied);
+type WorkResult = { readonly did: 'planned'; readonly plan: StackPlan } | ({ readonly did: 'applied'; readonly plan?: StackPlan } & ApplyResult);
 
-async function inWorkplace(work: ToolWork, surroundings: JobSurroundings, words: Words, warn: Workplace['warn']): Promise<Done> {
-  const { folder, began, ending, graceMs, sleep, fetchesTool, runs = toolRuns } = surroundings;
+async function prepareAndRun(work: ToolWork, runtime: JobRuntime, words: ToolLog, warn: DriverContext['warn']): Promise<WorkResult> {
+  const { folder, began, ending, graceMs, sleep, fetchesTool, runs = createProcessRunner } = runtime;
   const [source, home, tmp, own] = ['source', 'home', 'tmp', 'own'].map((name) => join(folder.path, name)) as [string, string, string, string];
-  for (const made of [home, tmp, own]) mkdirSync(made, { mode: 0o700 });
+  for (const directory of [home, tmp, own]) mkdirSync(directory, { mode: 0o700 });
   // Verify the saved plan first, so that nothing runs if it was altered.
-  const approved = work.do === 'apply' ? await approvedPlan(work, surroundings, own) : undefined;
-  const tree = checkOut(await opened(work.source, surroundings, 'source-unusable', "the commit's files"), source, work);
+  const approved = work.do === 'apply' ? await loadApprovedPlan(work, runtime, own) : undefined;
+  const tree = checkOut(await loadVerifiedObject(work.source, runtime, 'source-unusable', "the commit's files"), source, work);
   const root = pathInSource(source, source, work.root.path, 'folder');
-  const path = await programsOf(work, surroundings, tree, approved);
+  const path = await resolveToolPath(work, runtime, tree, approved);
   const environment = { ...work.environment, PATH: path, HOME: home, TMPDIR: tmp };
   const run = runs({ cwd: root, environment, ending, graceMs, guard: folder.guard });
-  const place: Workplace = { work, source, root, folder: own, machine: fetchesTool ? 'passing' : 'staying', began, words, warn, run, sleep };
-  return drive(place, tree, approved).catch((error: unknown) => Promise.reject(withGapNamed(error, tree, words.told())));
+  const job: DriverContext = { work, source, root, folder: own, machine: fetchesTool ? 'passing' : 'staying', began, words, warn, run, sleep };
+  return runDriver(job, tree, approved).catch((error: unknown) => Promise.reject(withGapNamed(error, tree, words.text())));
 }
 
-async function drive(place: Workplace, tree: SourceTree, approved: PlanToApply | undefined): Promise<Done> {
-  const { work, root, words, warn } = place;
-  const driver = driverOf(place);
+async function runDriver(job: DriverContext, tree: SourceTree, approved: PlanToApply | undefined): Promise<WorkResult> {
+  const { work, root, words, warn } = job;
+  const driver = createDriver(job);
   const version = await driver.version();
   const mismatch = versionWarning(tree, work, version);
   if (mismatch !== undefined) warn({ code: 'TOOL_WARNING', message: mismatch });
@@ -91,13 +91,13 @@ async function drive(place: Workplace, tree: SourceTree, approved: PlanToApply |
   if (approved !== undefined) return { did: 'applied', ...(await driver.apply(approved)) };
   const plan = await driver.plan(version);
   if (work.do === 'plan') return { did: 'planned', plan };
-  refuseBeside(work, plan, words);
-  refuseSecretAddresses(work, plan);
-  return { did: 'applied', plan, ...(await appliedAtOnce(driver, plan)) };
+  rejectUnapprovedChanges(work, plan, words);
+  rejectSecretAddresses(work, plan);
+  return { did: 'applied', plan, ...(await applyFreshPlan(driver, plan)) };
 }
 
 /** The job's `PATH`. A commit chooses only the version of a tool, never where it comes from. */
-async function programsOf(work: ToolWork, { folder, path, ending, fetchesTool }: JobSurroundings, tree: SourceTree, approved?: PlanToApply): Promise<string> {
+async function resolveToolPath(work: ToolWork, { folder, path, ending, fetchesTool }: JobRuntime, tree: SourceTree, approved?: PlanToApply): Promise<string> {
   if (!fetchesTool) return path;
   const installed = new Set<string>();
   for (const [tool, version] of versionsToInstall(tree, work, approved?.file))
@@ -106,11 +106,11 @@ async function programsOf(work: ToolWork, { folder, path, ending, fetchesTool }:
 }
 
 /** Without an approved plan file, a fresh plan may contain only approved changes and, if `only` is set, may delete only those resources. */
-function refuseBeside({ approved, only }: ToolWork, plan: StackPlan, words: Words): void {
-  const unseen = approved === undefined ? [] : besideApproved(approved.changes, plan.changes);
-  const beside = [...unseen, ...(only === undefined ? [] : besideOwn(only, plan.changes, words.mask))];
-  if (beside.length === 0) return;
-  const diagnostics = beside.map((address) => ({ severity: 'error', kind: 'not-approved', address }) as const);
+function rejectUnapprovedChanges({ approved, only }: ToolWork, plan: StackPlan, words: ToolLog): void {
+  const unapproved = approved === undefined ? [] : unapprovedAddresses(approved.changes, plan.changes);
+  const rejected = [...unapproved, ...(only === undefined ? [] : unownedAddresses(only, plan.changes, words.mask))];
+  if (rejected.length === 0) return;
+  const diagnostics = rejected.map((address) => ({ severity: 'error', kind: 'not-approved', address }) as const);
   throw new ToolFailed({
     cause: 'not-approved',
     message: 'The new plan contains unapproved changes. Nothing was applied.',
@@ -120,17 +120,17 @@ function refuseBeside({ approved, only }: ToolWork, plan: StackPlan, words: Word
 }
 
 /** Addresses are stored in plain text. When one job both plans and applies, no earlier step has checked them for secrets. */
-function refuseSecretAddresses(work: ToolWork, { changes }: StackPlan): void {
+function rejectSecretAddresses(work: ToolWork, { changes }: StackPlan): void {
   // Existing resources with such an address can still be destroyed.
   if (work.destroys) return;
-  const { mask } = openWords(work);
-  const carrying = changes.map(({ address }) => address).filter((address) => mask(address) !== address);
-  if (carrying.length === 0) return;
-  const diagnostics = carrying.map((address) => ({ severity: 'error', kind: 'secret-in-address', address: mask(address) }) as const);
+  const { mask } = createToolLog(work);
+  const leaking = changes.map(({ address }) => address).filter((address) => mask(address) !== address);
+  if (leaking.length === 0) return;
+  const diagnostics = leaking.map((address) => ({ severity: 'error', kind: 'secret-in-address', address: mask(address) }) as const);
   throw new ToolFailed({ cause: 'plan-failed', message: 'A resource address would contain a secret value. Nothing was applied.', diagnostics });
 }
 
-async function appliedAtOnce(driver: ToolDriver, plan: StackPlan): Promise<Applied> {
+async function applyFreshPlan(driver: ToolDriver, plan: StackPlan): Promise<ApplyResult> {
   try {
     return await driver.apply({ changes: plan.changes, ...(plan.state === undefined ? {} : { state: plan.state }) });
   } catch (error) {
@@ -140,38 +140,44 @@ async function appliedAtOnce(driver: ToolDriver, plan: StackPlan): Promise<Appli
 }
 
 /** Verifies the saved plan against its approved hash and writes those exact bytes to a file for the tool. */
-async function approvedPlan(work: ToolWork, surroundings: JobSurroundings, folder: string): Promise<PlanToApply> {
+async function loadApprovedPlan(work: ToolWork, runtime: JobRuntime, folder: string): Promise<PlanToApply> {
   const { approved } = work;
   if (approved?.plan === undefined) throw new ToolFailed({ cause: 'plan-altered', message: 'There is no saved plan to apply.' });
   const { plan, state, changes } = approved;
-  const bytes = await opened(plan, surroundings, 'plan-altered', 'the saved plan');
+  const bytes = await loadVerifiedObject(plan, runtime, 'plan-altered', 'the saved plan');
   const file = join(folder, 'approved.plan');
   writeFileSync(file, bytes, { mode: 0o600 });
   return { file, changes, ...(state === undefined ? {} : { state }) };
 }
 
-async function opened(sealed: SealedObject, surroundings: JobSurroundings, cause: 'plan-altered' | 'source-unusable', what: string): Promise<Buffer> {
-  const body = await bodyOf(sealed.object, surroundings, what);
+async function loadVerifiedObject(
+  reference: EncryptedObjectRef,
+  runtime: JobRuntime,
+  cause: 'plan-altered' | 'source-unusable',
+  what: string,
+): Promise<Buffer> {
+  const body = await readObject(reference.object, runtime, what);
   if (body === undefined) throw new ToolFailed({ cause, message: `The stored object for ${what} is missing.` });
   let bytes: Buffer;
   try {
-    bytes = openObject(body, sealed);
+    bytes = decryptObject(body, reference);
   } catch {
     throw new ToolFailed({ cause, message: `The stored object for ${what} was altered and cannot be decrypted.` });
   }
-  if (sha256Of(bytes) !== sealed.sha256) throw new ToolFailed({ cause, message: `The stored object for ${what} was altered and does not match its checksum.` });
+  if (sha256Of(bytes) !== reference.sha256)
+    throw new ToolFailed({ cause, message: `The stored object for ${what} was altered and does not match its checksum.` });
   return bytes;
 }
 
-const tries = 3;
+const maxAttempts = 3;
 
 /** An unavailable bucket is reported as `init-failed`, not as an altered object, so that the line can be retried. */
-async function bodyOf(name: string, { object, sleep }: JobSurroundings, what: string): Promise<string | undefined> {
+async function readObject(name: string, { object, sleep }: JobRuntime, what: string): Promise<string | undefined> {
   for (let attempt = 1; ; attempt += 1) {
     try {
       return await object(name);
     } catch {
-      if (attempt === tries) throw new ToolFailed({ cause: 'init-failed', message: `Cannot read ${what} from the bucket. Nothing was run.` });
+      if (attempt === maxAttempts) throw new ToolFailed({ cause: 'init-failed', message: `Cannot read ${what} from the bucket. Nothing was run.` });
       await sleep(1000 * attempt);
     }
   }

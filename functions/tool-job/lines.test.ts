@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { openLines } from './lines.ts';
+import { createLineSplitter } from './lines.ts';
 
 function taken(chunks: readonly string[]): string[] {
   const lines: string[] = [];
-  const open = openLines((line) => lines.push(line));
+  const open = createLineSplitter((line) => lines.push(line));
   for (const chunk of chunks) open.take(Buffer.from(chunk, 'latin1'));
   open.end();
   return lines;

@@ -1,18 +1,18 @@
-const longest = 1024 * 1024;
+const maxLineBytes = 1024 * 1024;
 
 /** Splits a byte stream into lines. Drops lines longer than 1 MiB to bound memory use. */
-export function openLines(take: (line: string) => void): { take(chunk: Buffer): void; end(): void } {
+export function createLineSplitter(take: (line: string) => void): { take(chunk: Buffer): void; end(): void } {
   let parts: Buffer[] = [];
   let size = 0;
 
   function add(part: Buffer): void {
     size += part.length;
-    if (size <= longest) parts.push(part);
+    if (size <= maxLineBytes) parts.push(part);
     else parts = [];
   }
 
   function flush(): void {
-    if (size > 0 && size <= longest) take(Buffer.concat(parts).toString('utf8'));
+    if (size > 0 && size <= maxLineBytes) take(Buffer.concat(parts).toString('utf8'));
     parts = [];
     size = 0;
   }

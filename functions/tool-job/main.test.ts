@@ -8,17 +8,17 @@ import { s3Reads, s3Writes } from '../../shared/platform/clients.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { s3Objects } from '../../shared/platform/s3-objects.ts';
 import { packedFiles } from '../../shared/platform/tar-file.ts';
-import { sealingKey } from '../../shared/secrets/keys.ts';
-import { letterKey, type Mailbox } from '../../shared/stacks/mailbox.ts';
-import { sealedObject } from '../../shared/stacks/sealed-object.ts';
+import { encryptionKey } from '../../shared/secrets/keys.ts';
+import { type Mailbox, mailboxKey } from '../../shared/stacks/mailbox.ts';
+import { encryptObject } from '../../shared/stacks/sealed-object.ts';
 import type { ToolWork } from '../../shared/stacks/tool-work.ts';
-import { handOver, readHello, readResult } from '../../shared/stacks/worker-mailbox.ts';
+import { readHello, readResult, sendInput } from '../../shared/stacks/worker-mailbox.ts';
 import { startBucket } from '../../test/contract/buckets.ts';
 import { mixed, type Play, recordedTool } from '../../test/tools/terraform/play.ts';
 import { workOn } from './stage.fixture.ts';
 
 const credentials = { AWS_REGION: 'eu-central-1', AWS_ACCESS_KEY_ID: 'id', AWS_SECRET_ACCESS_KEY: 'CANARY-of-the-job' };
-const keys = { sealing: sealingKey('k'.repeat(40), randomBytes) };
+const keys = { sealing: encryptionKey('k'.repeat(40), randomBytes) };
 const main = join(import.meta.dirname, 'main.ts');
 
 let bucket: Awaited<ReturnType<typeof startBucket>>;
@@ -70,7 +70,7 @@ async function started(play: Play, more: Partial<ToolWork> = {}, node: readonly 
     for (const { pid } of tool.calls()) if (isAlive(pid)) process.kill(pid, 'SIGKILL');
   });
   const objects = objectsOf();
-  const { body, opens } = sealedObject(`sources/${++count}`, packedFiles([{ path: 'stack/main.tf', body: Buffer.from('# CANARY-source') }]), randomBytes);
+  const { body, opens } = encryptObject(`sources/${++count}`, packedFiles([{ path: 'stack/main.tf', body: Buffer.from('# CANARY-source') }]), randomBytes);
   await objects.put(opens.object, body, { ifAbsent: true });
   const work = workOn(opens, more);
   const box: Mailbox = { purpose: work.do === 'plan' ? 'plan' : 'apply', token: `token-${count}` };
@@ -100,13 +100,13 @@ describe('the program of a tool job', () => {
     });
     const second = start(box, jobs, tool.bin);
     expect(await second.ended).toBe(0);
-    await handOver(end, box, hello, work);
+    await sendInput(end, box, hello, work);
     expect(await job.ended).toBe(0);
     const outcome = await readResult(end, box);
     expect(outcome, JSON.stringify(outcome)).toMatchObject({ did: 'planned', plan: { version: '1.11.4' } });
     expect([job.said(), second.said()]).toEqual(['', '']);
     for (const letter of ['hello', 'input', 'result'] as const) {
-      const body = (await objects.get(letterKey(box, letter)))?.body ?? '';
+      const body = (await objects.get(mailboxKey(box, letter)))?.body ?? '';
       expect(body.length).toBeGreaterThan(0);
       expect(body).not.toContain('CANARY');
     }
@@ -120,7 +120,7 @@ describe('the program of a tool job', () => {
 
   it('told to end by its runner, interrupts the tool and answers what was done', async () => {
     const { jobs, tool, work, box, end, job, hello } = await started({ ...mixed, apply: { hangs: true } }, { do: 'plan-and-apply' });
-    await handOver(end, box, hello, work);
+    await sendInput(end, box, hello, work);
     await until(() => tool.calls().some(({ call }) => call === 'apply'));
     job.process.kill('SIGTERM');
     expect(await job.ended).toBe(0);
@@ -130,7 +130,7 @@ describe('the program of a tool job', () => {
 
   it('killed half way, takes its tool and its folder with it before it counts as ended (P9)', async () => {
     const { jobs, tool, work, box, end, job, hello } = await started({ ...mixed, plan: { hangs: true, hears: 1 } });
-    await handOver(end, box, hello, work);
+    await sendInput(end, box, hello, work);
     const pid = await until(() => tool.calls().find(({ call }) => call === 'plan')?.pid);
     expect(isAlive(pid)).toBe(true);
     job.process.kill('SIGKILL');
@@ -143,7 +143,7 @@ describe('the program of a tool job', () => {
 
   it('takes 50 MB of output in a heap of 64 MB: nothing of it is kept but beginning and end', async () => {
     const { work, box, end, job, hello } = await started({ ...mixed, plan: { floods: 50, plan: 'the saved plan' } }, {}, ['--max-old-space-size=64']);
-    await handOver(end, box, hello, work);
+    await sendInput(end, box, hello, work);
     expect(await job.ended).toBe(0);
     expect(await readResult(end, box)).toMatchObject({ did: 'planned' });
   });

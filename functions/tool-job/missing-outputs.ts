@@ -1,9 +1,9 @@
-import { type OutputNames, outputMistake } from '../../shared/stacks/output-check.ts';
-import type { Workplace } from './driver.ts';
+import { findOutputError, type OutputNames } from '../../shared/stacks/output-check.ts';
+import type { DriverContext } from './driver.ts';
 import { ToolFailed } from './tool-failed.ts';
 
 /** @param names undefined if the plan does not list them. @throws ToolFailed `output-missing` */
-export function refuseMissingOutputs({ work, words }: Workplace, names: OutputNames | undefined): void {
-  const message = names && outputMistake(work, names);
+export function rejectMissingOutputs({ work, words }: DriverContext, names: OutputNames | undefined): void {
+  const message = names && findOutputError(work, names);
   if (message !== undefined) throw new ToolFailed({ cause: 'output-missing', message: words.mask(message) });
 }

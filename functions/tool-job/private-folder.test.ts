@@ -2,7 +2,7 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, statSync, writeF
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { makePrivateFolder } from './private-folder.ts';
+import { createPrivateFolder } from './private-folder.ts';
 
 const nobody = 65_534;
 
@@ -21,7 +21,7 @@ it('a folder of a job is its own, has the same name where it can, and goes away 
   const tmp = asAnybody(() => mkdtempSync(join(tmpdir(), 'lockkeeper-private-')));
   onTestFinished(() => rmSync(tmp, { recursive: true, force: true }));
   asAnybody(() => {
-    const [one, other] = [makePrivateFolder(tmp), makePrivateFolder(tmp)];
+    const [one, other] = [createPrivateFolder(tmp), createPrivateFolder(tmp)];
     expect(one.path.endsWith('/lockkeeper-tool')).toBe(true);
     expect(other.path).not.toBe(one.path);
     expect(statSync(one.path).mode & 0o777).toBe(0o700);

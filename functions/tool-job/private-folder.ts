@@ -1,11 +1,11 @@
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Guard, guardJob } from './guard.ts';
+import { startWatchdog, type Watchdog } from './guard.ts';
 
 export interface PrivateFolder {
   readonly path: string;
   /** Removes the folder if this process crashes. */
-  readonly guard: Pick<Guard, 'watch' | 'rest'>;
+  readonly guard: Pick<Watchdog, 'watch' | 'unwatch'>;
   /** Never throws, so that a failed cleanup cannot hide the job's outcome. */
   remove(): void;
 }
@@ -14,17 +14,17 @@ export interface PrivateFolder {
  * Creates a folder with mode 0700. It uses a fixed name when that is free, because some configurations put their own path into a value and two
  * plans of one commit must be equal.
  */
-export function makePrivateFolder(tmp: string, guardGraceMs?: number): PrivateFolder {
-  const path = fresh(join(realpathSync(tmp), 'lockkeeper-tool'));
-  const guard = guardJob(path, guardGraceMs);
+export function createPrivateFolder(tmp: string, guardGraceMs?: number): PrivateFolder {
+  const path = createUniqueFolder(join(realpathSync(tmp), 'lockkeeper-tool'));
+  const guard = startWatchdog(path, guardGraceMs);
   function remove(): void {
-    if (isRemoved(path)) guard.release();
+    if (tryRemove(path)) guard.release();
     else guard.abandon();
   }
   return { path, guard, remove };
 }
 
-function fresh(name: string): string {
+function createUniqueFolder(name: string): string {
   try {
     mkdirSync(name, { mode: 0o700 });
     return name;
@@ -34,7 +34,7 @@ function fresh(name: string): string {
   }
 }
 
-function isRemoved(path: string): boolean {
+function tryRemove(path: string): boolean {
   for (const before of [() => undefined, () => makeWritable(path)]) {
     try {
       before();

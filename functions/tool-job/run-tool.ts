@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { type Guard, holdOutput } from './guard.ts';
-import { openLines } from './lines.ts';
+import { holdOutput, type Watchdog } from './guard.ts';
+import { createLineSplitter } from './lines.ts';
 
 /** One command to run in the stack's folder, without a shell. */
 export interface ToolCall {
@@ -17,7 +17,7 @@ export interface ToolCall {
 }
 
 /** `stdout` is empty if it was streamed to `lines`; `stderr` is cut to 64 KiB. Both are unmasked and may contain secrets. */
-export interface Exited {
+export interface ProcessOutput {
   readonly end: 'exited';
   /** The exit status; null when a signal ended it. */
   readonly exit: number | null;
@@ -26,9 +26,9 @@ export interface Exited {
 }
 
 /** `too-large`: the process was stopped for exceeding the stdout limit. `timed-out`, `stopped`: it was interrupted and has exited. */
-export type ToolEnd = Exited | { readonly end: 'missing' | 'too-large' | 'timed-out' | 'stopped' };
+export type ToolExit = ProcessOutput | { readonly end: 'missing' | 'too-large' | 'timed-out' | 'stopped' };
 
-export type RunTool = (call: ToolCall) => Promise<ToolEnd>;
+export type RunTool = (call: ToolCall) => Promise<ToolExit>;
 
 export interface RunToolOptions {
   readonly cwd: string;
@@ -38,17 +38,17 @@ export interface RunToolOptions {
   readonly ending: AbortSignal;
   /** Time between interrupting a program and killing it. Terraform saves its state during this period. */
   readonly graceMs: number;
-  readonly guard: Pick<Guard, 'watch' | 'rest'>;
+  readonly guard: Pick<Watchdog, 'watch' | 'unwatch'>;
   /** Time limit for `readsBack` commands. */
   readonly readBackMs?: number;
 }
 
 /** Larger than any plan that a user could review. */
-const mostDocument = 32 * 1024 * 1024;
-const mostStderr = 64 * 1024;
+const maxStdoutBytes = 32 * 1024 * 1024;
+const maxStderr = 64 * 1024;
 
 /** Fraction of the grace period after which a second interrupt makes the tool abandon pending operations and release its lock. */
-const hurry = 2 / 3;
+const secondInterruptAt = 2 / 3;
 
 /**
  * After an abort, all `readsBack` commands share a budget beyond the grace period, and each gets a short time to exit. A hanging backend must
@@ -61,7 +61,7 @@ const [readBackBudgetMs, readBackGraceMs] = [25_000, 5_000];
  * operations, a second makes it abandon them, and SIGKILL follows after the grace period. If this process crashes, the watchdog stops the
  * group.
  */
-export function toolRuns({ cwd, environment, ending, graceMs, guard, readBackMs = 60_000 }: RunToolOptions): RunTool {
+export function createProcessRunner({ cwd, environment, ending, graceMs, guard, readBackMs = 60_000 }: RunToolOptions): RunTool {
   const overdue = new AbortController();
   ending.addEventListener('abort', () => setTimeout(() => overdue.abort('timed-out'), graceMs + readBackBudgetMs).unref(), { once: true });
   return ({ program, args, environment: own = {}, input, lines, readsBack }) =>
@@ -73,49 +73,49 @@ export function toolRuns({ cwd, environment, ending, graceMs, guard, readBackMs 
       child.stdin.end(input);
       guard.watch(child.pid);
       if (lines !== undefined) holdOutput(child);
-      const taken = lines === undefined ? undefined : openLines(lines);
-      const kept: Buffer[] = [];
+      const splitter = lines === undefined ? undefined : createLineSplitter(lines);
+      const chunks: Buffer[] = [];
       let [size, stderr] = [0, ''];
       let early: 'too-large' | 'timed-out' | 'stopped' | undefined;
-      let [again, killing]: (NodeJS.Timeout | undefined)[] = [];
+      let [secondInterrupt, killTimer]: (NodeJS.Timeout | undefined)[] = [];
 
       function endEarly(how: 'too-large' | 'timed-out' | 'stopped'): void {
         if (early !== undefined) return;
         early = how;
         child.kill('SIGINT');
         guard.watch(child.pid, true);
-        again = setTimeout(() => signalGroup(child, 'SIGINT'), grace * hurry);
-        killing = setTimeout(() => killGroup(child), grace);
+        secondInterrupt = setTimeout(() => signalGroup(child, 'SIGINT'), grace * secondInterruptAt);
+        killTimer = setTimeout(() => killGroup(child), grace);
       }
 
-      const onEnding = (): void => endEarly(signal.reason);
-      signal.addEventListener('abort', onEnding, { once: true });
+      const onAbort = (): void => endEarly(signal.reason);
+      signal.addEventListener('abort', onAbort, { once: true });
       const limit = readsBack === undefined ? undefined : setTimeout(() => endEarly('timed-out'), readBackMs);
 
       child.stdout.on('data', (chunk: Buffer) => {
-        if (taken !== undefined) return taken.take(chunk);
+        if (splitter !== undefined) return splitter.take(chunk);
         size += chunk.length;
-        if (size <= mostDocument) kept.push(chunk);
+        if (size <= maxStdoutBytes) chunks.push(chunk);
         else endEarly('too-large');
       });
       child.stderr.on('data', (chunk: Buffer) => {
-        if (stderr.length < mostStderr) stderr += chunk.toString('utf8');
+        if (stderr.length < maxStderr) stderr += chunk.toString('utf8');
       });
       // A wrapper can die of the interrupt without passing it on to the tool.
       child.on('exit', (_exit, by) => (early !== undefined && by === 'SIGINT' ? signalGroup(child, 'SIGINT') : killGroup(child)));
       child.on('error', () => finish({ end: 'missing' }));
       child.on('close', (exit) => {
         if (early !== undefined) signalGroup(child, 'SIGKILL');
-        taken?.end();
-        finish(early === undefined ? { end: 'exited', exit, stdout: Buffer.concat(kept), stderr: stderr.slice(0, mostStderr) } : { end: early });
+        splitter?.end();
+        finish(early === undefined ? { end: 'exited', exit, stdout: Buffer.concat(chunks), stderr: stderr.slice(0, maxStderr) } : { end: early });
       });
 
-      function finish(end: ToolEnd): void {
-        clearTimeout(again);
-        clearTimeout(killing);
+      function finish(end: ToolExit): void {
+        clearTimeout(secondInterrupt);
+        clearTimeout(killTimer);
         clearTimeout(limit);
-        signal.removeEventListener('abort', onEnding);
-        guard.rest();
+        signal.removeEventListener('abort', onAbort);
+        guard.unwatch();
         resolve(end);
       }
     });

@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { runCommand } from '../../shared/platform/command.ts';
-import type { Workplace } from './driver.ts';
-import { toolRuns } from './run-tool.ts';
-import { pushLeftState } from './terraform/left-state.ts';
-import { openWords } from './words.ts';
+import type { DriverContext } from './driver.ts';
+import { createProcessRunner } from './run-tool.ts';
+import { pushErroredState } from './terraform/left-state.ts';
+import { createToolLog } from './words.ts';
 
 const environment = { PATH: '/usr/bin:/bin' };
 const guard = { watch: () => undefined, rest: () => undefined };
@@ -52,7 +52,7 @@ test('a tool that ignores the guard’s interrupt is killed after its grace', as
 test('a tool is interrupted when its wrapper dies without passing the signal on', async () => {
   const [cwd, ending] = [scratch(), new AbortController()];
   const wrapper = `child_process.spawn('sh', ['-c', ${JSON.stringify(tool('touch saved; exit 1'))}], { stdio: 'inherit' })`;
-  const run = toolRuns({ cwd, environment, ending: ending.signal, graceMs: 300_000, guard });
+  const run = createProcessRunner({ cwd, environment, ending: ending.signal, graceMs: 300_000, guard });
   expect(await run({ program: process.execPath, args: ['-e', wrapper], lines: () => ending.abort('stopped') })).toEqual({ end: 'stopped' });
   expect(readdirSync(cwd)).toEqual(['saved']);
 });
@@ -69,11 +69,11 @@ test('a cancelled job whose backend hangs hands over its unsaved state before th
   onTestFinished(() => void vi.useRealTimers());
   const [root, ending] = [scratch(), new AbortController()];
   writeFileSync(join(root, 'errored.tfstate'), 'CANARY-state');
-  const run = toolRuns({ cwd: root, environment, ending: ending.signal, graceMs: 45_000, readBackMs: 600_000, guard });
+  const run = createProcessRunner({ cwd: root, environment, ending: ending.signal, graceMs: 45_000, readBackMs: 600_000, guard });
   ending.abort('stopped');
   const call = () => run({ program: 'sh', args: ['-c', tool('')], readsBack: true, lines: () => vi.advanceTimersByTime(90_000) });
-  const words = openWords({ mask: [], variables: {}, secretVariables: [] });
-  const { unsavedState = '' } = await pushLeftState({ root, words, sleep: async (_ms: number) => {} } as Workplace, { call });
+  const words = createToolLog({ mask: [], variables: {}, secretVariables: [] });
+  const { unsavedState = '' } = await pushErroredState({ root, words, sleep: async (_ms: number) => {} } as DriverContext, { call });
   expect(gunzipSync(Buffer.from(unsavedState, 'base64')).toString()).toBe('CANARY-state');
   expect(await run({ program: 'true', args: [], readsBack: true })).toEqual({ end: 'timed-out' });
 });

@@ -72,7 +72,7 @@ export function pathInSource(source: string, from: string, path: string, is: 'fo
   const found = isInside(wanted, source) && existsSync(wanted) ? realPath(wanted) : undefined;
   if (found === undefined || !isInside(found, realPath(source)))
     throw unusable(`there is no ${is} ${named.startsWith('..') ? 'of that name' : named} in the commit`);
-  const there = statSync(found);
-  if (is === 'folder' ? !there.isDirectory() : !there.isFile()) throw unusable(`${named} is not a ${is}`);
+  const stats = statSync(found);
+  if (is === 'folder' ? !stats.isDirectory() : !stats.isFile()) throw unusable(`${named} is not a ${is}`);
   return found;
 }

@@ -6,12 +6,12 @@ import { onTestFinished } from 'vitest';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { packedFiles } from '../../shared/platform/tar-file.ts';
 import type { Objects } from '../../shared/ports/objects.ts';
-import { sealingKey } from '../../shared/secrets/keys.ts';
-import { sealedObject } from '../../shared/stacks/sealed-object.ts';
-import type { SealedObject, StackPlan, ToolOutcome, ToolWork } from '../../shared/stacks/tool-work.ts';
-import { askForEnd, handOver, readHello, readResult } from '../../shared/stacks/worker-mailbox.ts';
+import { encryptionKey } from '../../shared/secrets/keys.ts';
+import { encryptObject } from '../../shared/stacks/sealed-object.ts';
+import type { EncryptedObjectRef, StackPlan, ToolOutcome, ToolWork } from '../../shared/stacks/tool-work.ts';
+import { readHello, readResult, requestCancel, sendInput } from '../../shared/stacks/worker-mailbox.ts';
 import { memoryObjects } from '../../test/ports/memory-objects.ts';
-import { runJob, type Times } from './program.ts';
+import { type JobTimings, runJob } from './program.ts';
 
 /** A bucket, a folder for states that outlive a job, and the worker's side of every job. */
 export interface Stage {
@@ -19,16 +19,16 @@ export interface Stage {
   readonly folder: string;
   readonly objects: Objects;
   /** Puts a commit's files into the bucket. */
-  source(files: Readonly<Record<string, string>>): Promise<SealedObject>;
+  source(files: Readonly<Record<string, string>>): Promise<EncryptedObjectRef>;
   /** Puts a saved plan into the bucket. */
-  saved(plan: StackPlan): Promise<SealedObject>;
+  saved(plan: StackPlan): Promise<EncryptedObjectRef>;
   /** One job from hello to answer; `meanwhile` is called when it has its work. */
   job(work: ToolWork, meanwhile?: (ends: { cancel(): Promise<void> }) => void | Promise<void>, looks?: Looks): Promise<ToolOutcome>;
   /** What is left in the folder in which jobs make theirs. */
   leftBehind(): string[];
 }
 
-const key = sealingKey('k'.repeat(40), randomBytes);
+const key = encryptionKey('k'.repeat(40), randomBytes);
 
 /** Where programs are looked for: in folders before those of this machine, or in others alone. */
 export interface Looks {
@@ -37,7 +37,7 @@ export interface Looks {
 }
 
 export interface StageOptions {
-  readonly times?: Partial<Times>;
+  readonly times?: Partial<JobTimings>;
 }
 
 export function openStage({ times = {} }: StageOptions = {}): Stage {
@@ -48,8 +48,8 @@ export function openStage({ times = {} }: StageOptions = {}): Stage {
   const { objects } = memoryObjects();
   let count = 0;
 
-  async function put(object: string, bytes: Uint8Array): Promise<SealedObject> {
-    const { body, opens } = sealedObject(object, bytes, randomBytes);
+  async function put(object: string, bytes: Uint8Array): Promise<EncryptedObjectRef> {
+    const { body, opens } = encryptObject(object, bytes, randomBytes);
     await objects.put(object, body, { ifAbsent: true });
     return opens;
   }
@@ -77,12 +77,12 @@ export function openStage({ times = {} }: StageOptions = {}): Stage {
       for (;;) {
         const hello = await readHello(end, box);
         if (hello !== undefined && hello !== 'closed') {
-          await handOver(end, box, hello, work);
+          await sendInput(end, box, hello, work);
           break;
         }
         await systemClock.sleep(5);
       }
-      await meanwhile?.({ cancel: async () => void (await askForEnd(end, box, systemClock.now())) });
+      await meanwhile?.({ cancel: async () => void (await requestCancel(end, box, systemClock.now())) });
       await ran;
       const outcome = await readResult(end, box);
       if (outcome === undefined || outcome === 'unreadable') throw new Error('the job has not answered');
@@ -93,7 +93,7 @@ export function openStage({ times = {} }: StageOptions = {}): Stage {
 }
 
 /** Work on the stack at `stack`, with what is the same for every test. */
-export const workOn = (source: SealedObject, more: Partial<ToolWork> = {}): ToolWork => ({
+export const workOn = (source: EncryptedObjectRef, more: Partial<ToolWork> = {}): ToolWork => ({
   format: 1,
   do: 'plan',
   tool: 'terraform',

@@ -3,18 +3,18 @@ import { tmpdir } from 'node:os';
 import { s3Reads, s3Writes } from '../../shared/platform/clients.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { s3Objects } from '../../shared/platform/s3-objects.ts';
-import { jobPlaceOf } from '../../shared/stacks/job-environment.ts';
-import { type ProgramOptions, runJob } from './program.ts';
+import { readJobEnvironment } from '../../shared/stacks/job-environment.ts';
+import { type RunJobOptions, runJob } from './program.ts';
 
 /**
  * Entry point of a tool job. The runner passes a token; all other input arrives through the mailbox. Tool output may contain secrets and is
  * never printed.
  * @param times overrides the default timings.
  */
-export async function startJob(times?: ProgramOptions['times']): Promise<void> {
+export async function startJob(times?: RunJobOptions['times']): Promise<void> {
   const environment = { ...process.env };
   const tmp = tmpdir();
-  const place = jobPlaceOf(environment);
+  const place = readJobEnvironment(environment);
   try {
     await runJob({
       place,

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { adapters } from '../../adapters.ts';
 import type { OpRegistry } from '../../shared/engine/op.ts';
 import { variableNames } from '../../shared/plan/context-variables.ts';
-import { laterOps } from '../../shared/plan/later-ops.ts';
+import { reservedOps } from '../../shared/plan/later-ops.ts';
 import { planFile } from '../../shared/plan/plan-file.ts';
 import { fileSchema, lineSchema } from '../../shared/plan/schema.ts';
 import { fromForm, keepForm, secretForm, templateText } from '../../shared/plan/value-forms.ts';
@@ -159,7 +159,7 @@ function valueForms(): string {
 }
 
 const later = (): string =>
-  Object.entries(laterOps)
+  Object.entries(reservedOps)
     .flatMap(([adapter, names]) => names.map((name) => code(`${adapter}.${name}`)))
     .join(', ');
 

@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import { policyFile } from '../../shared/policy/policy-file.ts';
 import { readPolicy } from '../../shared/policy/read.ts';
-import { longestExpires, policyParts, usualExpires } from '../../shared/policy/schema.ts';
+import { defaultExpires, maxExpires, policyParts } from '../../shared/policy/schema.ts';
 import { code, generatedFrom, page, table } from './markdown.ts';
 
 /** A policy in a page. The word after `yaml` tells it from a plan, for the tests that read every example. */
@@ -15,8 +15,8 @@ events:
   pull_request: [preview]
   push: [production]
 environments:
-  preview: { protected: false, expires: ${usualExpires} }
-  production: { protected: true, expires: ${usualExpires} }
+  preview: { protected: false, expires: ${defaultExpires} }
+  production: { protected: true, expires: ${defaultExpires} }
 `);
 
 const whole = yaml(`
@@ -97,7 +97,7 @@ export function policyPage(): string {
     `## Mistakes\n\n${yaml(mistaken, 'mistaken-policy')}\n\nis refused with every mistake at once:\n\n\`\`\`text\n${problems()}\n\`\`\``,
     `A mistake stops whatever would make something. What removes goes on: a closed pull request's preview is destroyed, but for a scope that holds lines which were protected when they were last applied, about which nobody can be asked then ([why](adr/0033-a-destroy-under-a-broken-policy.md)).`,
     `Something that is allowed and hardly does what it seems to (an environment called \`Production\`; \`protected: false\` under \`production\`) is a warning, \`POLICY_DOUBTFUL\`.`,
-    `The file is UTF-8, one YAML 1.2 document, and at most ${policyFile.maxBytes / 1024} KiB. A question stays open for ${code(longestExpires)} at most.`,
+    `The file is UTF-8, one YAML 1.2 document, and at most ${policyFile.maxBytes / 1024} KiB. A question stays open for ${code(maxExpires)} at most.`,
   );
 }
 

@@ -1,7 +1,7 @@
 /** What the reference pages say of statuses, kinds of drift and states of values. The compiler sees to it that none is left out. */
 import { byStatus } from '../../functions/cli/output/exit-code.ts';
 import type { AppliedStatus, DriftKind, InputState, PlannedStatus, RunStatus } from '../../shared/run/report.ts';
-import { driftWords, statusWords } from '../../shared/surfaces/words.ts';
+import { driftLabels, statusStyles } from '../../shared/surfaces/words.ts';
 import { code, table } from './markdown.ts';
 
 const planned: Readonly<Record<PlannedStatus, string>> = {
@@ -64,17 +64,17 @@ const rows = <Name extends string>(texts: Readonly<Record<Name, string>>, more: 
 export const planStatuses = (): string =>
   table(
     ['Status', 'Shown as', 'Means'],
-    rows(planned, (name) => statusWords[name].word),
+    rows(planned, (name) => statusStyles[name].word),
   );
 export const lineStatuses = (): string =>
   table(
     ['Status', 'Shown as', 'Means'],
-    rows(applied, (name) => statusWords[name].word),
+    rows(applied, (name) => statusStyles[name].word),
   );
 export const driftKinds = (): string =>
   table(
     ['Kind', 'Shown as', 'Means'],
-    rows(drifts, (name) => driftWords[name]),
+    rows(drifts, (name) => driftLabels[name]),
   );
 export const inputStates = (): string =>
   table(

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { DriftItem, LineReport } from '../run/report.ts';
-import { intoPlan } from './into-plan.ts';
-import { type Absorbed, absorbable } from './wanted.ts';
+import { absorbIntoPlanFile } from './into-plan.ts';
+import { type AbsorbedValue, selectAbsorbable } from './wanted.ts';
 
 const file = `version: 1
 changes:
@@ -22,8 +22,8 @@ changes:
       size: 3
       on: true
 `;
-const edit = (path: string, from: Absorbed['from'], to: Absorbed['to']): Absorbed => ({ label: 'it', path, from, to });
-const written = (line: string, ...edits: Absorbed[]): string => intoPlan(Buffer.from(file), line, edits).toString('utf8');
+const edit = (path: string, from: AbsorbedValue['from'], to: AbsorbedValue['to']): AbsorbedValue => ({ label: 'it', path, from, to });
+const written = (line: string, ...edits: AbsorbedValue[]): string => absorbIntoPlanFile(Buffer.from(file), line, edits).toString('utf8');
 
 describe('what is live is written into the plan file', () => {
   test('in the place of the one value, and no other byte changes', () => {
@@ -53,10 +53,10 @@ describe('what is live is written into the plan file', () => {
 
   test('and never where a value stands twice, or for several places', () => {
     const twice = Buffer.from('changes: [{ id: a, adapter: x, op: y, one: v, two: v }]');
-    expect(() => intoPlan(twice, 'a', [edit('value', 'v', 'w')])).toThrow(/may be any of one, two/);
+    expect(() => absorbIntoPlanFile(twice, 'a', [edit('value', 'v', 'w')])).toThrow(/may be any of one, two/);
     const named = Buffer.from('changes: [{ id: a, adapter: x, op: y, one: &it v }, { id: b, adapter: x, op: y, one: *it }]');
-    expect(() => intoPlan(named, 'a', [edit('one', 'v', 'w')])).toThrow(/several places/);
-    expect(() => intoPlan(named, 'b', [edit('one', 'v', 'w')])).toThrow(/something else than a value/);
+    expect(() => absorbIntoPlanFile(named, 'a', [edit('one', 'v', 'w')])).toThrow(/several places/);
+    expect(() => absorbIntoPlanFile(named, 'b', [edit('one', 'v', 'w')])).toThrow(/something else than a value/);
   });
 });
 
@@ -77,7 +77,7 @@ describe('what can be made the plan', () => {
   const literal = (value: string) => ({ state: 'literal', value });
 
   test('is what both sides may show', () => {
-    expect(absorbable('db', changed(literal('live'), literal('plan')), [drift('changed')])).toEqual({
+    expect(selectAbsorbable('db', changed(literal('live'), literal('plan')), [drift('changed')])).toEqual({
       absorbed: [{ label: 'branch feat', path: 'parent', from: 'plan', to: 'live' }],
       left: [],
     });
@@ -90,10 +90,12 @@ describe('what can be made the plan', () => {
     ['says nothing of', changed(literal('live'), { state: 'absent' }), 'changed'],
     ['is gone', changed({ state: 'absent' }, literal('plan')), 'missing'],
   ] as const)('and nothing else: %s', (why, line, kind) => {
-    expect(() => absorbable('db', line, [drift(kind)])).toThrow(expect.objectContaining({ code: 'CANNOT_ABSORB', message: expect.stringContaining(why) }));
+    expect(() => selectAbsorbable('db', line, [drift(kind)])).toThrow(
+      expect.objectContaining({ code: 'CANNOT_ABSORB', message: expect.stringContaining(why) }),
+    );
   });
 
   test('without an edit there is nothing', () => {
-    expect(() => absorbable('db', changed(literal('a'), literal('b')), [])).toThrow(expect.objectContaining({ code: 'NOTHING_TO_ABSORB' }));
+    expect(() => selectAbsorbable('db', changed(literal('a'), literal('b')), [])).toThrow(expect.objectContaining({ code: 'NOTHING_TO_ABSORB' }));
   });
 });

@@ -3,7 +3,7 @@ import type { Scalar } from '../plan/types.ts';
 import type { DriftItem, LineReport } from '../run/report.ts';
 
 /** An attribute changed outside Lockkeeper whose live value will be copied into the plan file. */
-export interface Absorbed {
+export interface AbsorbedValue {
   /** The resource's label. */
   readonly label: string;
   readonly path: string;
@@ -13,16 +13,16 @@ export interface Absorbed {
 }
 
 /** An outside change that cannot be absorbed, with the reason and an alternative. */
-export interface NotAbsorbed {
+export interface SkippedEdit {
   readonly label: string;
   readonly path?: string;
   readonly why: string;
   readonly hint: string;
 }
 
-export interface Absorbable {
-  readonly absorbed: readonly Absorbed[];
-  readonly left: readonly NotAbsorbed[];
+export interface AbsorbSelection {
+  readonly absorbed: readonly AbsorbedValue[];
+  readonly left: readonly SkippedEdit[];
 }
 
 /**
@@ -30,22 +30,26 @@ export interface Absorbable {
  * to the resource, which absorbing would discard.
  * @throws LockkeeperError NOTHING_TO_ABSORB if the line has no drift; CANNOT_ABSORB if no change qualifies.
  */
-export function absorbable(line: string, found: Pick<LineReport, 'adapter' | 'op' | 'changes' | 'problem'>, drift: readonly DriftItem[]): Absorbable {
+export function selectAbsorbable(
+  line: string,
+  found: Pick<LineReport, 'adapter' | 'op' | 'changes' | 'problem'>,
+  drift: readonly DriftItem[],
+): AbsorbSelection {
   const drifted = drift.filter((item) => item.line === line && (item.kind === 'changed' || item.kind === 'missing'));
-  const gone = drifted.filter(({ kind }) => kind === 'missing').map((item): NotAbsorbed => goneLeft(item));
+  const gone = drifted.filter(({ kind }) => kind === 'missing').map((item): SkippedEdit => skipDeleted(item));
   const edited = drifted.filter(({ kind }) => kind === 'changed').flatMap(({ resource }) => found.changes.filter(({ key }) => key === resource.key));
   if (edited.length + gone.length === 0)
     throw new LockkeeperError({ code: 'NOTHING_TO_ABSORB', message: `Line ${line} has not been changed outside Lockkeeper, so there is nothing to absorb.` });
   const both = changedInPlan(found);
-  const judged = edited.flatMap((change) => change.fields.map((field) => judge(found, change, field, both.has(change.key))));
-  const absorbed = judged.filter((one) => 'from' in one);
-  const left = [...gone, ...judged.filter((one) => 'why' in one)].map((one) => ({ ...one, hint: one.hint.replaceAll('<line>', line) }));
+  const classified = edited.flatMap((change) => change.fields.map((field) => classifyField(found, change, field, both.has(change.key))));
+  const absorbed = classified.filter((one) => 'from' in one);
+  const left = [...gone, ...classified.filter((one) => 'why' in one)].map((one) => ({ ...one, hint: one.hint.replaceAll('<line>', line) }));
   const [first, ...others] = left;
   if (absorbed.length > 0 || !first) return { absorbed, left };
-  throw cannot(line, [first, ...others].map(({ why }) => why).join('; '), first.hint);
+  throw cannotAbsorb(line, [first, ...others].map(({ why }) => why).join('; '), first.hint);
 }
 
-const goneLeft = (item: DriftItem): NotAbsorbed => ({
+const skipDeleted = (item: DriftItem): SkippedEdit => ({
   label: nameOf(item),
   why: `${nameOf(item)} was deleted`,
   hint: 'Remove the resource from the plan file, or run `lockkeeper apply` to create it again.',
@@ -59,14 +63,20 @@ function changedInPlan({ problem }: Pick<LineReport, 'problem'>): ReadonlySet<st
 
 type Change = LineReport['changes'][number];
 
-function judge(found: Pick<LineReport, 'adapter' | 'op'>, { label }: Change, field: Change['fields'][number], isBoth: boolean): Absorbed | NotAbsorbed {
+function classifyField(
+  found: Pick<LineReport, 'adapter' | 'op'>,
+  { label }: Change,
+  field: Change['fields'][number],
+  planAlsoChanged: boolean,
+): AbsorbedValue | SkippedEdit {
   const { path, before, after } = field;
   const where = `${path} of ${label}`;
-  const left = (why: string, hint: string): NotAbsorbed => ({ label, path, why, hint });
-  if (after.state === 'absent') return left(`the plan file does not set ${where}`, byHand(where));
-  if (after.state !== 'literal') return left(`${where} comes from ${sourceOf(after)}, not from a literal in the plan file`, atItsSource);
-  if (before.state !== 'literal') return left(`the live value of ${where} is hidden`, letItBeSeen(found, path));
-  if (isBoth) return left(`the plan file changes ${where} to ${JSON.stringify(after.value)}, and absorbing would discard that unapplied change`, giveUp(where));
+  const left = (why: string, hint: string): SkippedEdit => ({ label, path, why, hint });
+  if (after.state === 'absent') return left(`the plan file does not set ${where}`, editByHandHint(where));
+  if (after.state !== 'literal') return left(`${where} comes from ${sourceOf(after)}, not from a literal in the plan file`, changeSourceHint);
+  if (before.state !== 'literal') return left(`the live value of ${where} is hidden`, showValueHint(found, path));
+  if (planAlsoChanged)
+    return left(`the plan file changes ${where} to ${JSON.stringify(after.value)}, and absorbing would discard that unapplied change`, conflictHint(where));
   return { label, path, from: after.value, to: before.value };
 }
 
@@ -74,14 +84,14 @@ const nameOf = ({ resource }: DriftItem): string => resource.label ?? resource.k
 
 const sourceOf = (side: { readonly state: string; readonly ref?: string }): string => side.ref ?? `a ${side.state} value`;
 
-const atItsSource = 'Change the value at its source, or run `lockkeeper reconcile <line>` to restore the planned value.';
-const giveUp = (where: string): string =>
+const changeSourceHint = 'Change the value at its source, or run `lockkeeper reconcile <line>` to restore the planned value.';
+const conflictHint = (where: string): string =>
   `Revert the change to ${where} in the plan file and absorb again, or run \`lockkeeper reconcile <line>\` to overwrite the live value.`;
-const byHand = (where: string): string => `Add ${where} to the plan file by hand, or run \`lockkeeper reconcile <line>\` to restore the planned state.`;
+const editByHandHint = (where: string): string => `Add ${where} to the plan file by hand, or run \`lockkeeper reconcile <line>\` to restore the planned state.`;
 
 /** Known secrets and attributes named like secrets stay hidden even when `drift.show` lists them. */
-const letItBeSeen = ({ adapter, op }: Pick<LineReport, 'adapter' | 'op'>, path: string): string =>
+const showValueHint = ({ adapter, op }: Pick<LineReport, 'adapter' | 'op'>, path: string): string =>
   `If the value is not secret, add \`${adapter}.${op}#${path}\` to the environment's \`drift.show\` in lockkeeper.yaml. Otherwise run \`lockkeeper reconcile <line>\` to restore the planned value.`;
 
-export const cannot = (line: string, why: string, hint: string): LockkeeperError =>
+export const cannotAbsorb = (line: string, why: string, hint: string): LockkeeperError =>
   new LockkeeperError({ code: 'CANNOT_ABSORB', message: `Cannot absorb changes into line ${line}: ${why}.`, hint: hint.replaceAll('<line>', line) });

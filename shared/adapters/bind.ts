@@ -33,16 +33,16 @@ export interface HttpSettings {
  */
 export function opBinder(settings: HttpSettings): BindOp {
   return (op, binding) => {
-    judgeProviderBlock(op, binding);
+    validateProviderBlock(op, binding);
     const [credential] = [...op.credentials, ...(op.credentialsFor?.(binding.provider) ?? [])];
-    const { clock, baseUrls, simulatedApis, publicFetch: reachPublic = usualPublicFetch, ...http } = settings;
+    const { clock, baseUrls, simulatedApis, publicFetch: fetchPublic = sharedPublicFetch, ...http } = settings;
     const credentialOf = (spec: CredentialSpec) => requireCredential(spec, binding.credentials, binding.line);
-    const { baseUrl, headers } = op.connection?.(binding.provider, credentialOf) ?? usualConnection(op, { baseUrls, simulatedApis }, credentialOf);
+    const { baseUrl, headers } = op.connection?.(binding.provider, credentialOf) ?? defaultConnection(op, { baseUrls, simulatedApis }, credentialOf);
     return {
       http: providerHttp({
         ...http,
         adapter: op.adapter,
-        ...(op.connection ? planNamed(baseUrl, simulatedApis, settings.fetch ?? reachPublic) : { baseUrl }),
+        ...(op.connection ? userDefinedTarget(baseUrl, simulatedApis, settings.fetch ?? fetchPublic) : { baseUrl }),
         authorize: headers,
         credential,
         guard: binding.guard,
@@ -56,32 +56,32 @@ export function opBinder(settings: HttpSettings): BindOp {
 }
 
 /** Shared across the process to reuse connections. */
-const usualPublicFetch = publicFetch();
+const sharedPublicFetch = publicFetch();
 
-function judgeProviderBlock(op: Op, binding: Binding): void {
-  const judged = op.provider.safeParse(binding.provider);
-  if (judged.success) return;
-  const wrong = judged.error.issues.map((issue) => `\`providers.${[op.adapter, ...issue.path].join('.')}\`: ${issue.message}`).join('; ');
+function validateProviderBlock(op: Op, binding: Binding): void {
+  const parsed = op.provider.safeParse(binding.provider);
+  if (parsed.success) return;
+  const problems = parsed.error.issues.map((issue) => `\`providers.${[op.adapter, ...issue.path].join('.')}\`: ${issue.message}`).join('; ');
   throw new LockkeeperError({
     code: 'PLAN_INVALID',
-    message: `Line \`${binding.line}\` cannot run: ${wrong}.`,
+    message: `Line \`${binding.line}\` cannot run: ${problems}.`,
     details: { line: binding.line, adapter: op.adapter },
   });
 }
 
-function usualConnection(op: Op, where: Pick<HttpSettings, 'baseUrls' | 'simulatedApis'>, credentialOf: (spec: CredentialSpec) => string): Connection {
+function defaultConnection(op: Op, where: Pick<HttpSettings, 'baseUrls' | 'simulatedApis'>, credentialOf: (spec: CredentialSpec) => string): Connection {
   const [credential] = op.credentials;
   const headers = credential === undefined ? {} : { authorization: `Bearer ${credentialOf(credential)}` };
   return { baseUrl: op.baseUrl ? baseUrlOf(op.baseUrl, where) : '', headers };
 }
 
 /** Restricts a URL from the plan to public addresses, or maps it into the fake cloud. */
-function planNamed(baseUrl: string, simulated: string | undefined, reachPublic: typeof fetch): { baseUrl: string; fetch?: typeof fetch } {
-  if (simulated === undefined) return { baseUrl, fetch: reachPublic };
-  return { baseUrl: simulatedPlace(baseUrl, simulated) };
+function userDefinedTarget(baseUrl: string, simulated: string | undefined, fetchPublic: typeof fetch): { baseUrl: string; fetch?: typeof fetch } {
+  if (simulated === undefined) return { baseUrl, fetch: fetchPublic };
+  return { baseUrl: simulatedUrl(baseUrl, simulated) };
 }
 
-function simulatedPlace(baseUrl: string, simulated: string): string {
+function simulatedUrl(baseUrl: string, simulated: string): string {
   const { host, pathname } = new URL(baseUrl);
   return `${simulated}/${host}${pathname === '/' ? '' : pathname}`;
 }
@@ -89,7 +89,7 @@ function simulatedPlace(baseUrl: string, simulated: string): string {
 /** With the fake cloud, an API without an override maps to the generic fake, so no real service is contacted. */
 function baseUrlOf(baseUrl: NonNullable<Op['baseUrl']>, { baseUrls, simulatedApis }: Pick<HttpSettings, 'baseUrls' | 'simulatedApis'>): string {
   const override = baseUrls[baseUrl.variable];
-  if (override === undefined || override === '') return simulatedApis === undefined ? baseUrl.default : simulatedPlace(baseUrl.default, simulatedApis);
+  if (override === undefined || override === '') return simulatedApis === undefined ? baseUrl.default : simulatedUrl(baseUrl.default, simulatedApis);
   const url = URL.canParse(override) ? new URL(override) : undefined;
   if ((url?.protocol === 'http:' || url?.protocol === 'https:') && url.username === '' && url.search === '' && url.hash === '') return override;
   throw new LockkeeperError({

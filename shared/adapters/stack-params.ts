@@ -10,10 +10,12 @@ import { parseExact } from '../stacks/exact-json.ts';
 import { entriesAt } from './http-api/value-tree.ts';
 import { invalid } from './param.ts';
 
-const below = /^(?:\.|(?!.*(?:^|\/)\.{0,2}(?:\/|$))[^/\\\p{Cc}][^\\\p{Cc}]*(?<!\/))$/u;
+const subpathPattern = /^(?:\.|(?!.*(?:^|\/)\.{0,2}(?:\/|$))[^/\\\p{Cc}][^\\\p{Cc}]*(?<!\/))$/u;
 
 /** A relative path that cannot escape the repository. */
-export const pathBelow = z.string().regex(below, 'expected a relative path such as `infra/network`, without `..`, `//` or a leading or trailing `/`');
+export const repositoryPath = z
+  .string()
+  .regex(subpathPattern, 'expected a relative path such as `infra/network`, without `..`, `//` or a leading or trailing `/`');
 
 /** A file relative to the stack's folder. It may lie in a parent folder; the job refuses one outside the repository. */
 export const relativeFile = z.string().regex(/^[^/\\\p{Cc}][^\\\p{Cc}]*(?<!\/)$/u, 'expected a file relative to `path`, such as `../envs/production.tfvars`');
@@ -26,17 +28,17 @@ export const invalidName = (rule: string): { error(issue: { readonly input: unkn
 export const exactVersion = (example: string) => z.string().regex(/^\d+\.\d+\.\d+$/, `expected an exact version, such as \`${example}\``);
 
 /** Returns the outputs that the line exposes. Their sensitivity is unknown until the tool runs. */
-export function outputsNamed(line: Params, name: z.ZodType<string>, about: string): Record<string, OutputSpec> {
+export function declaredOutputs(line: Params, name: z.ZodType<string>, about: string): Record<string, OutputSpec> {
   const names = z.array(name).safeParse(line['outputs'] ?? []);
   return Object.fromEntries((names.success ? names.data : []).map((output): [string, OutputSpec] => [output, { available: 'immediate', about }]));
 }
 
 /** Collects the tool's input values and marks the secret ones. Omits pending values. @throws LockkeeperError PARAM_INVALID for `keep`. */
-export function valuesGiven(given: ResolvedParams, param: string, instead: string): Pick<StackLine, 'variables' | 'secretVariables' | 'structured'> {
+export function stackVariables(given: ResolvedParams, param: string, keepHint: string): Pick<StackLine, 'variables' | 'secretVariables' | 'structured'> {
   const all = given[param] ?? {};
   if (Array.isArray(all) || isValue(all)) throw invalid(`\`${param}\` must be a map of names to values.`);
   const kept = leaves({ [param]: all }).find(({ value }) => value.kind === 'keep');
-  if (kept) throw invalid(`\`${kept.path}\` cannot be \`keep\`: ${instead}`);
+  if (kept) throw invalid(`\`${kept.path}\` cannot be \`keep\`: ${keepHint}`);
   const known = entriesAt(given, param).filter(([, node]) => leaves({ node }).every(({ value }) => value.kind === 'known'));
   const structured = known.filter(([, node]) => !isValue(node) || (node.kind === 'known' && node.structured));
   return {
@@ -61,7 +63,7 @@ export const secretsIn = (node: Resolved): string[] =>
   leaves({ node }).flatMap(({ value }) => (value.kind === 'known' && value.sensitive ? [String(value.value)] : []));
 
 /** Returns undefined if the parameter is omitted or pending. */
-export function textGiven(given: ResolvedParams, name: string): string | undefined {
+export function optionalText(given: ResolvedParams, name: string): string | undefined {
   const node = given[name];
   return node !== undefined && isValue(node) && node.kind === 'known' ? String(node.value) : undefined;
 }

@@ -3,15 +3,15 @@ import { answer, askedRun, principalOf, putPolicy, throughAws } from '../../test
 import { openWorkbench, repository, type Workbench } from '../../test/ports/workbench.ts';
 import { policyFrom, readPolicy } from '../policy/read.ts';
 import { type ApprovalChannel, approvalChannels } from '../policy/types.ts';
-import { questionOf, type Run } from '../run/items.ts';
-import { readAsked } from '../run/read-asked.ts';
-import { question as questionSection } from '../surfaces/approval-sections.ts';
+import { approvalRequestOf, type Run } from '../run/items.ts';
+import { readCurrentReport } from '../run/read-asked.ts';
+import { approvalSection as questionSection } from '../surfaces/approval-sections.ts';
 import { checkActions } from '../surfaces/check-actions.ts';
 import { buttonIds, openCard } from '../surfaces/slack/card.ts';
-import { whyNotTick } from '../ticks/who-may-tick.ts';
+import { authorizeRequester } from '../ticks/who-may-tick.ts';
 import { channelRefusal } from './channel-rules.ts';
 import type { Person } from './decision.ts';
-import { questionTag } from './question.ts';
+import { approvalRequestTag } from './question.ts';
 
 const approvers = [
   { github: 'ada', aws: principalOf('ada'), slack: 'U00000ADA' },
@@ -37,14 +37,14 @@ const ada: Record<ApprovalChannel, Person> = {
 const webhook = { format: 4, repository, sender: { login: 'ada', type: 'User' } } as const;
 
 async function press(bench: Workbench, run: Run, verb: 'approve' | 'reject'): Promise<Run> {
-  const { digest, q } = questionOf(run);
-  const pressed = { verb, digest: digest.slice(0, 12), question: questionTag({ run: run.id, q }) };
+  const { digest, q } = approvalRequestOf(run);
+  const pressed = { verb, digest: digest.slice(0, 12), question: approvalRequestTag({ run: run.id, q }) };
   await bench.happens({ ...webhook, event: 'check_run', action: 'requested_action', check: { sha: run.commit, externalId: run.id, id: 1, pressed } });
   return bench.quiet().then(() => bench.run(run.id));
 }
 
 async function approveByComment(bench: Workbench, run: Run): Promise<Run> {
-  const { digest } = questionOf(run);
+  const { digest } = approvalRequestOf(run);
   bench.code.merged.set(run.commit, 7);
   bench.code.written.set(1, { login: 'ada', body: `/lockkeeper approve ${digest}` });
   await bench.happens({ ...webhook, event: 'issue_comment', action: 'created', comment: { pullRequest: 7, id: 1, answered: { verdict: 'approve', digest } } });
@@ -93,15 +93,15 @@ describe('approval_channels', () => {
   it('offers only the allowed channels, and refuses a dashboard request before it starts a run', async () => {
     const limit = { approval_channels: ['comment'] };
     const { bench, run } = await pending(limit);
-    const report = await readAsked(bench.world(), run);
+    const report = await readCurrentReport(bench.world(), run);
     expect(checkActions(report)).toEqual([]);
-    expect(JSON.stringify(openCard(report, { id: 'card', asked: { ...questionOf(run), run: run.id, repository: repository.id } }))).not.toContain(
+    expect(JSON.stringify(openCard(report, { id: 'card', asked: { ...approvalRequestOf(run), run: run.id, repository: repository.id } }))).not.toContain(
       buttonIds.approve,
     );
     const text = questionSection(report, 'check').items.join('\n');
     expect(text).toContain('/lockkeeper approve');
     expect(text).not.toMatch(/--stack|\*\*Approve\*\*/);
-    const refusal = await whyNotTick(bench.world(), policyFrom(policyText(limit)), { ...run, protects: ['production'] }, 'ada');
+    const refusal = await authorizeRequester(bench.world(), policyFrom(policyText(limit)), { ...run, protects: ['production'] }, 'ada');
     expect(refusal?.message).toContain('does not allow the channel dashboard. Use: comment.');
   });
 

@@ -1,5 +1,5 @@
 import { canonicalJson } from './canonical-json.ts';
-import { differences, movedValues, type PlanDifference, resourceOf } from './differences.ts';
+import { findChangedValues, findPlanDifferences, type PlanDifference, resourceOf } from './differences.ts';
 import { actionsOf, type Effect, type PathEffect } from './effect.ts';
 import { effectsDigest, type LineState, type PlanDocument, type PlannedLine } from './plan-document.ts';
 
@@ -27,10 +27,10 @@ export interface PlanComparison {
   readonly state: readonly { readonly line: string; readonly what: 'new' | 'gone' | 'changed' }[];
   readonly resources: readonly ResourceComparison[];
   /** Informational fields that differ. `line` is absent for plan-level warnings. */
-  readonly told: readonly { readonly line?: string; readonly what: (typeof tellings)[number] }[];
+  readonly told: readonly { readonly line?: string; readonly what: (typeof annotations)[number] }[];
 }
 
-const tellings = ['accepted', 'drift', 'ignored', 'redeploys', 'warnings'] as const;
+const annotations = ['accepted', 'drift', 'ignored', 'redeploys', 'warnings'] as const;
 
 /** Compares two plans. Values are fingerprinted, so the result names the differing attributes but not their values. */
 export function comparePlans(earlier: PlanDocument, later: PlanDocument): PlanComparison {
@@ -39,15 +39,15 @@ export function comparePlans(earlier: PlanDocument, later: PlanDocument): PlanCo
     same: equal(earlier, later),
     sameEffects: effectsDigest(earlier) === effectsDigest(later),
     head,
-    state: stateMoved(earlier.state, later.state),
-    resources: resourcesOf(earlier, later),
-    told: toldOtherwise(earlier, later),
+    state: compareState(earlier.state, later.state),
+    resources: compareResources(earlier, later),
+    told: compareAnnotations(earlier, later),
   };
 }
 
 const equal = (a: unknown, b: unknown): boolean => canonicalJson(a ?? null) === canonicalJson(b ?? null);
 
-function stateMoved(earlier: readonly LineState[], later: readonly LineState[]): PlanComparison['state'] {
+function compareState(earlier: readonly LineState[], later: readonly LineState[]): PlanComparison['state'] {
   const [before, now] = [earlier, later].map((state) => new Map(state.map(({ line, version }) => [line, version]))) as [
     Map<string, string>,
     Map<string, string>,
@@ -58,12 +58,12 @@ function stateMoved(earlier: readonly LineState[], later: readonly LineState[]):
   });
 }
 
-function resourcesOf(earlier: PlanDocument, later: PlanDocument): ResourceComparison[] {
-  const moved = movedValues(earlier, later).map(({ address }) => {
+function compareResources(earlier: PlanDocument, later: PlanDocument): ResourceComparison[] {
+  const moved = findChangedValues(earlier, later).map(({ address }) => {
     const line = later.lines.find(({ effects }) => effects.some((effect) => effect.address === address))?.id ?? '';
     return { line, resource: resourceOf({ address }), what: 'moved' as const };
   });
-  return [...differences(earlier, later), ...moved].map((one) => {
+  return [...findPlanDifferences(earlier, later), ...moved].map((one) => {
     const [before, after] = [effectOf(earlier, one), effectOf(later, one)];
     return {
       ...one,
@@ -83,9 +83,9 @@ function differingPaths(before: readonly PathEffect[], after: readonly PathEffec
   return [...paths].filter((path) => !equal(of(before, path), of(after, path))).sort();
 }
 
-function toldOtherwise(earlier: PlanDocument, later: PlanDocument): PlanComparison['told'] {
+function compareAnnotations(earlier: PlanDocument, later: PlanDocument): PlanComparison['told'] {
   const ids = [...new Set([...earlier.lines, ...later.lines].map(({ id }) => id))].sort();
   const of = ({ lines }: PlanDocument, id: string): Partial<PlannedLine> => lines.find((line) => line.id === id) ?? {};
-  const byLine = ids.flatMap((line) => tellings.filter((what) => !equal(of(earlier, line)[what], of(later, line)[what])).map((what) => ({ line, what })));
+  const byLine = ids.flatMap((line) => annotations.filter((what) => !equal(of(earlier, line)[what], of(later, line)[what])).map((what) => ({ line, what })));
   return [...byLine, ...(equal(earlier.warnings, later.warnings) ? [] : [{ what: 'warnings' as const }])];
 }

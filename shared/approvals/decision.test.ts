@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { countingIds } from '../../test/ports/counting-ids.ts';
 import { memoryTable } from '../../test/ports/memory-table.ts';
 import { decisionKey } from '../table/keys.ts';
-import { type Decision, decide, freeAnswers, makeSureOf, noteIgnored, readDecisions, withdraw } from './decision.ts';
+import { consumeDecisions, type Decision, markDecisionIgnored, readDecisions, recordDecision, releaseDecisions, withdrawDecision } from './decision.ts';
 
 const question = { digest: 'd'.repeat(64), run: 'run', q: 1 };
 const at = (second: number) => `2026-01-01T00:00:0${second}.000Z`;
@@ -18,10 +18,10 @@ const said = async (table: ReturnType<typeof opened>['memory']['table']) =>
 
 test('a person answers a question once: the same again changes nothing, and one who rejected approves no more', async () => {
   const { memory, writer } = opened();
-  await decide(writer, question, by('kim', 'approve', 1));
-  expect(await decide(writer, question, by('kim', 'approve', 2))).toMatchObject({ verdict: 'approve', at: at(1) });
-  await decide(writer, question, by('mona', 'reject', 1));
-  expect(await decide(writer, question, by('mona', 'approve', 2))).toMatchObject({ verdict: 'reject', at: at(1) });
+  await recordDecision(writer, question, by('kim', 'approve', 1));
+  expect(await recordDecision(writer, question, by('kim', 'approve', 2))).toMatchObject({ verdict: 'approve', at: at(1) });
+  await recordDecision(writer, question, by('mona', 'reject', 1));
+  expect(await recordDecision(writer, question, by('mona', 'approve', 2))).toMatchObject({ verdict: 'reject', at: at(1) });
   expect(await said(memory.table)).toEqual([
     ['kim', 'approve', at(1)],
     ['mona', 'reject', at(1)],
@@ -35,12 +35,12 @@ test('one person is one, whatever they answer through: the newer way in stands, 
     person: { name, through: way, ...(way === 'aws' ? { principal: 'arn:aws:iam::111122223333:user/kim' } : {}) },
     at: at(second),
   });
-  await decide(writer, question, through('aws', 'approve', 1));
-  await noteIgnored(writer, question, through('aws', 'approve', 1), 'mapped to nobody');
-  expect(await decide(writer, question, through('github', 'approve', 2, 'Kim'))).toMatchObject({ person: { through: 'github' }, at: at(2) });
+  await recordDecision(writer, question, through('aws', 'approve', 1));
+  await markDecisionIgnored(writer, question, through('aws', 'approve', 1), 'mapped to nobody');
+  expect(await recordDecision(writer, question, through('github', 'approve', 2, 'Kim'))).toMatchObject({ person: { through: 'github' }, at: at(2) });
   expect(await readDecisions(memory.table, question)).toEqual([through('github', 'approve', 2, 'Kim')]);
-  await decide(writer, question, through('aws', 'reject', 3));
-  expect(await decide(writer, question, through('github', 'approve', 4))).toMatchObject({ verdict: 'reject', at: at(3) });
+  await recordDecision(writer, question, through('aws', 'reject', 3));
+  expect(await recordDecision(writer, question, through('github', 'approve', 4))).toMatchObject({ verdict: 'reject', at: at(3) });
   expect(await said(memory.table)).toEqual([['kim', 'reject', at(3)]]);
 });
 
@@ -51,9 +51,9 @@ test('an approval under a principal of nobody’s does not stand in the way of t
     person: { name: 'kim', through: 'aws', principal: `arn:aws:iam::111122223333:user/${user}` },
     at: at(second),
   });
-  await decide(writer, question, under('stranger', 1));
-  await noteIgnored(writer, question, under('stranger', 1), 'mapped to nobody');
-  expect(await decide(writer, question, under('kim', 2))).toEqual(under('kim', 2));
+  await recordDecision(writer, question, under('stranger', 1));
+  await markDecisionIgnored(writer, question, under('stranger', 1), 'mapped to nobody');
+  expect(await recordDecision(writer, question, under('kim', 2))).toEqual(under('kim', 2));
   expect(await readDecisions(memory.table, question)).toEqual([under('kim', 2)]);
 });
 
@@ -66,10 +66,10 @@ test.each(['approve', 'reject'] as const)(
       person: { name: 'kim', through: 'aws', principal: `arn:aws:iam::111122223333:user/${user}` },
       at: at(second),
     });
-    await decide(writer, question, under('stranger', 'reject', 1));
-    expect(await decide(writer, question, under('kim', verdict, 2))).toMatchObject(under('stranger', 'reject', 1));
-    await noteIgnored(writer, question, under('stranger', 'reject', 1), 'mapped to nobody');
-    expect(await decide(writer, question, under('kim', verdict, 3))).toEqual(under('kim', verdict, 3));
+    await recordDecision(writer, question, under('stranger', 'reject', 1));
+    expect(await recordDecision(writer, question, under('kim', verdict, 2))).toMatchObject(under('stranger', 'reject', 1));
+    await markDecisionIgnored(writer, question, under('stranger', 'reject', 1), 'mapped to nobody');
+    expect(await recordDecision(writer, question, under('kim', verdict, 3))).toEqual(under('kim', verdict, 3));
     expect(await readDecisions(memory.table, question)).toEqual([under('kim', verdict, 3)]);
   },
 );
@@ -83,24 +83,24 @@ test.each([
 ] as const)('%s at second %i: a word that is told late takes back what was given before it, and nothing newer (%s)', async (verdict, second, became) => {
   const { memory, writer } = opened();
   const given = by('kim', verdict, second);
-  await decide(writer, question, given);
-  expect(await withdraw(writer, question, given.person, at(9), { approve: at(2), reject: at(4) })).toBe(became);
+  await recordDecision(writer, question, given);
+  expect(await withdrawDecision(writer, question, given.person, at(9), { approve: at(2), reject: at(4) })).toBe(became);
   expect(await readDecisions(memory.table, question)).toEqual(became === 'later' ? [given] : []);
 });
 
 test('an approval can be taken back (P7)', async () => {
   const { memory, writer } = opened();
-  await decide(writer, question, by('kim', 'approve', 1));
-  expect(await decide(writer, question, by('kim', 'reject', 2))).toMatchObject({ verdict: 'reject' });
+  await recordDecision(writer, question, by('kim', 'approve', 1));
+  expect(await recordDecision(writer, question, by('kim', 'reject', 2))).toMatchObject({ verdict: 'reject' });
   expect(await said(memory.table)).toEqual([['kim', 'reject', at(2)]]);
 });
 
 test.each(['done', 'never'] as const)('an answer that is lost is written once (%s)', async (effect) => {
   const { memory, writer } = opened();
   memory.faults.loseAnswer((call) => call.op === 'write', effect);
-  expect(await decide(writer, question, by('kim', 'approve', 1))).toMatchObject({ verdict: 'approve' });
+  expect(await recordDecision(writer, question, by('kim', 'approve', 1))).toMatchObject({ verdict: 'approve' });
   memory.faults.loseAnswer((call) => call.op === 'write' && 'set' in (call.change ?? {}), effect);
-  expect(await decide(writer, question, by('kim', 'reject', 2))).toMatchObject({ verdict: 'reject', at: at(2) });
+  expect(await recordDecision(writer, question, by('kim', 'reject', 2))).toMatchObject({ verdict: 'reject', at: at(2) });
   expect(await said(memory.table)).toEqual([['kim', 'reject', at(2)]]);
 });
 
@@ -110,7 +110,7 @@ test.each([
   ['number of the question', { ...question, q: 2 }],
 ])('a decision belongs to one question: another %s has none', async (_, other) => {
   const { memory, writer } = opened();
-  await decide(writer, question, by('kim', 'approve'));
+  await recordDecision(writer, question, by('kim', 'approve'));
   expect(await readDecisions(memory.table, other)).toEqual([]);
 });
 
@@ -122,7 +122,7 @@ test.each([
   const { memory, writer } = opened();
   const key = decisionKey(question.digest, question.run, question.q, 'machine:forged');
   await memory.table.write(key, { put: { format: 1, ...item } }, { is: 'always' });
-  await decide(writer, question, by('kim', 'approve'));
+  await recordDecision(writer, question, by('kim', 'approve'));
   expect((await readDecisions(memory.table, question)).map(({ person }) => person.name)).toEqual(['kim']);
 });
 
@@ -135,31 +135,31 @@ test('a decision of a newer format stops whoever cannot read it: it may be a rej
 
 test('why a decision does not count is news once', async () => {
   const { memory, writer } = opened();
-  await decide(writer, question, by('kim', 'approve'));
+  await recordDecision(writer, question, by('kim', 'approve'));
   const [decision] = (await readDecisions(memory.table, question)) as [Decision];
-  expect(await noteIgnored(writer, question, decision, 'because')).toBe(true);
+  expect(await markDecisionIgnored(writer, question, decision, 'because')).toBe(true);
   const [noted] = (await readDecisions(memory.table, question)) as [Decision];
   expect(noted.ignored).toBe('because');
-  expect(await noteIgnored(writer, question, noted, 'because')).toBe(false);
-  expect(await noteIgnored(writer, question, noted, 'for another reason')).toBe(true);
+  expect(await markDecisionIgnored(writer, question, noted, 'because')).toBe(false);
+  expect(await markDecisionIgnored(writer, question, noted, 'for another reason')).toBe(true);
 });
 
 test('why an answer does not count is not noted beside the one that took its place', async () => {
   const { memory, writer } = opened();
-  await decide(writer, question, by('kim', 'approve', 1));
+  await recordDecision(writer, question, by('kim', 'approve', 1));
   const [judged] = (await readDecisions(memory.table, question)) as [Decision];
-  await decide(writer, question, by('kim', 'reject', 2));
-  expect(await noteIgnored(writer, question, judged, 'because')).toBe(false);
+  await recordDecision(writer, question, by('kim', 'reject', 2));
+  expect(await markDecisionIgnored(writer, question, judged, 'because')).toBe(false);
   expect((await readDecisions(memory.table, question))[0]?.ignored).toBeUndefined();
 });
 
 test('what a later step is sure of is not freed by an earlier one (P7)', async () => {
   const { memory, writer } = opened();
   const mine = by('kim', 'approve', 1);
-  await decide(writer, question, mine);
-  expect(await makeSureOf(writer, question, await readDecisions(memory.table, question), 7)).toBe(true);
-  for (const attempt of [6, 7]) await freeAnswers(writer, question, attempt);
-  expect(await withdraw(writer, question, mine.person, at(2))).toBe('honoured');
-  await freeAnswers(writer, question, 8);
-  expect(await withdraw(writer, question, mine.person, at(2))).toBe('withdrawn');
+  await recordDecision(writer, question, mine);
+  expect(await consumeDecisions(writer, question, await readDecisions(memory.table, question), 7)).toBe(true);
+  for (const attempt of [6, 7]) await releaseDecisions(writer, question, attempt);
+  expect(await withdrawDecision(writer, question, mine.person, at(2))).toBe('honoured');
+  await releaseDecisions(writer, question, 8);
+  expect(await withdrawDecision(writer, question, mine.person, at(2))).toBe('withdrawn');
 });

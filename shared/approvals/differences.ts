@@ -1,5 +1,5 @@
 import { canonicalJson } from './canonical-json.ts';
-import { actionsOf, type Effect, withoutSaved } from './effect.ts';
+import { actionsOf, type Effect, withoutSavedPlan } from './effect.ts';
 
 /** A resource for which two plans have different actions. */
 export interface PlanDifference {
@@ -11,20 +11,20 @@ export interface PlanDifference {
 }
 
 /** A resource for which two plans have the same actions but different values. */
-export interface MovedValues {
+export interface ChangedValues {
   /** See {@link Effect.address}. */
   readonly address: string;
   /** Differing attributes, sorted. Empty if the difference is not in a listed attribute. */
   readonly paths: readonly string[];
 }
 
-type Planned = { readonly lines: readonly { readonly id: string; readonly effects: readonly Effect[] }[] };
+type PlanEffects = { readonly lines: readonly { readonly id: string; readonly effects: readonly Effect[] }[] };
 
 /** Only `no-op` qualifies: a `read` still takes part in the comparison. */
 const untouched = (effect: Effect): boolean => actionsOf(effect).every((action) => action === 'no-op');
 
 /** Indexes a plan's effects by address, without no-ops. The first of duplicate addresses wins. */
-function changeSet({ lines }: Planned): Map<string, { readonly line: string; readonly effect: Effect }> {
+function changeSet({ lines }: PlanEffects): Map<string, { readonly line: string; readonly effect: Effect }> {
   const set = new Map<string, { readonly line: string; readonly effect: Effect }>();
   for (const { id, effects } of lines) {
     for (const effect of effects) if (!untouched(effect) && !set.has(effect.address)) set.set(effect.address, { line: id, effect });
@@ -33,7 +33,7 @@ function changeSet({ lines }: Planned): Map<string, { readonly line: string; rea
 }
 
 /** Lists resources that are in only one plan or whose actions differ. Ignores values. The later plan's resources come first, in its order. */
-export function differences(earlier: Planned, later: Planned): PlanDifference[] {
+export function findPlanDifferences(earlier: PlanEffects, later: PlanEffects): PlanDifference[] {
   const before = changeSet(earlier);
   const now = changeSet(later);
   const moved = [...now.values()].flatMap(({ line, effect }) => {
@@ -48,18 +48,18 @@ export function differences(earlier: Planned, later: Planned): PlanDifference[] 
 const sameActions = (one: Effect, other: Effect): boolean => canonicalJson(actionsOf(one)) === canonicalJson(actionsOf(other));
 
 /** Lists resources with the same actions in both plans but a different old value, new value or value source. */
-export function movedValues(earlier: Planned, later: Planned): MovedValues[] {
+export function findChangedValues(earlier: PlanEffects, later: PlanEffects): ChangedValues[] {
   const before = changeSet(earlier);
   return [...changeSet(later).values()].flatMap(({ effect }) => {
     const known = before.get(effect.address)?.effect;
-    if (!known || !sameActions(known, effect) || sameButFile(known, effect)) return [];
-    return [{ address: effect.address, paths: movedPaths(known, effect) }];
+    if (!known || !sameActions(known, effect) || equalIgnoringSavedPlan(known, effect)) return [];
+    return [{ address: effect.address, paths: changedPaths(known, effect) }];
   });
 }
 
-const sameButFile = (one: Effect, other: Effect): boolean => canonicalJson(withoutSaved(one)) === canonicalJson(withoutSaved(other));
+const equalIgnoringSavedPlan = (one: Effect, other: Effect): boolean => canonicalJson(withoutSavedPlan(one)) === canonicalJson(withoutSavedPlan(other));
 
-function movedPaths(known: Effect, now: Effect): string[] {
+function changedPaths(known: Effect, now: Effect): string[] {
   const [before, after] = [known, now].map(({ paths }) => new Map(paths.map((path) => [path.path, canonicalJson(path)]))) as [
     Map<string, string>,
     Map<string, string>,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { amongApproved, type Effect, type GivenOutputs, type PathEffect } from './effect.ts';
+import { areEffectsApproved, type Effect, type GivenOutputs, type PathEffect } from './effect.ts';
 
 const of = (mac: string, key = 'k') => ({ key, mac });
 const given: GivenOutputs = new Map([
@@ -17,7 +17,7 @@ const create = (key: string, more: Partial<Effect> = {}): Effect => ({
   waitsFor: [],
   ...more,
 });
-const isAmong = (fresh: Effect | readonly Effect[], approved: Effect | readonly Effect[]) => amongApproved([fresh].flat(), [approved].flat(), given);
+const isAmong = (fresh: Effect | readonly Effect[], approved: Effect | readonly Effect[]) => areEffectsApproved([fresh].flat(), [approved].flat(), given);
 
 describe('an effect is among the approved ones (I7, P7)', () => {
   const known = update([

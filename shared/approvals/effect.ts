@@ -1,4 +1,4 @@
-import { compare, type Fingerprint } from '../secrets/fingerprint.ts';
+import { compareFingerprints, type Fingerprint } from '../secrets/fingerprint.ts';
 
 /**
  * What a plan does to a resource. `read`: the resource is unmanaged or marked `keep`. `adopt`: overwrites a resource that Lockkeeper did not
@@ -38,7 +38,7 @@ export interface SavedPlan {
 }
 
 /** Prepares an effect for comparison: plan files are never byte-identical. */
-export const withoutSaved = <E extends Pick<Effect, 'saved'>>({ saved: _saved, ...effect }: E): Omit<E, 'saved'> => effect;
+export const withoutSavedPlan = <E extends Pick<Effect, 'saved'>>({ saved: _saved, ...effect }: E): Omit<E, 'saved'> => effect;
 
 /**
  * A change to one attribute. Has `after` or `waitsFor`, or neither if the provider chooses the value. For a partly resolved template, `known`
@@ -53,7 +53,7 @@ export interface PathEffect {
 }
 
 /** Sorts effects so that digests do not depend on the order in the plan file. */
-export const inOrder = (effects: readonly Effect[]): Effect[] =>
+export const sortEffects = (effects: readonly Effect[]): Effect[] =>
   [...effects].sort((a, b) => compareTexts(a.address, b.address) || compareTexts(JSON.stringify(a), JSON.stringify(b)));
 
 const compareTexts = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
@@ -75,13 +75,13 @@ export interface GivenOutput {
 export type GivenOutputs = ReadonlyMap<string, GivenOutput>;
 
 /** The placeholder for an unresolved output in a resource name. */
-export const markOf = (reference: string): string => `{${reference}}`;
+export const outputPlaceholder = (reference: string): string => `{${reference}}`;
 
 /**
  * Whether each effect about to be applied matches its own approved effect (P7). Unmatched approved effects are fine: an interrupted attempt
  * may have applied them already.
  */
-export function amongApproved(fresh: readonly Effect[], approved: readonly Effect[], given: GivenOutputs): boolean {
+export function areEffectsApproved(fresh: readonly Effect[], approved: readonly Effect[], given: GivenOutputs): boolean {
   const left = [...approved];
   // mutation-point: effects.compare
   return fresh.every((effect) => {
@@ -99,7 +99,7 @@ function covers(approved: Effect, fresh: Effect, given: GivenOutputs): boolean {
   const begun = approved.action === 'adopt' && fresh.action === 'update';
   if ((approved.action !== fresh.action && !begun) || fresh.waitsFor.length > 0) return false;
   if (!begun && actionsOf(approved).join() !== actionsOf(fresh).join()) return false;
-  if (addressOf(approved, given) !== fresh.address) return false;
+  if (resolveAddress(approved, given) !== fresh.address) return false;
   if (!same(approved.before, fresh.before)) return false;
   if (approved.waitsFor.length === 0 && !same(approved.after, fresh.after)) return false;
   if (fresh.paths.length === 0) return approved.paths.length === 0;
@@ -116,13 +116,16 @@ function coversPath(approved: PathEffect | undefined, fresh: PathEffect, given: 
 }
 
 /** Substitutes outputs in a single pass, so a value that looks like a placeholder is not expanded. */
-function addressOf({ address, waitsFor }: Effect, given: GivenOutputs): string {
-  const inJson = new Map(waitsFor.map((reference) => [markOf(reference), JSON.stringify(given.get(reference)?.text ?? markOf(reference)).slice(1, -1)]));
+function resolveAddress({ address, waitsFor }: Effect, given: GivenOutputs): string {
+  const inJson = new Map(
+    waitsFor.map((reference) => [outputPlaceholder(reference), JSON.stringify(given.get(reference)?.text ?? outputPlaceholder(reference)).slice(1, -1)]),
+  );
   return address.replaceAll(/\{[^{}]+\}/g, (mark) => inJson.get(mark) ?? mark);
 }
 
-export const addressesOf = (approved: readonly Effect[], given: GivenOutputs): ReadonlySet<string> =>
-  new Set(approved.map((effect) => addressOf(effect, given)));
+export const resolveAddresses = (approved: readonly Effect[], given: GivenOutputs): ReadonlySet<string> =>
+  new Set(approved.map((effect) => resolveAddress(effect, given)));
 
 /** Fingerprints made with different keys cannot be compared and count as different. */
-const same = (a: Fingerprint | undefined, b: Fingerprint | undefined): boolean => (a === undefined || b === undefined ? a === b : compare(a, b) === 'same');
+const same = (a: Fingerprint | undefined, b: Fingerprint | undefined): boolean =>
+  a === undefined || b === undefined ? a === b : compareFingerprints(a, b) === 'same';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Permission } from '../ports/code-host.ts';
 import type { Decision, Person } from './decision.ts';
-import { type Electorate, judgeDecisions, type Listed, standingOf } from './judge-decisions.ts';
+import { type ApproverList, checkEligibility, type EligibleApprovers, evaluateDecisions } from './judge-decisions.ts';
 
 const arn = (name: string) => `arn:aws:iam::123456789012:user/${name}`;
 const mapped: Readonly<Record<string, string>> = Object.fromEntries(['ada', 'bob', 'kim', 'Mona', 'zoe'].map((name) => [arn(name), name]));
@@ -12,7 +12,7 @@ const permissions = new Map<string, Permission>([
   ['kim', 'admin'],
 ]);
 
-const electorate = (more: Partial<Electorate> = {}): Electorate => ({
+const electorate = (more: Partial<EligibleApprovers> = {}): EligibleApprovers => ({
   stack: 'deployed',
   approvers: [undefined],
   required: 1,
@@ -25,7 +25,7 @@ const electorate = (more: Partial<Electorate> = {}): Electorate => ({
   ...more,
 });
 
-const listed = (...logins: readonly string[]): Listed => ({ logins });
+const listed = (...logins: readonly string[]): ApproverList => ({ logins });
 const person = (name: string, principal: string | undefined = arn(name)): Person => ({ name, through: 'aws', ...(principal && { principal }) });
 const onGithub = (name: string): Person => ({ name, through: 'github' });
 const inSlack = (name: string, principal: string): Person => ({ name, through: 'slack', principal });
@@ -33,7 +33,7 @@ const machine: Person = { name: 'root', through: 'machine' };
 
 interface Row {
   readonly who: Person;
-  readonly among?: Partial<Electorate>;
+  readonly among?: Partial<EligibleApprovers>;
   readonly approve: true | string;
   /** What a rejection comes to, where that differs. */
   readonly reject?: true;
@@ -92,8 +92,8 @@ const rows: Readonly<Record<string, Row>> = {
   'somebody with write, on an embedded stack': { who: person('bob'), among: { stack: 'embedded' }, approve: 'NOT_AN_APPROVER' },
 };
 
-const codeOf = (who: Person, verdict: Decision['verdict'], among: Electorate): true | string => {
-  const standing = standingOf(who, verdict, among);
+const codeOf = (who: Person, verdict: Decision['verdict'], among: EligibleApprovers): true | string => {
+  const standing = checkEligibility(who, verdict, among);
   return standing.allowed || standing.code;
 };
 
@@ -104,7 +104,7 @@ describe('who may decide', () => {
   });
 
   test('a refusal names whom to ask instead', () => {
-    const standing = standingOf(person('Mona'), 'approve', electorate({ approvers: [listed('ada', 'bob')] }));
+    const standing = checkEligibility(person('Mona'), 'approve', electorate({ approvers: [listed('ada', 'bob')] }));
     expect(standing).toMatchObject({ why: 'Mona is none of the approvers: ada, bob.' });
   });
 });
@@ -123,18 +123,18 @@ describe('what the answers come to', () => {
     ['answers that do not count', strangers, undefined],
     ['an approval among rejections that do not count', [...strangers, yes], 'approve'],
   ] as const)('%s', (_, decisions, verdict) => {
-    expect(judgeDecisions(decisions, electorate()).verdict).toBe(verdict);
+    expect(evaluateDecisions(decisions, electorate()).verdict).toBe(verdict);
   });
 
   test('a person is counted once, whatever they answered through', () => {
     const twice = [yes, by(onGithub('ADA'), 'approve')];
-    expect(judgeDecisions(twice, electorate({ required: 2 }))).toMatchObject({ approvals: { by: ['ADA'], required: 2 } });
-    expect(judgeDecisions(twice, electorate({ required: 2 })).verdict).toBeUndefined();
-    expect(judgeDecisions([...twice, by(person('Mona'), 'approve')], electorate({ required: 2 })).verdict).toBe('approve');
+    expect(evaluateDecisions(twice, electorate({ required: 2 }))).toMatchObject({ approvals: { by: ['ADA'], required: 2 } });
+    expect(evaluateDecisions(twice, electorate({ required: 2 })).verdict).toBeUndefined();
+    expect(evaluateDecisions([...twice, by(person('Mona'), 'approve')], electorate({ required: 2 })).verdict).toBe('approve');
   });
 
   test('those that do not count are named with why, and honoured by nobody', () => {
-    const { counted, ignored } = judgeDecisions([...strangers, yes], electorate());
+    const { counted, ignored } = evaluateDecisions([...strangers, yes], electorate());
     expect(counted).toEqual([yes]);
     expect(ignored.map(({ decision, code }) => [decision.person.name, code])).toEqual([
       ['bob', 'NOT_AN_APPROVER'],

@@ -3,11 +3,11 @@ import type { Permission } from '../ports/code-host.ts';
 import type { Decision, Person } from './decision.ts';
 
 /** The configuration, policy and GitHub data needed to evaluate a run's decisions. */
-export interface Electorate {
+export interface EligibleApprovers {
   /** Only the local emulator (`embedded`) trusts unverified users. This comes from configuration, never from a decision. */
   readonly stack: 'embedded' | 'deployed';
   /** One list per protected environment that the run changes. Undefined means any repository maintainer. */
-  readonly approvers: readonly (Listed | undefined)[];
+  readonly approvers: readonly (ApproverList | undefined)[];
   /** The highest number of approvals that any of the environments requires. */
   readonly required: number;
   /** Whether all of the environments allow self-approval. */
@@ -27,7 +27,7 @@ export interface Electorate {
 }
 
 /** The approvers that policy lists for one environment. */
-export interface Listed {
+export interface ApproverList {
   readonly logins: readonly string[];
   /** As `organization/slug`. */
   readonly teams?: readonly Team[];
@@ -39,14 +39,14 @@ export interface Team {
   readonly members: ReadonlySet<string> | undefined;
 }
 
-export type Standing = { readonly allowed: true } | { readonly allowed: false; readonly code: Code; readonly why: string };
+export type Eligibility = { readonly allowed: true } | { readonly allowed: false; readonly code: Code; readonly why: string };
 
 const maintains: ReadonlySet<Permission | undefined> = new Set(['maintain', 'admin']);
 
 const noAccess: ReadonlySet<Permission | undefined> = new Set(['none', undefined]);
 
-const notAPerson = (why: string): Standing => ({ allowed: false, code: 'APPROVER_NOT_A_PERSON', why });
-const notAllowed = (why: string): Standing => ({ allowed: false, code: 'NOT_AN_APPROVER', why });
+const notAPerson = (why: string): Eligibility => ({ allowed: false, code: 'APPROVER_NOT_A_PERSON', why });
+const notAllowed = (why: string): Eligibility => ({ allowed: false, code: 'NOT_AN_APPROVER', why });
 
 /** GitHub logins are case-insensitive. */
 const among = (logins: readonly string[], login: string): boolean => logins.some((one) => one.toLowerCase() === login.toLowerCase());
@@ -55,27 +55,30 @@ const among = (logins: readonly string[], login: string): boolean => logins.some
  * Checks whether a user's decision counts. An installation requires a verified GitHub user who is an approver in every protected environment
  * that the run changes. Where self-approval is forbidden, authors can still reject their own run. The local emulator trusts the local user.
  */
-export function standingOf(person: Person, verdict: Decision['verdict'], electorate: Electorate): Standing {
+export function checkEligibility(person: Person, verdict: Decision['verdict'], eligible: EligibleApprovers): Eligibility {
   if (person.through === 'machine') {
     // mutation-point: approvers.local-only
-    if (electorate.stack === 'embedded') return { allowed: true };
+    if (eligible.stack === 'embedded') return { allowed: true };
     return notAPerson('The decision came from an unverified local user.');
   }
-  const unknown = strangerTo(person, electorate);
+  const unknown = checkIdentity(person, eligible);
   if (unknown) return unknown;
-  const refusal = electorate.channelRefusal?.(person, verdict);
+  const refusal = eligible.channelRefusal?.(person, verdict);
   if (refusal !== undefined) return notAllowed(refusal);
   // mutation-point: approvers.no-self-approval
-  if (!electorate.allowSelf && among(electorate.own, person.name)) {
+  if (!eligible.allowSelf && among(eligible.own, person.name)) {
     return verdict === 'reject'
       ? { allowed: true }
       : notAllowed(`${person.name} wrote the commit or started the run, and may not approve it. Opening, queueing or merging its pull request counts too.`);
   }
-  return electorate.approvers.map((listed) => mayDecideIn(listed, person.name, electorate)).find(({ allowed }) => !allowed) ?? { allowed: true };
+  return eligible.approvers.map((listed) => checkApprover(listed, person.name, eligible)).find(({ allowed }) => !allowed) ?? { allowed: true };
 }
 
 /** Returns a refusal if the decision cannot be traced to a current GitHub user. */
-function strangerTo({ name, through, principal }: Person, { approvers, people, permissions, personBehind, personInSlack }: Electorate): Standing | undefined {
+function checkIdentity(
+  { name, through, principal }: Person,
+  { approvers, people, permissions, personBehind, personInSlack }: EligibleApprovers,
+): Eligibility | undefined {
   if (through !== 'github' && through !== 'tick') {
     const known = principal === undefined ? undefined : (through === 'slack' ? personInSlack : personBehind)(principal);
     if (known === undefined) return notAPerson(`lockkeeper.yaml does not map ${principal ?? 'the caller'} to a GitHub user.`);
@@ -85,18 +88,18 @@ function strangerTo({ name, through, principal }: Person, { approvers, people, p
     if (through === 'aws') return undefined;
   }
   if (!people.has(name.toLowerCase())) return notAPerson(`${name} is not a personal GitHub account.`);
-  return noAccess.has(permissions.get(name.toLowerCase())) ? notAllowed(`${name} has no access to the repository. ${whoMay(approvers)}`) : undefined;
+  return noAccess.has(permissions.get(name.toLowerCase())) ? notAllowed(`${name} has no access to the repository. ${describeApprovers(approvers)}`) : undefined;
 }
 
-function whoMay(approvers: Electorate['approvers']): string {
+function describeApprovers(approvers: EligibleApprovers['approvers']): string {
   const named = approvers.flatMap((listed) => (listed ? namesOf(listed) : ['repository maintainers']));
   return named.length === 0 ? 'No approvers are configured.' : `Approvers: ${[...new Set(named)].join(', ')}.`;
 }
 
-const namesOf = ({ logins, teams = [] }: Listed): string[] => [...logins, ...teams.map((team) => `team ${team.name}`)];
+const namesOf = ({ logins, teams = [] }: ApproverList): string[] => [...logins, ...teams.map((team) => `team ${team.name}`)];
 
 /** Checks a login against an approver list. Without a list, requires the maintain or admin role. */
-export function mayDecideIn(listed: Listed | undefined, name: string, { permissions }: Pick<Electorate, 'permissions'>): Standing {
+export function checkApprover(listed: ApproverList | undefined, name: string, { permissions }: Pick<EligibleApprovers, 'permissions'>): Eligibility {
   if (listed === undefined) {
     // mutation-point: approvers.role
     if (maintains.has(permissions.get(name.toLowerCase()))) return { allowed: true };
@@ -110,7 +113,7 @@ export function mayDecideIn(listed: Listed | undefined, name: string, { permissi
   return notAllowed(`${name} is not an approver. Approvers: ${named.length === 0 ? 'none' : named.join(', ')}.${unseen}`);
 }
 
-export interface Judged {
+export interface DecisionOutcome {
   /** `reject` after one valid rejection, `approve` after enough valid approvals, otherwise undefined. */
   readonly verdict?: Decision['verdict'];
   readonly counted: readonly Decision[];
@@ -126,12 +129,12 @@ export interface Approvals {
 }
 
 /** Evaluates the decisions on an approval request. Each GitHub login counts once across all channels. In a local run, the local user's approval is enough. */
-export function judgeDecisions(decisions: readonly Decision[], electorate: Electorate): Judged {
-  const judged = decisions.map((decision) => ({ decision, standing: standingOf(decision.person, decision.verdict, electorate) }));
-  const counted = judged.filter(({ standing }) => standing.allowed).map(({ decision }) => decision);
-  const ignored = judged.flatMap(({ decision, standing }) => (standing.allowed ? [] : [{ decision, code: standing.code, why: standing.why }]));
+export function evaluateDecisions(decisions: readonly Decision[], eligible: EligibleApprovers): DecisionOutcome {
+  const evaluated = decisions.map((decision) => ({ decision, standing: checkEligibility(decision.person, decision.verdict, eligible) }));
+  const counted = evaluated.filter(({ standing }) => standing.allowed).map(({ decision }) => decision);
+  const ignored = evaluated.flatMap(({ decision, standing }) => (standing.allowed ? [] : [{ decision, code: standing.code, why: standing.why }]));
   const approving = counted.filter(({ verdict }) => verdict === 'approve').map(({ person }) => person);
-  const required = approving.some(({ through }) => through === 'machine') ? 1 : electorate.required;
+  const required = approving.some(({ through }) => through === 'machine') ? 1 : eligible.required;
   // mutation-point: approvers.count-once
   const by = [...new Map(approving.map(({ name }) => [name.toLowerCase(), name])).values()].sort();
   const found = { counted, ignored, approvals: { by, required } };

@@ -4,7 +4,7 @@ import { memoryObjects } from '../../test/ports/memory-objects.ts';
 import type { LedgerLine } from '../ledger/entry.ts';
 import { canonicalJson } from './canonical-json.ts';
 import type { Effect } from './effect.ts';
-import { effectsDigest, findPlanDocument, type PlanDocument, planDigest, planKey, stateHolds, storePlan } from './plan-document.ts';
+import { effectsDigest, findPlanDocument, isLedgerUnchanged, type PlanDocument, planDigest, planKey, storePlan } from './plan-document.ts';
 
 const of = (mac: string) => ({ key: '0a1b2c3d', mac: mac.repeat(64) });
 const known: Effect = {
@@ -152,7 +152,7 @@ describe('a stored plan', () => {
 describe('the state that was planned over (I12, P7)', () => {
   const line = (id: string, version: string, lastRun: string, entries = 1): LedgerLine =>
     ({ line: id, version, lastRun, entries: Array.from({ length: entries }, () => ({})), needs: [], fence: 1 }) as unknown as LedgerLine;
-  const holds = (...ledger: LedgerLine[]) => stateHolds([{ line: 'a', version: '1' }], ledger, 'ours');
+  const holds = (...ledger: LedgerLine[]) => isLedgerUnchanged([{ line: 'a', version: '1' }], ledger, 'ours');
 
   test.each<[string, boolean, LedgerLine[]]>([
     ['holds while nothing moved', true, [line('a', '1', 'before')]],

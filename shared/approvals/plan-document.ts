@@ -4,7 +4,7 @@ import type { LedgerLine } from '../ledger/entry.ts';
 import type { Objects } from '../ports/objects.ts';
 import type { DriftKind } from '../run/report.ts';
 import { canonicalJson } from './canonical-json.ts';
-import { type Effect, isWrite, withoutSaved } from './effect.ts';
+import { type Effect, isWrite, withoutSavedPlan } from './effect.ts';
 
 /** Increment when the same plan would serialize differently. Format 1 held only writes and accepted drift; its pending approval requests remain valid. */
 export const planFormat = 2;
@@ -39,9 +39,9 @@ export interface PlannedLine {
   /** One effect per resource, sorted by address. Includes no-ops and reads since format 2. */
   readonly effects: readonly Effect[];
   /** Accepted drift, included so that approvers see it. Omitted if empty. */
-  readonly accepted?: readonly Accepted[];
+  readonly accepted?: readonly AcceptedDrift[];
   /** Resources that differ from the ledger or are missing from it. Omitted if empty. Since format 2. */
-  readonly drift?: readonly Drifted[];
+  readonly drift?: readonly PlanDrift[];
   /** Paths marked `keep` and resources that policy ignores (`key` or `key#path`). Omitted if empty. Since format 2. */
   readonly ignored?: readonly string[];
   /** The op's description of what it redeploys after writing. Since format 2. */
@@ -50,14 +50,14 @@ export interface PlannedLine {
   readonly warnings?: readonly string[];
 }
 
-export interface Drifted {
+export interface PlanDrift {
   readonly kind: DriftKind;
   readonly resource: string;
   readonly replaced?: true;
 }
 
 /** Drift that a user has accepted until a given time. */
-export interface Accepted {
+export interface AcceptedDrift {
   /** See {@link Effect.address}. */
   readonly address: string;
   readonly paths: readonly string[];
@@ -73,7 +73,7 @@ export const planDigest = (document: PlanDocument): string => sha256(canonicalJs
 
 /** Hashes only the effects and the ids of their lines. Ledger state, commit, line order and no-op lines do not affect the result. */
 export function effectsDigest({ lines }: Pick<PlanDocument, 'lines'>): string {
-  const acting = lines.map(({ id, effects }) => ({ id, effects: effects.filter(({ action }) => action !== 'no-op').map(withoutSaved) }));
+  const acting = lines.map(({ id, effects }) => ({ id, effects: effects.filter(({ action }) => action !== 'no-op').map(withoutSavedPlan) }));
   const writing = acting.filter(({ effects }) => effects.length > 0);
   return sha256(canonicalJson(writing.sort((a, b) => (a.id < b.id ? -1 : 1))));
 }
@@ -83,12 +83,12 @@ export const wouldWrite = ({ lines }: Pick<PlanDocument, 'lines'>): boolean => l
 
 /** The ledger versions that an approval is bound to. Fencing, leases and no-op runs do not change them. */
 // mutation-point: plan.ledger-state
-export function stateOf(ledger: readonly LedgerLine[]): LineState[] {
+export function ledgerVersions(ledger: readonly LedgerLine[]): LineState[] {
   return ledger.filter((line) => line.entries.length > 0).map(({ line, version }) => ({ line, version }));
 }
 
 /** Whether the ledger is unchanged since planning, apart from this run's own writes (P7). */
-export function stateHolds(planned: readonly LineState[], ledger: readonly LedgerLine[], run: string): boolean {
+export function isLedgerUnchanged(planned: readonly LineState[], ledger: readonly LedgerLine[], run: string): boolean {
   const versions = new Map(planned.map(({ line, version }) => [line, version]));
   const now = ledger.filter((line) => line.entries.length > 0);
   const untouched = now.every((line) => line.lastRun === run || versions.get(line.line) === line.version);

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { countingIds } from '../../test/ports/counting-ids.ts';
 import { memoryTable } from '../../test/ports/memory-table.ts';
-import { closeQuestion, openQuestion, type Question, questionsWith, readQuestion, storeToken } from './question.ts';
+import { type ApprovalRequest, closeApprovalRequest, findOpenApprovalRequests, openApprovalRequest, readApprovalRequest, storeToken } from './question.ts';
 
-const question: Question = { run: 'run', q: 1, digest: 'd'.repeat(64), state: 'open', askedAt: '2026-01-01T00:00:00.000Z', expiresAt: 1 };
+const question: ApprovalRequest = { run: 'run', q: 1, digest: 'd'.repeat(64), state: 'open', askedAt: '2026-01-01T00:00:00.000Z', expiresAt: 1 };
 
 async function opened() {
   const memory = memoryTable();
   const writer = { table: memory.table, ids: countingIds() };
-  await openQuestion(writer, question, { repository: '7', environment: 'production', scope: 'main' });
+  await openApprovalRequest(writer, question, { repository: '7', environment: 'production', scope: 'main' });
   return { memory, writer };
 }
 
@@ -22,8 +22,8 @@ test('a token of an earlier entry takes no later one’s place (P7)', async () =
 
 test('a question is opened once, and closed for good: a step that comes late opens it no more', async () => {
   const { memory, writer } = await opened();
-  await closeQuestion(writer, question);
-  await openQuestion(writer, question, { repository: '7', environment: 'production', scope: 'main' });
-  expect(await readQuestion(memory.table, question.digest, 'run', 1)).toMatchObject({ state: 'closed' });
-  expect(await questionsWith(memory.table, '7', 'dddd')).toEqual([]);
+  await closeApprovalRequest(writer, question);
+  await openApprovalRequest(writer, question, { repository: '7', environment: 'production', scope: 'main' });
+  expect(await readApprovalRequest(memory.table, question.digest, 'run', 1)).toMatchObject({ state: 'closed' });
+  expect(await findOpenApprovalRequests(memory.table, '7', 'dddd')).toEqual([]);
 });

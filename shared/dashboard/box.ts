@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 
 /** What a checkbox requests: apply pending changes, repair drift, or rescan the repository. */
-export type Box = 'apply' | 'repair' | 'rescan';
+export type CheckboxKind = 'apply' | 'repair' | 'rescan';
 
 /** The hidden data next to a checkbox. A request covers exactly these changes and starts nothing if they are out of date. */
-export interface BoxMarker {
-  readonly box: Box;
+export interface CheckboxMarker {
+  readonly box: CheckboxKind;
   /** Empty for `rescan`, which covers the whole repository. */
   readonly plan: string;
   readonly environment: string;
@@ -20,7 +20,7 @@ export interface BoxMarker {
 }
 
 /** The request's sort key after `TICK#`. `again` (login and time) distinguishes further requests from the same checkbox. */
-export const boxId = ({ box, plan, environment, line, digest, run, no, again }: BoxMarker & { readonly again?: string }): string =>
+export const checkboxId = ({ box, plan, environment, line, digest, run, no, again }: CheckboxMarker & { readonly again?: string }): string =>
   [box, plan, environment, digest, run, String(no), ...(line === undefined ? [] : [`line=${line}`]), ...(again === undefined ? [] : [again])]
     .map(encodeURIComponent)
     .join('#');
@@ -35,5 +35,5 @@ export const rescanDigest = (repository: string): string =>
     .digest('hex');
 
 /** Identifies a checkbox regardless of its sequence number. */
-export const answeredKey = ({ box, plan, environment, line, run, digest }: Omit<BoxMarker, 'no'>): string =>
+export const checkboxKey = ({ box, plan, environment, line, run, digest }: Omit<CheckboxMarker, 'no'>): string =>
   JSON.stringify([box, plan, environment, run, digest, ...(line === undefined ? [] : [line])]);

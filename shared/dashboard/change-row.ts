@@ -3,8 +3,8 @@ import type { Table } from '../ports/table.ts';
 import { absent, equal } from '../table/condition.ts';
 import { dashboardPartition, rowKey, rowPrefix, stackRowPrefix } from '../table/keys.ts';
 import { write } from '../table/write.ts';
-import { type MarkWorld, markDashboard } from './mark.ts';
-import { type Row, rowOf } from './row.ts';
+import { type DashboardPorts, markDashboardDirty } from './mark.ts';
+import { parseRow, type Row } from './row.ts';
 
 export interface RowAddress {
   readonly repository: Repository;
@@ -20,33 +20,33 @@ export type RowContent = Omit<Row, 'repository' | 'plan' | 'environment' | 'line
  * Updates a row by compare-and-swap, then marks the dashboard dirty. If a crash separates the two, the retried step marks it.
  * @param next computes the new content, or undefined for no change. Called again after each conflict.
  */
-export async function changeRow(world: MarkWorld, at: RowAddress, next: (before: RowContent) => RowContent | undefined): Promise<void> {
+export async function updateRow(ports: DashboardPorts, at: RowAddress, next: (before: RowContent) => RowContent | undefined): Promise<void> {
   const key = rowKey(at.repository.id, at.plan, at.environment, at.line);
-  let found = await world.table.get(key);
+  let found = await ports.table.get(key);
   for (;;) {
-    const before = found && rowOf(found);
+    const before = found && parseRow(found);
     const content = next(before ?? {});
     if (content === undefined) return;
     const names = { repository: at.repository.id, plan: at.plan, environment: at.environment, ...(at.line === undefined ? {} : { line: at.line }) };
     const when = before ? equal('version', before.version) : absent;
-    const result = await write(world, key, (version) => ({ put: { format: 1, ...names, ...content, version } }), when);
-    if (result.won) return markDashboard(world, at.repository);
+    const result = await write(ports, key, (version) => ({ put: { format: 1, ...names, ...content, version } }), when);
+    if (result.won) return markDashboardDirty(ports, at.repository);
     found = result.found;
   }
 }
 
 /** Deletes the row of a stack that was removed from the plan. */
-export async function dropRow(world: MarkWorld, repository: Repository, { plan, environment, line, version }: Row): Promise<void> {
-  const gone = await write(world, rowKey(repository.id, plan, environment, line), { delete: true }, equal('version', version));
-  if (gone.won) await markDashboard(world, repository);
+export async function deleteRow(ports: DashboardPorts, repository: Repository, { plan, environment, line, version }: Row): Promise<void> {
+  const gone = await write(ports, rowKey(repository.id, plan, environment, line), { delete: true }, equal('version', version));
+  if (gone.won) await markDashboardDirty(ports, repository);
 }
 
 /** The rows of a plan's stacks in one environment. */
 export async function readStackRows(table: Table, { repository, plan, environment }: RowAddress): Promise<(Row & { readonly line: string })[]> {
-  const rows = (await table.query(dashboardPartition(repository.id), stackRowPrefix(plan, environment))).map(rowOf);
+  const rows = (await table.query(dashboardPartition(repository.id), stackRowPrefix(plan, environment))).map(parseRow);
   return rows.flatMap((row) => (row.line === undefined ? [] : [{ ...row, line: row.line }]));
 }
 
 export async function readRows(table: Table, repository: string): Promise<Row[]> {
-  return (await table.query(dashboardPartition(repository), rowPrefix)).map(rowOf);
+  return (await table.query(dashboardPartition(repository), rowPrefix)).map(parseRow);
 }

@@ -1,8 +1,8 @@
 import { commitOf, openWorkbench, planOf, planPath, repository, type Workbench } from '../../test/ports/workbench.ts';
 import { type IssueItem, issueItemOf } from './issue-item.ts';
-import { boxesIn } from './marker.ts';
+import { parseCheckboxes } from './marker.ts';
 import type { Row } from './row.ts';
-import type { Tick } from './tick.ts';
+import type { DashboardRequest } from './tick.ts';
 
 /** A bench whose repository has a dashboard; `production` is pushed to, `staging` too and not protected. */
 export function benchWithBoard(staging = '{}'): Workbench {
@@ -54,7 +54,8 @@ export const ticking =
 export const theIssue = (bench: Workbench) =>
   bench.code.issues.kept.find(({ ours, gone, open }) => ours && !gone && open) ?? bench.code.issues.kept[0] ?? { number: 0 };
 export const bodyNow = (bench: Workbench): string => bench.code.issues.body(theIssue(bench).number);
-export const boxesNow = (bench: Workbench) => boxesIn(bodyNow(bench));
+export const boxesNow = (bench: Workbench) => parseCheckboxes(bodyNow(bench));
 export const issueNow = (bench: Workbench): IssueItem => issueItemOf(bench.memory.items().find(({ sk }) => sk === 'ISSUE')) as IssueItem;
 export const rowsNow = (bench: Workbench): Row[] => bench.memory.items().filter(({ sk }) => sk.startsWith('ROW#')) as unknown as Row[];
-export const ticksNow = (bench: Workbench): Tick[] => bench.memory.items().filter(({ sk }) => sk.startsWith('TICK#')) as unknown as Tick[];
+export const ticksNow = (bench: Workbench): DashboardRequest[] =>
+  bench.memory.items().filter(({ sk }) => sk.startsWith('TICK#')) as unknown as DashboardRequest[];

@@ -1,10 +1,10 @@
 import type { RowContent } from './change-row.ts';
 
 /** A partial row. An explicit `undefined` removes the field. */
-export type Ended = { readonly [Field in keyof RowContent]?: RowContent[Field] | undefined };
+export type RowPatch = { readonly [Field in keyof RowContent]?: RowContent[Field] | undefined };
 
 /** Clears a row after a destroy, undo or recovery has made its data unreliable. */
-export const nothingKnown: Ended = {
+export const resetRow: RowPatch = {
   pending: undefined,
   drift: undefined,
   failed: undefined,
@@ -16,6 +16,6 @@ export const nothingKnown: Ended = {
   unsure: true,
 };
 
-export function withoutUndefined(content: Ended): RowContent {
+export function withoutUndefined(content: RowPatch): RowContent {
   return Object.fromEntries(Object.entries(content).filter(([, value]) => value !== undefined)) as RowContent;
 }

@@ -2,7 +2,7 @@ import type { DashboardPolicy } from '../policy/types.ts';
 import type { HostIssues, Issue, Repository } from '../ports/code-host.ts';
 import { rootPattern } from './marker.ts';
 
-export interface Sought {
+export interface IssueLookup {
   readonly issues: HostIssues;
   readonly repository: Repository;
   readonly policy: DashboardPolicy;
@@ -14,21 +14,21 @@ export interface Sought {
  * Finds and reopens the dashboard issue. Prefers the stored number, then the oldest open dashboard, then the newest closed one. Closes
  * duplicates, because their checkboxes would be ignored.
  */
-export async function findIssue({ issues, repository, policy, known }: Sought): Promise<Issue | undefined> {
+export async function findIssue({ issues, repository, policy, known }: IssueLookup): Promise<Issue | undefined> {
   const at = known === undefined ? undefined : await issues.read(repository, known);
-  if (at) return opened(issues, repository, at);
+  if (at) return ensureOpen(issues, repository, at);
   const all = await issues.find(repository, policy.label, rootPattern);
   const [first, ...others] = all.filter(({ open }) => open);
   for (const other of others) await issues.write(repository, other.number, { open: false });
   const found = first ?? all.toSorted((a, b) => b.number - a.number)[0];
-  return found && opened(issues, repository, found);
+  return found && ensureOpen(issues, repository, found);
 }
 
 /** Closing the issue does not disable the dashboard. Only policy does. */
-async function opened(issues: HostIssues, repository: Repository, issue: Issue): Promise<Issue> {
+async function ensureOpen(issues: HostIssues, repository: Repository, issue: Issue): Promise<Issue> {
   if (!issue.open) await issues.write(repository, issue.number, { open: true });
   return { ...issue, open: true };
 }
 
-export const makeIssue = ({ issues, repository, policy: { title, label } }: Sought, body: string): Promise<Issue> =>
+export const createDashboardIssue = ({ issues, repository, policy: { title, label } }: IssueLookup, body: string): Promise<Issue> =>
   issues.create(repository, { title, label, body, marker: rootPattern });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { openWorkbench, repository, type Workbench } from '../../test/ports/workbench.ts';
 import type { Findings, LineFinding } from '../scans/findings.ts';
 import { rowsNow } from './dashboard-bench.fixture.ts';
-import { noteFindings } from './note-findings.ts';
+import { recordScanOnDashboard } from './note-findings.ts';
 import type { Row } from './row.ts';
 
 const line = (id: string, resources: LineFinding['resources'], more: Partial<LineFinding> = {}): LineFinding => ({
@@ -43,7 +43,7 @@ const findings = (run: string, fence: number, at: string, lines: readonly LineFi
   ...more,
 });
 const found = async (bench: Workbench, ...all: readonly Findings[]): Promise<Row> => {
-  for (const one of all) await noteFindings(bench.world(), { board: true }, one);
+  for (const one of all) await recordScanOnDashboard(bench.world(), { board: true }, one);
   return rowsNow(bench)[0] as Row;
 };
 const repair = (digest: string) => ({ repair: { digest: digest.repeat(64), lines: [] } });
@@ -132,7 +132,7 @@ describe('what a scan found, in its row', () => {
 
   it('R2.30 is nowhere where the run has no row', async () => {
     const bench = openWorkbench();
-    await noteFindings(bench.world(), {}, findings('s1', 1, early, [line('a', [drifted('x')])], repair('a')));
+    await recordScanOnDashboard(bench.world(), {}, findings('s1', 1, early, [line('a', [drifted('x')])], repair('a')));
     expect(bench.memory.items()).toEqual([]);
   });
 });

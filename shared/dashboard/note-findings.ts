@@ -3,37 +3,37 @@ import type { Run } from '../run/items.ts';
 import type { Findings, LineFinding } from '../scans/findings.ts';
 import type { KnownResource } from '../scans/scanned-line.ts';
 import { issueKey } from '../table/keys.ts';
-import { changeRow, dropRow, type RowAddress, type RowContent, readStackRows } from './change-row.ts';
-import { asFits, changesAsFit, countedAs, issuedBy, tallied } from './difference.ts';
-import { type Ended, withoutUndefined } from './ended.ts';
-import type { MarkWorld } from './mark.ts';
+import { deleteRow, type RowAddress, type RowContent, readStackRows, updateRow } from './change-row.ts';
+import { countByKind, countedAs, stableSource, truncateChanges, truncateToFit } from './difference.ts';
+import { type RowPatch, withoutUndefined } from './ended.ts';
+import type { DashboardPorts } from './mark.ts';
 import { type Drift, type DriftedResource, isOlder, type Pending, type PendingChange, type Source } from './row.ts';
 
 /**
  * Updates dashboard rows from a scan. Older results never replace newer ones, and a failed scan keeps the existing data. A partial scan does
  * not update pending changes, and updates drift only if it covered all lines known to have drifted.
  */
-export async function noteFindings(world: MarkWorld, { board }: Pick<Run, 'board'>, findings: Findings): Promise<void> {
-  if (!board && !(findings.problem && (await world.table.get(issueKey(findings.repository.id))))) return;
+export async function recordScanOnDashboard(ports: DashboardPorts, { board }: Pick<Run, 'board'>, findings: Findings): Promise<void> {
+  if (!board && !(findings.problem && (await ports.table.get(issueKey(findings.repository.id))))) return;
   const { repository, plan, environment, lines } = findings;
   const at = { repository, plan, environment };
   const put = (where: RowAddress, of: Findings): Promise<void> =>
-    changeRow(world, where, (before) => (isOlder(of.asOf, before.seen?.asOf) ? undefined : after(before, of)));
+    updateRow(ports, where, (before) => (isOlder(of.asOf, before.seen?.asOf) ? undefined : after(before, of)));
   await put(at, { ...findings, lines: lines.filter(({ stack }) => stack === undefined) });
-  for (const line of lines) if (line.stack) await put({ ...at, line: line.id }, ofStackAlone(findings, line));
-  if (!findings.partial && !findings.problem) await dropOthers(world, at, findings);
+  for (const line of lines) if (line.stack) await put({ ...at, line: line.id }, findingsForStack(findings, line));
+  if (!findings.partial && !findings.problem) await deleteRemovedStacks(ports, at, findings);
 }
 
 /** Deletes rows of stacks removed from the plan. Their remaining resources appear as orphans in the plan's row. */
-async function dropOthers(world: MarkWorld, at: RowAddress, { repository, asOf, lines }: Findings): Promise<void> {
+async function deleteRemovedStacks(ports: DashboardPorts, at: RowAddress, { repository, asOf, lines }: Findings): Promise<void> {
   const here = new Set(lines.map(({ id }) => id));
-  for (const row of await readStackRows(world.table, at)) {
-    if (!here.has(row.line) && row.open === undefined && !isOlder(asOf, row.seen?.asOf)) await dropRow(world, repository, row);
+  for (const row of await readStackRows(ports.table, at)) {
+    if (!here.has(row.line) && row.open === undefined && !isOlder(asOf, row.seen?.asOf)) await deleteRow(ports, repository, row);
   }
 }
 
 /** Narrows the findings to one stack. A tool applies its whole plan, so the row gets one checkbox: apply if changes are pending, otherwise repair. */
-function ofStackAlone({ apply: _apply, repair: _repair, partial: _partial, ...findings }: Findings, line: LineFinding): Findings {
+function findingsForStack({ apply: _apply, repair: _repair, partial: _partial, ...findings }: Findings, line: LineFinding): Findings {
   const { stack, resources, ...rest } = line;
   const box = stack?.box;
   const isPending = resources.some(({ pending }) => pending === true);
@@ -44,21 +44,21 @@ function after(before: RowContent, findings: Findings): RowContent {
   const { run, commit, asOf, problem, lines, partial } = findings;
   const source: Source = { run, commit, asOf };
   if (problem) return { ...before, failed: { ...source, code: problem.code, message: problem.message } };
-  const unseen = new Set(lines.filter(({ looked }) => looked === 'failed' || looked === 'busy').map(({ id }) => id));
+  const unscanned = new Set(lines.filter(({ looked }) => looked === 'failed' || looked === 'busy').map(({ id }) => id));
   return withoutUndefined({
     ...before,
-    ...(partial ? {} : wholeOf(before, findings, source, unseen)),
-    ...previewOf(before, findings, source, unseen),
-    ...driftAndCheckOf(before, findings, source, unseen),
+    ...(partial ? {} : fullScanPatch(before, findings, source, unscanned)),
+    ...previewOf(before, findings, source, unscanned),
+    ...driftAndCheckOf(before, findings, source, unscanned),
   });
 }
 
-type Unseen = ReadonlySet<string>;
+type UnscannedLines = ReadonlySet<string>;
 
 /** Updates pending changes from a full scan. The row counts as scanned only if every line could be read. */
-function wholeOf(before: RowContent, findings: Findings, source: Source, unseen: Unseen): Ended {
-  const pending = standsFor(before.pending, unseen) ? before.pending : pendingOf(before.pending, findings, source);
-  if (unseen.size > 0) return { pending };
+function fullScanPatch(before: RowContent, findings: Findings, source: Source, unscanned: UnscannedLines): RowPatch {
+  const pending = involvesUnscannedLine(before.pending, unscanned) ? before.pending : pendingOf(before.pending, findings, source);
+  if (unscanned.size > 0) return { pending };
   const orphans = findings.beside.filter(({ kind }) => kind === 'orphan').length;
   return { pending, seen: source, unsure: undefined, orphans: orphans === 0 ? undefined : orphans };
 }
@@ -67,33 +67,35 @@ function wholeOf(before: RowContent, findings: Findings, source: Source, unseen:
  * Whether the pending changes may involve an unscanned line. If so, all are kept, because they share a checkbox. Manual steps and one-time
  * requests are only counted, so they could belong to any line.
  */
-const standsFor = (pending: Pending | undefined, unseen: Unseen): boolean =>
+const involvesUnscannedLine = (pending: Pending | undefined, unscanned: UnscannedLines): boolean =>
   pending !== undefined &&
-  unseen.size > 0 &&
-  (pending.more === true || (pending.counts.todo ?? 0) + (pending.counts.run ?? 0) > 0 || pending.changes.some(({ line }) => unseen.has(line)));
+  unscanned.size > 0 &&
+  (pending.more === true || (pending.counts.todo ?? 0) + (pending.counts.run ?? 0) > 0 || pending.changes.some(({ line }) => unscanned.has(line)));
 
 /** Clears an earlier plan failure only if every line was scanned. */
-function previewOf(before: RowContent, { lines, partial }: Findings, source: Source, unseen: Unseen): Ended {
+function previewOf(before: RowContent, { lines, partial }: Findings, source: Source, unscanned: UnscannedLines): RowPatch {
   const problem = lines.find(({ looked, failed }) => looked === 'failed' && failed?.step === 'preview')?.failed?.problem;
   if (problem) return { failed: { ...source, code: problem.code, message: problem.message } };
-  return { failed: partial || unseen.size > 0 ? before.failed : undefined };
+  return { failed: partial || unscanned.size > 0 ? before.failed : undefined };
 }
 
-function driftAndCheckOf(before: RowContent, findings: Findings, source: Source, unseen: Unseen): Ended {
+function driftAndCheckOf(before: RowContent, findings: Findings, source: Source, unscanned: UnscannedLines): RowPatch {
   const { lines, partial } = findings;
   const known = before.drift?.resources ?? [];
   const asked = new Set(lines.map(({ id }) => id));
   if (partial && !known.every(({ line }) => asked.has(line))) return {};
-  const check = checkOf(lines, source) ?? (unseen.size > 0 ? before.check : undefined);
+  const check = checkOf(lines, source) ?? (unscanned.size > 0 ? before.check : undefined);
   // With scheduled scans off, the row is the only record of earlier drift.
   const remembered = new Set(lines.filter(({ resources }) => resources.some(({ drifted }) => drifted !== undefined)).map(({ id }) => id));
-  if (known.some(({ line }) => unseen.has(line) && !remembered.has(line))) return { check };
-  return { drift: driftOf(before.drift, findings, source), check, ...(partial ? alsoDrifted(before, lines) : {}) };
+  if (known.some(({ line }) => unscanned.has(line) && !remembered.has(line))) return { check };
+  return { drift: driftOf(before.drift, findings, source), check, ...(partial ? mergePendingDrift(before, lines) : {}) };
 }
 
 /** Adds drift from a partial scan to the matching pending changes. Marks the row as uncertain if such a change is not listed. */
-function alsoDrifted({ pending }: RowContent, lines: readonly LineFinding[]): Ended {
-  const both = new Map(lines.flatMap(({ id, resources }) => resources.filter(isBoth).map((one) => [nameOf(id, one.label), driftedToo(one)] as const)));
+function mergePendingDrift({ pending }: RowContent, lines: readonly LineFinding[]): RowPatch {
+  const both = new Map(
+    lines.flatMap(({ id, resources }) => resources.filter(isPendingAndDrifted).map((one) => [nameOf(id, one.label), driftedToo(one)] as const)),
+  );
   const asked = new Set(lines.map(({ id }) => id));
   const listed = new Set((pending?.changes ?? []).map(({ line, change }) => nameOf(line, change.label)));
   const changes = (pending?.changes ?? []).map(({ drifted, firstSeen, ...one }): PendingChange => {
@@ -109,10 +111,10 @@ const nameOf = (line: string, label: string): string => JSON.stringify([line, la
 function pendingOf(before: Pending | undefined, { lines, apply }: Findings, source: Source): Pending | undefined {
   const changes = lines.flatMap(({ id, resources }) => resources.filter(({ pending }) => pending).flatMap((one) => changeOf(id, one)));
   const effects = lines.flatMap(({ resources, deeds }) => [...resources.flatMap((one) => (one.pending && one.effect ? [one.effect] : [])), ...deeds]);
-  const counts = tallied(effects.filter(isWrite).map(countedAs));
+  const counts = countByKind(effects.filter(isWrite).map(countedAs));
   if (changes.length === 0 && Object.keys(counts).length === 0) return undefined;
-  const { listed, more } = changesAsFit(changes);
-  return { ...issuedBy(before, apply?.digest, source), ...(apply ? { digest: apply.digest } : {}), counts, changes: listed, ...more };
+  const { listed, more } = truncateChanges(changes);
+  return { ...stableSource(before, apply?.digest, source), ...(apply ? { digest: apply.digest } : {}), counts, changes: listed, ...more };
 }
 
 const changeOf = (line: string, { change, ...one }: KnownResource): PendingChange[] => (change ? [{ line, change, ...driftedToo(one) }] : []);
@@ -120,17 +122,19 @@ const changeOf = (line: string, { change, ...one }: KnownResource): PendingChang
 const driftedToo = ({ drifted, firstSeen }: Pick<KnownResource, 'drifted' | 'firstSeen'>): Pick<PendingChange, 'drifted' | 'firstSeen'> =>
   drifted ? { drifted: kindOf(drifted), ...(firstSeen === undefined ? {} : { firstSeen }) } : {};
 
-const isBoth = ({ drifted, pending }: KnownResource): boolean => drifted !== undefined && pending === true;
+const isPendingAndDrifted = ({ drifted, pending }: KnownResource): boolean => drifted !== undefined && pending === true;
 
 /** The drift that the repair checkbox covers. Resources that also have pending changes belong to the apply checkbox. */
 function driftOf(before: Drift | undefined, { lines, repair }: Findings, source: Source): Drift | undefined {
-  const resources = lines.flatMap((line) => line.resources.filter((one) => one.drifted !== undefined && !isBoth(one)).map((one) => driftedOf(line, one)));
+  const resources = lines.flatMap((line) =>
+    line.resources.filter((one) => one.drifted !== undefined && !isPendingAndDrifted(one)).map((one) => driftedOf(line, one)),
+  );
   if (resources.length === 0) return undefined;
-  const { listed, more } = asFits(resources);
+  const { listed, more } = truncateToFit(resources);
   return {
-    ...issuedBy(before, repair?.digest, source),
+    ...stableSource(before, repair?.digest, source),
     ...(repair ? { digest: repair.digest } : {}),
-    counts: tallied(resources.map(({ kind }) => kind)),
+    counts: countByKind(resources.map(({ kind }) => kind)),
     resources: listed,
     ...more,
   };

@@ -4,26 +4,26 @@ import { mainScope } from '../plan/scope.ts';
 import type { Run } from '../run/items.ts';
 import type { RunReport } from '../run/report.ts';
 import { runScope } from '../run/run-scope.ts';
-import type { ControlWorld } from '../run/world.ts';
+import type { Ports } from '../run/world.ts';
 import { issueKey } from '../table/keys.ts';
-import { changeRow, type RowAddress, type RowContent, readStackRows } from './change-row.ts';
-import { type Ended, nothingKnown, withoutUndefined } from './ended.ts';
-import { leftUnsure, metDrift, tookAway, wroteNothing } from './left-unsure.ts';
-import type { MarkWorld } from './mark.ts';
+import { type RowAddress, type RowContent, readStackRows, updateRow } from './change-row.ts';
+import { type RowPatch, resetRow, withoutUndefined } from './ended.ts';
+import { failedOnDrift, invalidatesRow, leftStateUnknown, wroteNothing } from './left-unsure.ts';
+import type { DashboardPorts } from './mark.ts';
 import { type AsOf, isOlder, type OpenRun, type Row } from './row.ts';
-import { type StackEnd, stackEnded } from './stack-ended.ts';
+import { type StackRowResult, stackResultPatch } from './stack-ended.ts';
 
-export const addressOf = ({ repository, plan, environment }: Run) => ({ repository, plan: plan.name, environment });
+export const rowAddressOf = ({ repository, plan, environment }: Run) => ({ repository, plan: plan.name, environment });
 
 /** Scans and plan runs change nothing, so they are not shown as in progress. */
-export const isShown = ({ board, kind }: Pick<Run, 'board' | 'kind'>): boolean => board === true && kind !== 'plan' && kind !== 'drift';
+export const isShownOnDashboard = ({ board, kind }: Pick<Run, 'board' | 'kind'>): boolean => board === true && kind !== 'plan' && kind !== 'drift';
 
 /** Shows the run as running or paused in its rows. Idempotent. */
-export async function noteOpen(world: MarkWorld, run: Run, rests?: OpenRun['rests']): Promise<void> {
-  if (!isShown(run)) return;
-  const open = openOf(run, rests);
-  for (const at of await rowsOf(world, run)) {
-    await changeRow(world, at, (before) => {
+export async function recordOpenRun(ports: DashboardPorts, run: Run, rests?: OpenRun['rests']): Promise<void> {
+  if (!isShownOnDashboard(run)) return;
+  const open = toOpenRun(run, rests);
+  for (const at of await rowsOf(ports, run)) {
+    await updateRow(ports, at, (before) => {
       if (isNewerOpen(before.open, open)) return undefined;
       return sameOpen(before.open, open) ? undefined : { ...before, open };
     });
@@ -31,8 +31,8 @@ export async function noteOpen(world: MarkWorld, run: Run, rests?: OpenRun['rest
 }
 
 /** The rows of the run's plan and stacks, or only the requested row if the run was started from the dashboard. */
-async function rowsOf({ table }: Pick<MarkWorld, 'table'>, run: Run): Promise<readonly RowAddress[]> {
-  const at = addressOf(run);
+async function rowsOf({ table }: Pick<DashboardPorts, 'table'>, run: Run): Promise<readonly RowAddress[]> {
+  const at = rowAddressOf(run);
   const { ticked } = run.options;
   if (ticked) return [ticked.line === undefined ? at : { ...at, line: ticked.line }];
   return [at, ...(await readStackRows(table, at)).map(({ line }) => ({ ...at, line }))];
@@ -42,7 +42,7 @@ async function rowsOf({ table }: Pick<MarkWorld, 'table'>, run: Run): Promise<re
 export const isNewerOpen = (known: OpenRun | undefined, open: OpenRun): boolean =>
   known !== undefined && known.run !== open.run && known.startedAt > open.startedAt;
 
-export function openOf({ id, kind = 'apply', commit, startedAt, triggeredBy, options }: Run, rests?: OpenRun['rests']): OpenRun {
+export function toOpenRun({ id, kind = 'apply', commit, startedAt, triggeredBy, options }: Run, rests?: OpenRun['rests']): OpenRun {
   const by = options.ticked?.by ?? triggeredBy;
   const named = { ...(by === undefined ? {} : { by }), ...(options.ticked ? { box: options.ticked.box } : {}) };
   return { run: id, kind, commit, startedAt, ...named, ...(rests === undefined ? {} : { rests }) };
@@ -51,30 +51,30 @@ export function openOf({ id, kind = 'apply', commit, startedAt, triggeredBy, opt
 const sameOpen = (a: OpenRun | undefined, b: OpenRun): boolean => a !== undefined && a.run === b.run && a.rests === b.rests && a.kind === b.kind;
 
 /** Records a finished run in its rows, unless they have newer data. Idempotent. */
-export async function noteEnd(world: MarkWorld & Pick<ControlWorld, 'registry'>, run: Run, report: RunReport): Promise<void> {
-  if (!(await isTold(world, run, report))) return;
-  const fence = (await readHead(world.table, runScope(run)))?.settled?.fence ?? 0;
+export async function recordRunEndOnDashboard(ports: DashboardPorts & Pick<Ports, 'registry'>, run: Run, report: RunReport): Promise<void> {
+  if (!(await affectsDashboard(ports, run, report))) return;
+  const fence = (await readHead(ports.table, runScope(run)))?.settled?.fence ?? 0;
   const asOf = { fence, at: report.finishedAt };
-  const stacks = stacksIn(world, report);
-  const known = await rowsOf(world, run);
+  const stacks = stacksIn(ports, report);
+  const known = await rowsOf(ports, run);
   const unknown = run.options.ticked || report.kind !== 'apply' ? [] : [...stacks.keys()].filter((line) => known.every((at) => at.line !== line));
-  for (const at of [...known, ...unknown.map((line) => ({ ...addressOf(run), line }))]) {
-    await changeRow(world, at, (before) => {
+  for (const at of [...known, ...unknown.map((line) => ({ ...rowAddressOf(run), line }))]) {
+    await updateRow(ports, at, (before) => {
       const { open, ...rest } = before;
       const kept = open === undefined || open.run === run.id ? rest : { ...rest, open };
       if (isOlder(asOf, before.seen?.asOf)) return kept;
       const source = { run: run.id, commit: run.commit, asOf };
       return at.line === undefined
-        ? whatEnded(kept, run, report, asOf)
-        : withoutUndefined({ ...kept, ...stackEnded(kept, run, report, source, stacks.get(at.line)) });
+        ? applyRunResult(kept, run, report, asOf)
+        : withoutUndefined({ ...kept, ...stackResultPatch(kept, run, report, source, stacks.get(at.line)) });
     });
   }
 }
 
 /** The report's stack lines by id, with whether the run refreshed their live state. */
-function stacksIn({ registry }: Pick<ControlWorld, 'registry'>, { lines, ticked }: RunReport): ReadonlyMap<string, StackEnd> {
+function stacksIn({ registry }: Pick<Ports, 'registry'>, { lines, ticked }: RunReport): ReadonlyMap<string, StackRowResult> {
   return new Map(
-    lines.flatMap((line): [string, StackEnd][] => {
+    lines.flatMap((line): [string, StackRowResult][] => {
       const stack = registry.find(line.adapter, line.op)?.stack;
       return stack ? [[line.id, { line, live: stack.readsLive || ticked !== undefined }]] : [];
     }),
@@ -82,34 +82,38 @@ function stacksIn({ registry }: Pick<ControlWorld, 'registry'>, { lines, ticked 
 }
 
 /** Whether the run's result belongs on the dashboard. Removals and early failures never read policy, so for them this checks whether a dashboard exists. */
-export async function isTold({ table }: Pick<MarkWorld, 'table'>, { board, scope, repository }: Run, { kind, status, ...report }: RunReport): Promise<boolean> {
+export async function affectsDashboard(
+  { table }: Pick<DashboardPorts, 'table'>,
+  { board, scope, repository }: Run,
+  { kind, status, ...report }: RunReport,
+): Promise<boolean> {
   if (kind === 'plan' || kind === 'drift') return false;
   if (board || scope !== mainScope) return board === true;
-  if (status !== 'failed' && !tookAway({ kind, ...report }) && kind !== 'prune') return false;
+  if (status !== 'failed' && !invalidatesRow({ kind, ...report }) && kind !== 'prune') return false;
   return (await table.get(issueKey(repository.id))) !== undefined;
 }
 
-function whatEnded(before: RowContent, run: Run, report: RunReport, asOf: AsOf): RowContent {
-  return withoutUndefined({ ...before, ...ended(before, run, report, asOf) });
+function applyRunResult(before: RowContent, run: Run, report: RunReport, asOf: AsOf): RowContent {
+  return withoutUndefined({ ...before, ...runResultPatch(before, run, report, asOf) });
 }
 
-function ended(before: RowContent, run: Run, report: RunReport, asOf: AsOf): Ended {
+function runResultPatch(before: RowContent, run: Run, report: RunReport, asOf: AsOf): RowPatch {
   const { status, kind } = report;
   const source = { run: run.id, commit: run.commit, asOf };
   if (status === 'complete' && kind === 'apply') return { ...applied(before, run, report, source), lastFailed: undefined };
-  if (status === 'complete' && tookAway(report)) return { ...nothingKnown, seen: source };
+  if (status === 'complete' && invalidatesRow(report)) return { ...resetRow, seen: source };
   if (status === 'complete' && kind === 'prune') return { lastFailed: undefined, orphans: undefined };
   if (status === 'complete' || status === 'partial') return { lastFailed: undefined };
   // A failed dashboard request does not invalidate the pending changes.
-  if (status === 'failed' && wroteNothing(report) && !metDrift(report) && !run.options.ticked) return { failed: { ...source, ...failureOf(report) } };
-  const unsure = leftUnsure(report) || (metDrift(report) && !run.options.ticked) ? { unsure: true as const } : {};
+  if (status === 'failed' && wroteNothing(report) && !failedOnDrift(report) && !run.options.ticked) return { failed: { ...source, ...failureOf(report) } };
+  const unsure = leftStateUnknown(report) || (failedOnDrift(report) && !run.options.ticked) ? { unsure: true as const } : {};
   if (status !== 'failed' && status !== 'fenced-out') return unsure;
   const { code } = failureOf(report);
   return { ...unsure, lastFailed: { run: run.id, status, code, at: report.finishedAt } };
 }
 
 /** Updates a row after a successful apply. A dashboard request only clears the part that its checkbox covered. A repair does not change the deployed commit. */
-function applied(before: RowContent, { id, commit, triggeredBy, options: { ticked } }: Run, report: RunReport, source: NonNullable<Row['seen']>): Ended {
+function applied(before: RowContent, { id, commit, triggeredBy, options: { ticked } }: Run, report: RunReport, source: NonNullable<Row['seen']>): RowPatch {
   const { finishedAt, drift } = report;
   const by = ticked?.by ?? triggeredBy;
   const done = { run: id, at: finishedAt, ...(by === undefined ? {} : { by }) };

@@ -1,19 +1,19 @@
 import type { IssueItem } from './issue-item.ts';
-import { gatherSeconds } from './mark.ts';
+import { debounceSeconds } from './mark.ts';
 
 /** GitHub allows an App 500 content writes per hour. After this many, updates slow down for the rest of the hour. */
-const briskly = 300;
+const slowAfterWrites = 300;
 const slowSeconds = 20;
 const hourMs = 3_600_000;
 
 /** The earliest time for the next issue update, epoch ms. */
-export function mayWriteAt({ wroteAt, hour, writes = 0 }: IssueItem, now: number): number {
+export function nextWriteAt({ wroteAt, hour, writes = 0 }: IssueItem, now: number): number {
   if (wroteAt === undefined) return now;
-  const slow = hour === hourOf(now) && writes >= briskly;
-  return wroteAt + (slow ? slowSeconds : gatherSeconds) * 1000;
+  const slow = hour === hourOf(now) && writes >= slowAfterWrites;
+  return wroteAt + (slow ? slowSeconds : debounceSeconds) * 1000;
 }
 
-export function written({ hour, writes = 0 }: IssueItem, now: number): Pick<IssueItem, 'wroteAt' | 'hour' | 'writes'> {
+export function countIssueWrite({ hour, writes = 0 }: IssueItem, now: number): Pick<IssueItem, 'wroteAt' | 'hour' | 'writes'> {
   return { wroteAt: now, hour: hourOf(now), writes: hour === hourOf(now) ? writes + 1 : 1 };
 }
 

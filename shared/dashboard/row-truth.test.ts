@@ -4,7 +4,7 @@ import { LockkeeperError } from '../errors/error.ts';
 import { queueStep } from '../run/phase.ts';
 import { startScan } from '../scans/start-scan.ts';
 import { benchWithBoard, bodyNow, edited, pushed, rowsNow, ticking } from './dashboard-bench.fixture.ts';
-import { stateOf } from './row.ts';
+import { rowState } from './row.ts';
 
 const released = [
   { id: 'a', things: { x: '1' } },
@@ -41,7 +41,7 @@ async function pendingAfterRepair(): Promise<Workbench> {
   return bench;
 }
 
-const stateNow = (bench: Workbench): string => rowsNow(bench).map(stateOf).join();
+const stateNow = (bench: Workbench): string => rowsNow(bench).map(rowState).join();
 
 describe('a row', () => {
   it('R2.9 keeps what is pending, and its box, while nothing can be looked at', async () => {

@@ -2,8 +2,8 @@ import type { ShownChange } from '../engine/op.ts';
 import type { Code } from '../errors/codes.ts';
 import type { Item } from '../ports/table.ts';
 import type { RunKind, RunStatus } from '../run/report.ts';
-import { isRecord, isText, refuseDamaged } from '../table/damaged.ts';
-import type { Box } from './box.ts';
+import { assertReadableItem, isRecord, isText } from '../table/damaged.ts';
+import type { CheckboxKind } from './box.ts';
 
 /**
  * Orders observations: first by the fence of the scope's last finalized run when the scan began, then by start time (ISO 8601). The fence
@@ -31,7 +31,7 @@ export interface OpenRun {
   /** GitHub login of the user who started the run. */
   readonly by?: string;
   /** The checkbox that started the run. */
-  readonly box?: Box;
+  readonly box?: CheckboxKind;
   /** Why the run is paused: `asking` for approval, or `waiting` for an event. Absent while running. */
   readonly rests?: 'asking' | 'waiting';
 }
@@ -46,7 +46,7 @@ export interface PendingChange {
   readonly firstSeen?: string;
 }
 
-export const destroys = ({ change }: PendingChange): boolean => change.kind === 'delete' || change.replaces === true;
+export const isDestructiveChange = ({ change }: PendingChange): boolean => change.kind === 'delete' || change.replaces === true;
 
 /** A resource that differs from the ledger, with sensitive values masked. */
 export interface DriftedResource {
@@ -137,7 +137,7 @@ export interface Row {
 export type RowState = 'deploying' | 'preview-failed' | 'pending' | 'drift' | 'in-sync' | 'unknown';
 
 /** The status shown for a row. `unknown` means that it needs a scan. */
-export function stateOf(row: Pick<Row, 'open' | 'failed' | 'pending' | 'drift' | 'seen' | 'unsure'>): RowState {
+export function rowState(row: Pick<Row, 'open' | 'failed' | 'pending' | 'drift' | 'seen' | 'unsure'>): RowState {
   if (row.open && row.open.rests !== 'asking') return 'deploying';
   if (row.failed) return 'preview-failed';
   if (row.pending) return 'pending';
@@ -150,8 +150,8 @@ export function stateOf(row: Pick<Row, 'open' | 'failed' | 'pending' | 'drift' |
 export const isOlder = (a: AsOf, b: AsOf | undefined): boolean => b !== undefined && (a.fence < b.fence || (a.fence === b.fence && a.at < b.at));
 
 /** @throws LockkeeperError RECEIPT_VERSION, RECEIPT_CORRUPT. */
-export function rowOf(item: Item): Row {
-  refuseDamaged(
+export function parseRow(item: Item): Row {
+  assertReadableItem(
     item,
     `Item ${item.pk} ${item.sk}`,
     1,

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Queued } from '../../test/ports/memory-queues.ts';
 import { commitOf, openWorkbench, repository } from '../../test/ports/workbench.ts';
-import { sayFreeze } from '../freeze/say-freeze.ts';
+import { setFreeze } from '../freeze/say-freeze.ts';
 import { policyFrom } from '../policy/read.ts';
-import { Again } from '../run/again.ts';
+import { RetryLater } from '../run/again.ts';
 import { startScan } from '../scans/start-scan.ts';
 import {
   benchWithBoard,
@@ -19,10 +19,10 @@ import {
   ticksNow,
   told,
 } from './dashboard-bench.fixture.ts';
-import { markDashboard } from './mark.ts';
-import { boxesIn, boxMarker } from './marker.ts';
-import { mayWriteAt, written } from './pace.ts';
-import { showDashboard } from './show.ts';
+import { markDashboardDirty } from './mark.ts';
+import { formatCheckboxMarker, parseCheckboxes } from './marker.ts';
+import { countIssueWrite, nextWriteAt } from './pace.ts';
+import { updateDashboardIssue } from './show.ts';
 
 const changes = [{ id: 'a', things: { x: '1' } }];
 
@@ -82,7 +82,7 @@ describe('the dashboard issue', () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', changes);
     const { writes } = bench.code.issues;
-    await markDashboard(bench.world(), repository);
+    await markDashboardDirty(bench.world(), repository);
     await bench.quiet();
     expect(bench.code.issues.writes).toBe(writes);
     expect(issueNow(bench).dirty).toBeUndefined();
@@ -98,7 +98,7 @@ describe('the dashboard issue', () => {
     expect(boxesNow(bench)).toEqual([]);
     const { writes } = bench.code.issues;
     await pushed(bench, 'three', changes);
-    await markDashboard(bench.world(), repository);
+    await markDashboardDirty(bench.world(), repository);
     await bench.quiet();
     expect(bench.code.issues.writes).toBe(writes);
     setPolicy(bench, '{}');
@@ -115,12 +115,12 @@ describe('the dashboard issue', () => {
     await edited(bench, 'mona', ticking('rescan'));
     await bench.deliver(bench.queues.take() as Queued);
     bench.clock.advance(5000);
-    await showDashboard(bench.world(), repository.id);
+    await updateDashboardIssue(bench.world(), repository.id);
     expect(ticksNow(bench)).toMatchObject([{ box: 'rescan', state: 'asked' }]);
     setPolicy(bench, '{}', '{enabled: false}');
-    await markDashboard(bench.world(), repository);
+    await markDashboardDirty(bench.world(), repository);
     bench.clock.advance(5000);
-    await showDashboard(bench.world(), repository.id);
+    await updateDashboardIssue(bench.world(), repository.id);
     expect(bodyNow(bench)).toContain('[x] Look at everything again');
     await bench.quiet();
     expect(ticksNow(bench)).toMatchObject([{ box: 'rescan', state: 'done' }]);
@@ -135,16 +135,16 @@ describe('the dashboard issue', () => {
     await edited(bench, 'mona', ticking('rescan'));
     await bench.deliver(bench.queues.take() as Queued);
     bench.clock.advance(5000);
-    await showDashboard(bench.world(), repository.id);
+    await updateDashboardIssue(bench.world(), repository.id);
     setPolicy(bench, '{}', '{enabled: false}');
-    await markDashboard(bench.world(), repository);
+    await markDashboardDirty(bench.world(), repository);
     for (const [minutes, requeued] of [
       [59, 1],
       [2, 0],
     ] as const) {
       const sent = bench.queues.sent.length;
       bench.clock.advance(minutes * 60_000);
-      await showDashboard(bench.world(), repository.id);
+      await updateDashboardIssue(bench.world(), repository.id);
       expect(bench.queues.sent.length - sent).toBe(requeued);
     }
     expect(issueNow(bench).dirty).toBeDefined();
@@ -162,7 +162,7 @@ describe('the dashboard issue', () => {
       { set: { open: { run: 'gone', kind: 'destroy', commit: 'c', startedAt: 's' } } },
       { is: 'always' },
     );
-    await markDashboard(bench.world(), repository);
+    await markDashboardDirty(bench.world(), repository);
     await bench.quiet();
     expect(bodyNow(bench)).toContain('nothing is written · looking at `main` in `staging` now');
     expect(rowsNow(bench)[0]).not.toHaveProperty('open');
@@ -193,7 +193,7 @@ describe('the dashboard issue', () => {
     const { issues } = bench.code.issues;
     await issues.create(repository, { title: 'Another', body: bodyNow(bench), label: 'lockkeeper', marker: /x/ });
     await bench.memory.table.write({ pk: 'DASH#7101', sk: 'ISSUE' }, { remove: ['number'] }, { is: 'always' });
-    await markDashboard(bench.world(), repository);
+    await markDashboardDirty(bench.world(), repository);
     await bench.quiet();
     expect(bench.code.issues.kept.map(({ open }) => open)).toEqual([true, false]);
     expect(issueNow(bench).number).toBe(number);
@@ -205,7 +205,7 @@ describe('the dashboard issue', () => {
     const other = bench.code.issues.open('mallory', 'lockkeeper', bodyNow(bench));
     await bench.happens({ format: 7, event: 'issues', action: 'edited', repository, sender: { login: 'mallory', type: 'User' }, issue: { number: other } });
     await bench.memory.table.write({ pk: 'DASH#7101', sk: 'ISSUE' }, { remove: ['number'] }, { is: 'always' });
-    await markDashboard(bench.world(), repository);
+    await markDashboardDirty(bench.world(), repository);
     await bench.quiet();
     expect(issueNow(bench).number).toBe(theIssue(bench).number);
     expect(issueNow(bench).number).not.toBe(other);
@@ -240,7 +240,7 @@ describe('the dashboard issue', () => {
     expect(bench.provider.names()).toEqual(['x=1']);
     expect(issueNow(bench).problem).toMatchObject({ code: 'ISSUES_OFF' });
     bench.code.issues.off = false;
-    await markDashboard(bench.world(), repository);
+    await markDashboardDirty(bench.world(), repository);
     await bench.quiet();
     expect(issueNow(bench).problem).toBeUndefined();
     expect(bodyNow(bench)).toContain('### In sync (1)');
@@ -267,10 +267,10 @@ describe('the dashboard issue', () => {
     await pushed(bench, 'one', changes);
     const policy = policyFrom('version: 1\nenvironments: {staging: {}}\n');
     const word = (start: string) => ({ by: { name: 'ada', through: 'github' as const }, start, at: new Date(bench.clock.now()).toISOString() });
-    await sayFreeze(bench.world(), { policy, repository, environment: 'staging' }, { until: '2h', reason: 'the fair' }, word('freeze'));
+    await setFreeze(bench.world(), { policy, repository, environment: 'staging' }, { until: '2h', reason: 'the fair' }, word('freeze'));
     await bench.quiet();
     expect(bodyNow(bench)).toMatch(/\n🧊 `staging` is frozen until [-0-9: ]+ UTC by `ada`: the fair\.\n/);
-    await sayFreeze(bench.world(), { policy, repository, environment: 'staging' }, 'thaw', word('thaw'));
+    await setFreeze(bench.world(), { policy, repository, environment: 'staging' }, 'thaw', word('thaw'));
     await bench.quiet();
     expect(bodyNow(bench)).not.toContain('🧊');
   });
@@ -295,11 +295,11 @@ describe('the dashboard issue', () => {
     await pushed(bench, 'one', changes);
     bench.code.issues.edit(theIssue(bench).number, 'kim', () => 'gone');
     bench.clock.advance(5000);
-    await markDashboard(bench.world(), repository);
+    await markDashboardDirty(bench.world(), repository);
     const { writes } = bench.code.issues;
-    const both = await Promise.allSettled([showDashboard(bench.world(), repository.id), showDashboard(bench.world(), repository.id)]);
+    const both = await Promise.allSettled([updateDashboardIssue(bench.world(), repository.id), updateDashboardIssue(bench.world(), repository.id)]);
     expect(both.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
-    expect(both.find((one) => one.status === 'rejected')?.reason).toBeInstanceOf(Again);
+    expect(both.find((one) => one.status === 'rejected')?.reason).toBeInstanceOf(RetryLater);
     await bench.quiet();
     expect(bench.code.issues.writes).toBe(writes + 1);
     expect(issueNow(bench).dirty).toBeUndefined();
@@ -315,7 +315,7 @@ describe('the dashboard issue', () => {
       issues.write = write;
       const written = await write(...asked);
       bench.code.issues.edit(theIssue(bench).number, 'kim', () => 'gone');
-      await markDashboard(bench.world(), repository);
+      await markDashboardDirty(bench.world(), repository);
       return written;
     };
     await edited(bench, 'kim', () => 'edited');
@@ -328,26 +328,26 @@ describe('the dashboard issue', () => {
     await pushed(bench, 'one', changes);
     await edited(bench, 'kim', () => 'gone');
     await bench.quiet();
-    await markDashboard(bench.world(), repository);
-    await expect(showDashboard(bench.world(), repository.id)).rejects.toThrow(Again);
+    await markDashboardDirty(bench.world(), repository);
+    await expect(updateDashboardIssue(bench.world(), repository.id)).rejects.toThrow(RetryLater);
     bench.clock.advance(3000);
-    await showDashboard(bench.world(), repository.id);
+    await updateDashboardIssue(bench.world(), repository.id);
     expect(issueNow(bench).dirty).toBeUndefined();
   });
 
   it('is written more slowly once it was written three hundred times in an hour', () => {
     const now = Date.parse('2026-01-06T09:30:00.000Z');
     const item = { repository, wroteAt: now, hour: now / 3_600_000 - 0.5 };
-    expect([299, 300].map((writes) => mayWriteAt({ ...item, writes }, now) - now)).toEqual([3000, 20_000]);
-    expect(mayWriteAt({ ...item, writes: 300 }, now + 3_600_000) - now).toBe(3000);
-    expect(written({ ...item, writes: 300 }, now)).toMatchObject({ writes: 301 });
-    expect(written({ ...item, writes: 300 }, now + 3_600_000)).toMatchObject({ writes: 1 });
+    expect([299, 300].map((writes) => nextWriteAt({ ...item, writes }, now) - now)).toEqual([3000, 20_000]);
+    expect(nextWriteAt({ ...item, writes: 300 }, now + 3_600_000) - now).toBe(3000);
+    expect(countIssueWrite({ ...item, writes: 300 }, now)).toMatchObject({ writes: 301 });
+    expect(countIssueWrite({ ...item, writes: 300 }, now + 3_600_000)).toMatchObject({ writes: 1 });
   });
 
   it('is written by the sweep when every message of it was lost', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', changes);
-    await markDashboard(bench.world(), repository);
+    await markDashboardDirty(bench.world(), repository);
     bench.code.issues.edit(theIssue(bench).number, 'kim', () => 'gone');
     bench.clock.advance(10_000);
     bench.queues.takeAt(0);
@@ -447,10 +447,10 @@ describe('a tick', () => {
   it.each(['repair', 'rescan', 'apply'])('I7 under a number that no box of ours had is none: %s', async (box) => {
     const bench = await asking();
     const row = `<!-- lockkeeper:${box} plan="${box === 'rescan' ? '' : 'main'}" env="${box === 'rescan' ? '' : 'staging'}" run="r" digest="${'e'.repeat(64)}" no="999999" -->`;
-    const forged = (body: string) => boxesIn(body).find(({ marker }) => marker.box === box)?.marker;
+    const forged = (body: string) => parseCheckboxes(body).find(({ marker }) => marker.box === box)?.marker;
     await edited(bench, 'sam', (body) => {
       const marker = forged(body);
-      return marker ? ticking(box)(body.replace(boxMarker(marker), boxMarker({ ...marker, no: 999_999 }))) : `${body}\n- [x] all ${row}`;
+      return marker ? ticking(box)(body.replace(formatCheckboxMarker(marker), formatCheckboxMarker({ ...marker, no: 999_999 }))) : `${body}\n- [x] all ${row}`;
     });
     await bench.quiet();
     expect(ticksNow(bench)).toEqual([]);

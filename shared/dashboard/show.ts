@@ -2,26 +2,26 @@ import { LockkeeperError, problemOf } from '../errors/error.ts';
 import { hasDashboard } from '../policy/policy.ts';
 import type { Policy } from '../policy/types.ts';
 import type { HostIssues, Issue, Repository } from '../ports/code-host.ts';
-import { Again } from '../run/again.ts';
+import { RetryLater } from '../run/again.ts';
 import { loadPolicy } from '../run/load-policy.ts';
 import { claimMargin } from '../run/run-store.ts';
-import type { ControlWorld } from '../run/world.ts';
+import type { Ports } from '../run/world.ts';
 import { renderDashboard } from '../surfaces/dashboard/dashboard.ts';
-import { renderTurnedOff } from '../surfaces/dashboard/turned-off.ts';
+import { renderDisabledDashboard } from '../surfaces/dashboard/turned-off.ts';
 import { all, equal, has, present } from '../table/condition.ts';
 import { issueKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
-import { findIssue, makeIssue } from './find-issue.ts';
-import { gather } from './gather.ts';
+import { createDashboardIssue, findIssue } from './find-issue.ts';
+import { loadDashboard } from './gather.ts';
 import { type IssueItem, issueItemOf } from './issue-item.ts';
-import { gatherSeconds, markDashboard } from './mark.ts';
-import { markerVersion, versionOf } from './marker.ts';
-import { closeTicks, readTicks } from './move-tick.ts';
-import { expireNameless } from './nameless.ts';
-import { mayWriteAt, written } from './pace.ts';
-import { takeTicks } from './take-ticks.ts';
-import { tellTickers } from './tell-tickers.ts';
-import { isStanding } from './tick.ts';
+import { debounceSeconds, markDashboardDirty } from './mark.ts';
+import { markerVersion, parseDashboardVersion } from './marker.ts';
+import { closeDashboardRequests, readDashboardRequests } from './move-tick.ts';
+import { expireUnattributed } from './nameless.ts';
+import { countIssueWrite, nextWriteAt } from './pace.ts';
+import { collectDashboardRequests } from './take-ticks.ts';
+import { notifyRequesters } from './tell-tickers.ts';
+import { isActiveRequest } from './tick.ts';
 
 /**
  * Updates a dirty dashboard issue: claims it, collects checkbox requests from its edit history, writes the body and clears the dirty flag if
@@ -30,97 +30,99 @@ import { isStanding } from './tick.ts';
  * harmless, because an up-to-date body is not rewritten.
  * @throws RetryLater if another writer has the claim or the rate limit applies.
  */
-export async function showDashboard(world: ControlWorld, repositoryId: string): Promise<void> {
-  const item = issueItemOf(await world.table.get(issueKey(repositoryId)));
+export async function updateDashboardIssue(ports: Ports, repositoryId: string): Promise<void> {
+  const item = issueItemOf(await ports.table.get(issueKey(repositoryId)));
   if (item?.dirty === undefined) return;
-  const now = world.clock.now();
-  const due = Math.max(mayWriteAt(item, now), item.writing === undefined ? 0 : item.writing + 2 * world.timing.skew);
-  if (due > now) throw new Again('a dashboard update is in progress or has just finished', (due - now) / 1000, 'claimed');
-  const claimed = await claim(world, item, now);
+  const now = ports.clock.now();
+  const due = Math.max(nextWriteAt(item, now), item.writing === undefined ? 0 : item.writing + 2 * ports.timing.skew);
+  if (due > now) throw new RetryLater('a dashboard update is in progress or has just finished', (due - now) / 1000, 'claimed');
+  const claimed = await claim(ports, item, now);
   try {
-    const shown = await show(world, claimed);
-    await finish(world, claimed, item.dirty, shown);
+    const shown = await publish(ports, claimed);
+    await finish(ports, claimed, item.dirty, shown);
   } catch (error) {
-    await free(world, claimed);
+    await releaseClaim(ports, claimed);
     throw error;
   }
 }
 
 /** Stops a stalled writer from overwriting a newer body. @throws RetryLater if the claim could expire during the write. */
-function refuseLate({ clock, timing }: ControlWorld, { writing = 0 }: IssueItem): void {
-  if (clock.now() + timing.httpTimeout > writing) throw new Again('the claim on the dashboard update is about to expire', 0);
+function assertClaimValid({ clock, timing }: Ports, { writing = 0 }: IssueItem): void {
+  if (clock.now() + timing.httpTimeout > writing) throw new RetryLater('the claim on the dashboard update is about to expire', 0);
 }
 
 /** Delay before checking an unattributed or unfinished request again. */
-const namelessSeconds = 60;
+const pollSeconds = 60;
 /** How long a dashboard that was turned off polls for the end of a request, ms. Then it stays marked for the sweep. */
-const longestTickPoll = 60 * 60_000;
+const maxRequestPollMs = 60 * 60_000;
 
-type Shown = Partial<Pick<IssueItem, 'number' | 'looked' | 'problem' | 'wroteAt' | 'hour' | 'writes' | 'off'>> & {
+type UpdateResult = Partial<Pick<IssueItem, 'number' | 'looked' | 'problem' | 'wroteAt' | 'hour' | 'writes' | 'off'>> & {
   readonly comeBack?: 'soon' | 'with the sweep';
 };
 
-async function claim(world: ControlWorld, item: IssueItem, now: number): Promise<IssueItem> {
-  const writing = now + world.timing.functionTimeout + claimMargin;
+async function claim(ports: Ports, item: IssueItem, now: number): Promise<IssueItem> {
+  const writing = now + ports.timing.functionTimeout + claimMargin;
   const unmoved = item.version === undefined ? present : equal('version', item.version);
   // mutation-point: dashboard.claim
-  const result = await write(world, issueKey(item.repository.id), (version) => ({ set: { writing, version } }), all(has('dirty'), unmoved));
-  if (!result.won) throw new Again('another worker claimed the dashboard update', 1, 'claimed');
+  const result = await write(ports, issueKey(item.repository.id), (version) => ({ set: { writing, version } }), all(has('dirty'), unmoved));
+  if (!result.won) throw new RetryLater('another worker claimed the dashboard update', 1, 'claimed');
   return { ...item, writing, version: result.writeId };
 }
 
-async function show(world: ControlWorld, item: IssueItem): Promise<Shown> {
-  const { issues } = world.codeHost;
-  const repository = await world.codeHost.repository(item.repository);
+async function publish(ports: Ports, item: IssueItem): Promise<UpdateResult> {
+  const { issues } = ports.codeHost;
+  const repository = await ports.codeHost.repository(item.repository);
   if (!issues || repository?.id !== item.repository.id) return {};
-  const policy = await policyOrNone(world, repository);
+  const policy = await policyOrNone(ports, repository);
   if (!policy) return {};
   const isOn = hasDashboard(policy);
   if (!isOn && (item.number === undefined || item.off !== undefined)) return {};
   try {
     const finding = { issues, repository, policy: policy.dashboard, known: item.number };
     const issue = isOn ? await findIssue(finding) : await issues.read(repository, item.number as number);
-    const off = new Date(world.clock.now()).toISOString();
+    const off = new Date(ports.clock.now()).toISOString();
     if (!isOn && !issue) return { off };
     if (issue && (await isNewer(issues, repository, issue))) {
-      world.log.warn('skipping the dashboard update: a newer Lockkeeper version wrote the issue', { repository: repository.id, issue: issue.number });
+      ports.log.warn('skipping the dashboard update: a newer Lockkeeper version wrote the issue', { repository: repository.id, issue: issue.number });
       return { number: issue.number };
     }
     const { ticks, looked } =
       isOn && issue
-        ? await takeTicks(world, { issues, repository, issue, item })
-        : { ticks: issue ? await readTicks(world.table, repository.id) : [], looked: undefined };
-    const { ticks: standing, waits } = await expireNameless(world, ticks);
+        ? await collectDashboardRequests(ports, { issues, repository, issue, item })
+        : { ticks: issue ? await readDashboardRequests(ports.table, repository.id) : [], looked: undefined };
+    const { ticks: standing, waits } = await expireUnattributed(ports, ticks);
     // A disabled dashboard accepts no new requests but finishes the existing ones.
-    const isOver = !isOn && !standing.some(isStanding);
-    const body = isOver ? renderTurnedOff({ at: off, branch: repository.defaultBranch }) : renderDashboard(await gather(world, repository, policy, standing));
-    refuseLate(world, item);
-    const made = issue ? await rewrite(issues, repository, issue, { body, title: policy.dashboard.title }) : await makeIssue(finding, body);
+    const isOver = !isOn && !standing.some(isActiveRequest);
+    const body = isOver
+      ? renderDisabledDashboard({ at: off, branch: repository.defaultBranch })
+      : renderDashboard(await loadDashboard(ports, repository, policy, standing));
+    assertClaimValid(ports, item);
+    const made = issue ? await rewrite(issues, repository, issue, { body, title: policy.dashboard.title }) : await createDashboardIssue(finding, body);
     const number = issue?.number ?? (made as Issue).number;
-    await tellTickers(world, { repository, number }, standing);
-    await closeTicks(world, standing);
-    const hasRecentTick = standing.some(({ at }) => world.clock.now() - Date.parse(at) < longestTickPoll);
+    await notifyRequesters(ports, { repository, number }, standing);
+    await closeDashboardRequests(ports, standing);
+    const hasRecentTick = standing.some(({ at }) => ports.clock.now() - Date.parse(at) < maxRequestPollMs);
     return {
       number,
       ...(looked === undefined ? {} : { looked }),
-      ...(made ? written(item, world.clock.now()) : {}),
+      ...(made ? countIssueWrite(item, ports.clock.now()) : {}),
       ...(isOver ? { off } : {}),
       ...(waits || (!isOn && !isOver) ? { comeBack: waits || hasRecentTick ? 'soon' : 'with the sweep' } : {}),
     };
   } catch (error) {
-    return cannotBeShown(world, item, error);
+    return handleIssuesDisabled(ports, item, error);
   }
 }
 
 /** Returns undefined if the policy is invalid. The run for the commit that fixes it marks the dashboard dirty again. */
-async function policyOrNone(world: ControlWorld, repository: Repository): Promise<Policy | undefined> {
+async function policyOrNone(ports: Ports, repository: Repository): Promise<Policy | undefined> {
   try {
-    const policy = await loadPolicy(world, repository);
+    const policy = await loadPolicy(ports, repository);
     return policy;
   } catch (error) {
     const { code } = problemOf(error);
     if (code !== 'POLICY_INVALID') throw error;
-    world.log.warn('skipping the dashboard update: lockkeeper.yaml is invalid', { repository: repository.id, code });
+    ports.log.warn('skipping the dashboard update: lockkeeper.yaml is invalid', { repository: repository.id, code });
   }
   return undefined;
 }
@@ -133,35 +135,35 @@ async function isNewer(issues: HostIssues, repository: Repository, { number, bod
   return edits.length === 0 || isNewerBody(edits.find((edit) => edit.by?.ours && edit.body !== null)?.body ?? '');
 }
 
-const isNewerBody = (body: string): boolean => (versionOf(body) ?? 0) > markerVersion;
+const isNewerBody = (body: string): boolean => (parseDashboardVersion(body) ?? 0) > markerVersion;
 
 /** Writes the body and title if they changed. If the issue was deleted, the retry creates a new one. */
 async function rewrite(issues: HostIssues, repository: Repository, issue: Issue, wanted: { readonly body: string; readonly title: string }): Promise<boolean> {
   const change = { ...(issue.body === wanted.body ? {} : { body: wanted.body }), ...(issue.title === wanted.title ? {} : { title: wanted.title }) };
   if (Object.keys(change).length === 0) return false;
   if (await issues.write(repository, issue.number, change)) return true;
-  throw new Again(`issue #${issue.number} no longer exists`, gatherSeconds);
+  throw new RetryLater(`issue #${issue.number} no longer exists`, debounceSeconds);
 }
 
 /** Records ISSUES_OFF instead of failing. The next change tries again. */
-function cannotBeShown(world: ControlWorld, item: IssueItem, error: unknown): Shown {
+function handleIssuesDisabled(ports: Ports, item: IssueItem, error: unknown): UpdateResult {
   const { code, message } = problemOf(error);
   if (!(error instanceof LockkeeperError) || code !== 'ISSUES_OFF') throw error;
-  world.log.warn('cannot write the dashboard issue', { repository: item.repository.id, code, why: world.redactor.mask(message) });
-  return { problem: { code, since: item.problem?.since ?? new Date(world.clock.now()).toISOString() } };
+  ports.log.warn('cannot write the dashboard issue', { repository: item.repository.id, code, why: ports.redactor.mask(message) });
+  return { problem: { code, since: item.problem?.since ?? new Date(ports.clock.now()).toISOString() } };
 }
 
 /**
  * Releases the claim and clears the dirty flag, or queues another update if more has changed. A writer that lost its claim may have
  * overwritten a newer body or created a duplicate issue, so it marks the dashboard dirty again.
  */
-async function finish(world: ControlWorld, claimed: IssueItem, mark: string, { comeBack, ...shown }: Shown): Promise<void> {
+async function finish(ports: Ports, claimed: IssueItem, mark: string, { comeBack, ...shown }: UpdateResult): Promise<void> {
   const key = issueKey(claimed.repository.id);
   const over = [...(shown.problem ? [] : ['problem']), ...(shown.off === undefined && shown.number !== undefined ? ['off'] : [])];
   const ours = equal('version', claimed.version as string);
   if (!comeBack) {
     const done = await write(
-      world,
+      ports,
       key,
       (version) => ({ set: { ...shown, version }, remove: ['writing', 'dirty', 'status', 'since', ...over] }),
       // mutation-point: dashboard.clear-dirty
@@ -169,19 +171,19 @@ async function finish(world: ControlWorld, claimed: IssueItem, mark: string, { c
     );
     if (done.won) return;
   }
-  const freed = await write(world, key, (version) => ({ set: { ...shown, version }, remove: ['writing', ...over] }), ours);
-  if (!freed.won) return lookAnew(world, claimed);
+  const freed = await write(ports, key, (version) => ({ set: { ...shown, version }, remove: ['writing', ...over] }), ours);
+  if (!freed.won) return recoverFromLostClaim(ports, claimed);
   if (comeBack === 'with the sweep') return;
-  await world.queues.control({ format: 5, look: 'dashboard', group: claimed.repository.id }, comeBack ? namelessSeconds : gatherSeconds);
+  await ports.queues.control({ format: 5, look: 'dashboard', group: claimed.repository.id }, comeBack ? pollSeconds : debounceSeconds);
 }
 
-async function free(world: ControlWorld, claimed: IssueItem): Promise<void> {
-  const freed = await write(world, issueKey(claimed.repository.id), { remove: ['writing'] }, equal('version', claimed.version as string));
-  if (!freed.won) await lookAnew(world, claimed);
+async function releaseClaim(ports: Ports, claimed: IssueItem): Promise<void> {
+  const freed = await write(ports, issueKey(claimed.repository.id), { remove: ['writing'] }, equal('version', claimed.version as string));
+  if (!freed.won) await recoverFromLostClaim(ports, claimed);
 }
 
 /** Forgets the issue number only if a duplicate may have been created. Otherwise the number is kept, since it works even if the label was removed. */
-async function lookAnew(world: ControlWorld, { repository, number }: IssueItem): Promise<void> {
-  if (number === undefined) await write(world, issueKey(repository.id), { remove: ['number'] }, present);
-  await markDashboard(world, repository);
+async function recoverFromLostClaim(ports: Ports, { repository, number }: IssueItem): Promise<void> {
+  if (number === undefined) await write(ports, issueKey(repository.id), { remove: ['number'] }, present);
+  await markDashboardDirty(ports, repository);
 }

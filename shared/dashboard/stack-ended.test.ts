@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { Run } from '../run/items.ts';
 import type { LineReport, RunReport } from '../run/report.ts';
 import { withoutUndefined } from './ended.ts';
-import { stackEnded } from './stack-ended.ts';
+import { stackResultPatch } from './stack-ended.ts';
 
 const source = { run: 'r2', commit: 'c2', asOf: { fence: 2, at: '2026-01-02T00:00:00Z' } };
 const before = {
@@ -17,7 +17,7 @@ const end = (status: string, live = true, problem?: object) => ({
   live,
 });
 const after = (...[one, of = run(), told = report()]: [ReturnType<typeof end> | undefined, Run?, RunReport?]) =>
-  withoutUndefined({ ...before, ...stackEnded(before, of, told, source, one) });
+  withoutUndefined({ ...before, ...stackResultPatch(before, of, told, source, one) });
 
 it('a stack that its tool planned from what is live is as it should be once it is applied', () => {
   expect(after(end('applied'))).toEqual({ seen: source, applied: { run: 'r2', commit: 'c2', at: '2026-01-02T00:00:00Z' } });

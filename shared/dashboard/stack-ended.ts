@@ -1,26 +1,26 @@
 import type { Run } from '../run/items.ts';
 import type { LineReport, RunReport } from '../run/report.ts';
 import type { RowContent } from './change-row.ts';
-import { type Ended, nothingKnown } from './ended.ts';
-import { tookAway } from './left-unsure.ts';
+import { type RowPatch, resetRow } from './ended.ts';
+import { invalidatesRow } from './left-unsure.ts';
 import type { Source } from './row.ts';
 
 /** A run's result for one stack. `live`: the tool refreshed the live state. */
-export interface StackEnd {
+export interface StackRowResult {
   readonly line: LineReport;
   readonly live: boolean;
 }
 
 /** Updates a stack's row from its own line's result. A stack missing from the report keeps its data, unless the run invalidated all rows. */
-export function stackEnded(before: RowContent, run: Run, report: RunReport, source: Source, end: StackEnd | undefined): Ended {
-  if (report.status === 'complete' && tookAway(report)) return { ...nothingKnown, seen: source };
+export function stackResultPatch(before: RowContent, run: Run, report: RunReport, source: Source, end: StackRowResult | undefined): RowPatch {
+  if (report.status === 'complete' && invalidatesRow(report)) return { ...resetRow, seen: source };
   if (!end || report.kind !== 'apply') return {};
   const { status, problem } = end.line;
   const code = problem?.code ?? 'INTERNAL';
   switch (status) {
     case 'applied':
     case 'unchanged':
-      return { ...done(run, report, source), ...(end.live ? { drift: undefined, check: undefined } : driftAlone(before)) };
+      return { ...done(run, report, source), ...(end.live ? { drift: undefined, check: undefined } : keepDriftWithoutCheckbox(before)) };
     case 'failed':
     case 'rolled_back':
     case 'rollback_failed':
@@ -35,7 +35,7 @@ export function stackEnded(before: RowContent, run: Run, report: RunReport, sour
 }
 
 /** A repair restores earlier values, so it does not change the deployed commit. */
-function done({ id, commit, triggeredBy, options: { ticked } }: Run, { finishedAt }: RunReport, source: Source): Ended {
+function done({ id, commit, triggeredBy, options: { ticked } }: Run, { finishedAt }: RunReport, source: Source): RowPatch {
   const by = ticked?.by ?? triggeredBy;
   const done = { run: id, at: finishedAt, ...(by === undefined ? {} : { by }) };
   return {
@@ -49,7 +49,7 @@ function done({ id, commit, triggeredBy, options: { ticked } }: Run, { finishedA
 }
 
 /** Keeps known drift when the tool did not refresh. Its checkbox refers to a stale plan and is removed until the next scan. */
-function driftAlone({ drift }: RowContent): Ended {
+function keepDriftWithoutCheckbox({ drift }: RowContent): RowPatch {
   if (!drift) return {};
   const { digest: _digest, ...stands } = drift;
   return { drift: stands };

@@ -1,15 +1,15 @@
 import type { Item } from '../ports/table.ts';
-import { isRecord, isText, refuseDamaged } from '../table/damaged.ts';
-import type { BoxMarker } from './box.ts';
+import { assertReadableItem, isRecord, isText } from '../table/damaged.ts';
+import type { CheckboxMarker } from './box.ts';
 
 /**
  * `asked`: not processed yet. `nameless`: the author is unknown. `working`: the request started or approved a run. The other states are final
  * and clear the checkbox.
  */
-export type TickState = 'asked' | 'nameless' | 'working' | 'done' | 'refused' | 'expired' | 'withdrawn';
+export type DashboardRequestState = 'asked' | 'nameless' | 'working' | 'done' | 'refused' | 'expired' | 'withdrawn';
 
 /** A request made by checking a dashboard checkbox, stored at `DASH#<repository>` / `TICK#<checkbox id>`. */
-export interface Tick extends BoxMarker {
+export interface DashboardRequest extends CheckboxMarker {
   readonly repository: string;
   /** The requester according to the issue's edit history, if known. */
   readonly by?: { readonly login: string; readonly type: string };
@@ -21,7 +21,7 @@ export interface Tick extends BoxMarker {
   readonly again?: string;
   /** The request came from an outdated page, after the checkbox's earlier request had finished. */
   readonly late?: true;
-  readonly state: TickState;
+  readonly state: DashboardRequestState;
   /** The run that the request started or approved. */
   readonly started?: string;
   /** The result message for the requester, as masked Markdown. */
@@ -34,15 +34,15 @@ export interface Tick extends BoxMarker {
 }
 
 /** Whether the request is unfinished, so that its checkbox stays checked. */
-export const isStanding = ({ state }: Pick<Tick, 'state'>): boolean => state === 'asked' || state === 'nameless' || state === 'working';
+export const isActiveRequest = ({ state }: Pick<DashboardRequest, 'state'>): boolean => state === 'asked' || state === 'nameless' || state === 'working';
 
 /** @throws LockkeeperError RECEIPT_VERSION, RECEIPT_CORRUPT. */
-export function tickOf(item: Item): Tick {
-  refuseDamaged(
+export function parseDashboardRequest(item: Item): DashboardRequest {
+  assertReadableItem(
     item,
     `Item ${item.pk} ${item.sk}`,
     1,
     ({ box, digest, state, version }) => isText(box) && isText(digest) && isText(state) && isText(version) && isRecord(item),
   );
-  return item as unknown as Tick;
+  return item as unknown as DashboardRequest;
 }

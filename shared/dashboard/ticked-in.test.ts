@@ -1,12 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import type { IssueEdit } from '../ports/code-host.ts';
-import type { BoxMarker } from './box.ts';
-import { boxMarker, rootMarker } from './marker.ts';
-import { tickedIn } from './ticked-in.ts';
+import type { CheckboxMarker } from './box.ts';
+import { formatCheckboxMarker, rootMarker } from './marker.ts';
+import { findCheckboxEdits } from './ticked-in.ts';
 
-const box = (kind: BoxMarker['box'], no = 0): BoxMarker => ({ box: kind, plan: 'main', environment: 'production', run: 'r', digest: 'a'.repeat(64), no });
-const bodyOf = (...ticked: readonly BoxMarker['box'][]): string =>
-  [rootMarker, ...(['apply', 'repair'] as const).map((kind) => `- [${ticked.includes(kind) ? 'x' : ' '}] Do it ${boxMarker(box(kind))}`)].join('\n');
+const box = (kind: CheckboxMarker['box'], no = 0): CheckboxMarker => ({
+  box: kind,
+  plan: 'main',
+  environment: 'production',
+  run: 'r',
+  digest: 'a'.repeat(64),
+  no,
+});
+const bodyOf = (...ticked: readonly CheckboxMarker['box'][]): string =>
+  [rootMarker, ...(['apply', 'repair'] as const).map((kind) => `- [${ticked.includes(kind) ? 'x' : ' '}] Do it ${formatCheckboxMarker(box(kind))}`)].join('\n');
 
 let second = 0;
 const edit = (login: string | null, body: string | null): IssueEdit => {
@@ -16,8 +23,10 @@ const edit = (login: string | null, body: string | null): IssueEdit => {
 };
 /** Newest first, as the host has them. */
 const who = (...oldestFirst: readonly IssueEdit[]): Record<string, string> =>
-  Object.fromEntries(tickedIn(oldestFirst.toReversed()).map(({ marker, ticked, by }) => [marker.box, `${by.login} ${ticked ? 'ticked' : 'took it back'}`]));
-const ours = (...ticked: readonly BoxMarker['box'][]) => edit('lockkeeper[bot]', bodyOf(...ticked));
+  Object.fromEntries(
+    findCheckboxEdits(oldestFirst.toReversed()).map(({ marker, ticked, by }) => [marker.box, `${by.login} ${ticked ? 'ticked' : 'took it back'}`]),
+  );
+const ours = (...ticked: readonly CheckboxMarker['box'][]) => edit('lockkeeper[bot]', bodyOf(...ticked));
 
 describe('who ticked, by the history of the body (I7)', () => {
   it('is whoever made the first state in which the box is ticked, whoever edited it after', () => {
@@ -48,6 +57,6 @@ describe('who ticked, by the history of the body (I7)', () => {
   });
 
   it('is an app where an app ticked, so that it can be refused', () => {
-    expect(tickedIn([edit('renovate[bot]', bodyOf('apply')), ours()])).toMatchObject([{ by: { login: 'renovate[bot]', type: 'Bot' } }]);
+    expect(findCheckboxEdits([edit('renovate[bot]', bodyOf('apply')), ours()])).toMatchObject([{ by: { login: 'renovate[bot]', type: 'Bot' } }]);
   });
 });

@@ -1,9 +1,9 @@
 import type { IssueEdit } from '../ports/code-host.ts';
-import type { BoxMarker } from './box.ts';
-import { boxesIn, boxMarker } from './marker.ts';
+import type { CheckboxMarker } from './box.ts';
+import { formatCheckboxMarker, parseCheckboxes } from './marker.ts';
 
-export interface Ticking {
-  readonly marker: BoxMarker;
+export interface CheckboxEdit {
+  readonly marker: CheckboxMarker;
   /** False if the user unchecked the checkbox. */
   readonly ticked: boolean;
   readonly by: { readonly login: string; readonly type: string };
@@ -15,17 +15,17 @@ export interface Ticking {
  * attributes each one, even if Lockkeeper overwrote it. Unchecking cancels the earlier checks.
  * @param edits newest first; the oldest is only the baseline. An edit that follows a missing revision cannot be attributed.
  */
-export function tickedIn(edits: readonly IssueEdit[]): Ticking[] {
+export function findCheckboxEdits(edits: readonly IssueEdit[]): CheckboxEdit[] {
   // mutation-point: dashboard.edit-history
-  const done = new Map<string, Ticking[]>();
+  const done = new Map<string, CheckboxEdit[]>();
   const states = edits.toReversed();
   states.forEach(({ body, by, at }, index) => {
     const before = states[index - 1]?.body;
     // mutation-point: dashboard.ignore-own-edits
     if (body === null || by === null || by.ours || before === null || before === undefined) return;
-    const was = new Map(boxesIn(before).map(({ marker, ticked }) => [boxMarker(marker), ticked]));
-    for (const { marker, ticked } of boxesIn(body)) {
-      const text = boxMarker(marker);
+    const was = new Map(parseCheckboxes(before).map(({ marker, ticked }) => [formatCheckboxMarker(marker), ticked]));
+    for (const { marker, ticked } of parseCheckboxes(body)) {
+      const text = formatCheckboxMarker(marker);
       // A newly inserted checkbox is attributed to the editor. The caller validates its marker.
       if (ticked === (was.get(text) ?? false)) continue;
       const one = { marker, ticked, by: { login: by.login, type: by.type }, at };

@@ -1,26 +1,26 @@
-import { sortedOnce } from './document.ts';
+import { sortUniqueRecords } from './document.ts';
 import { driftRecord } from './drift-record.ts';
 import { type DriftRecord, statuses } from './record.ts';
-import { type DriftSettle, type DriftStart, type Expected, invalidLine, type NumberedLine, type ReadOf } from './stream.ts';
+import { type DriftSettle, type DriftStart, type ExpectedAddress, invalidLine, type NumberedLine, type ReadIdentity } from './stream.ts';
 
 /**
  * A sign that a stream is incomplete. `cut`: it ended mid-line or before a `drift-settle`. `miscounted`: the final counts do not match the
  * records. `unknown-type`: a line of an unknown type was skipped.
  */
-export interface Doubt {
+export interface StreamDefect {
   readonly what: 'cut' | 'miscounted' | 'unknown-type';
   /** 1-based line number. */
   readonly line: number;
 }
 
-export interface Folded {
+export interface FoldedStream {
   /** Sorted, one per member, address and read. */
   readonly records: readonly DriftRecord[];
   /** Empty if the stream is complete. */
-  readonly doubts: readonly Doubt[];
+  readonly doubts: readonly StreamDefect[];
 }
 
-interface Open {
+interface OpenRead {
   readonly start: DriftStart;
   /** By address and read: a later line replaces an earlier one. */
   readonly records: Map<string, DriftRecord>;
@@ -32,14 +32,14 @@ interface Open {
  * @param at fallback timestamp (RFC 3339) for unreached addresses.
  * @throws LockkeeperError DRIFT_INPUT_INVALID for an empty stream, a duplicate start, or a record or settle line outside an open read.
  */
-export function foldDriftLines(lines: Iterable<NumberedLine>, at: string): Folded {
-  const open = new Map<string, Open>();
+export function foldDriftLines(lines: Iterable<NumberedLine>, at: string): FoldedStream {
+  const open = new Map<string, OpenRead>();
   const records: DriftRecord[] = [];
-  const doubts: Doubt[] = [];
+  const doubts: StreamDefect[] = [];
   let last = 0;
-  const close = (key: string, read: Open, end: string): void => {
-    const beside = [...open.values()].flatMap((other) => [...other.records.values()]);
-    records.push(...read.records.values(), ...notReached(read, [...records, ...beside], end));
+  const close = (key: string, read: OpenRead, end: string): void => {
+    const concurrent = [...open.values()].flatMap((other) => [...other.records.values()]);
+    records.push(...read.records.values(), ...notReached(read, [...records, ...concurrent], end));
     open.delete(key);
   };
   for (const line of lines) {
@@ -47,29 +47,29 @@ export function foldDriftLines(lines: Iterable<NumberedLine>, at: string): Folde
     if (line.type === 'cut') break;
     if (line.type === 'unknown') doubts.push({ what: 'unknown-type', line: line.number });
     else if (line.type === 'drift-start') begin(open, line);
-    else if (line.type === 'drift-record') tell(open, line.record, line.number);
+    else if (line.type === 'drift-record') addRecord(open, line.record, line.number);
     else {
       const read = open.get(readKey(line));
       if (read === undefined) throw invalidLine(line.number, '`drift-settle` has no matching `drift-start`');
-      if (!agree(line, read)) doubts.push({ what: 'miscounted', line: line.number });
+      if (!countsMatch(line, read)) doubts.push({ what: 'miscounted', line: line.number });
       close(readKey(line), read, line.at ?? read.start.at ?? at);
     }
   }
   if (last === 0) throw invalidLine(1, 'the stream is empty');
   if (open.size > 0) doubts.push({ what: 'cut', line: last });
   for (const [key, read] of [...open]) close(key, read, read.start.at ?? at);
-  return { records: sortedOnce(records), doubts };
+  return { records: sortUniqueRecords(records), doubts };
 }
 
-const readKey = ({ member, engine, read }: ReadOf): string => JSON.stringify([member, engine, read]);
+const readKey = ({ member, engine, read }: ReadIdentity): string => JSON.stringify([member, engine, read]);
 
-function begin(open: Map<string, Open>, start: DriftStart & { readonly number: number }): void {
+function begin(open: Map<string, OpenRead>, start: DriftStart & { readonly number: number }): void {
   if (open.has(readKey(start))) throw invalidLine(start.number, '`drift-start` repeats a read that is still open');
   open.set(readKey(start), { start, records: new Map() });
 }
 
 /** Adds a record to the open read with the same member, engine and read type, or else to the member's latest open read. */
-function tell(open: Map<string, Open>, record: DriftRecord, number: number): void {
+function addRecord(open: Map<string, OpenRead>, record: DriftRecord, number: number): void {
   const ofMember = [...open.values()].filter(({ start }) => start.member === record.member);
   const read = ofMember.find(({ start }) => start.read === record.read && start.engine === record.engine) ?? ofMember.at(-1);
   if (read === undefined) throw invalidLine(number, 'the record is not between `drift-start` and `drift-settle`');
@@ -77,13 +77,13 @@ function tell(open: Map<string, Open>, record: DriftRecord, number: number): voi
 }
 
 /** Creates records for expected addresses that no earlier or concurrent read of the member has reported. */
-function notReached({ start, records }: Open, others: Iterable<DriftRecord>, observedAt: string): DriftRecord[] {
-  const answered = new Set([...records.values()].map(({ address }) => address));
-  for (const { member, read, address } of others) if (member === start.member && read !== start.read) answered.add(address);
-  return start.expected.filter(({ address }) => !answered.has(address)).map((expected) => unanswered(start, expected, observedAt));
+function notReached({ start, records }: OpenRead, others: Iterable<DriftRecord>, observedAt: string): DriftRecord[] {
+  const reported = new Set([...records.values()].map(({ address }) => address));
+  for (const { member, read, address } of others) if (member === start.member && read !== start.read) reported.add(address);
+  return start.expected.filter(({ address }) => !reported.has(address)).map((expected) => notReachedRecord(start, expected, observedAt));
 }
 
-function unanswered({ member, engine, read, fellBackFrom, evidence }: DriftStart, expected: Expected, observedAt: string): DriftRecord {
+function notReachedRecord({ member, engine, read, fellBackFrom, evidence }: DriftStart, expected: ExpectedAddress, observedAt: string): DriftRecord {
   const { address, node = null, instanceOf, resourceType } = expected;
   return driftRecord({
     member,
@@ -102,13 +102,13 @@ function unanswered({ member, engine, read, fellBackFrom, evidence }: DriftStart
 }
 
 /** Checks the final counts against the records. Producers may or may not count unreached addresses. */
-function agree({ counts }: DriftSettle, { start, records }: Open): boolean {
-  const told = [...records.values()];
+function countsMatch({ counts }: DriftSettle, { start, records }: OpenRead): boolean {
+  const received = [...records.values()];
   const missed = new Set(start.expected.map(({ address }) => address));
-  for (const { address } of told) missed.delete(address);
+  for (const { address } of received) missed.delete(address);
   return statuses.every((status) => {
-    const count = told.filter((record) => record.status === status).length;
-    const said = counts[status] ?? 0;
-    return said === count || (status === 'not-observed' && said === count + missed.size);
+    const count = received.filter((record) => record.status === status).length;
+    const claimed = counts[status] ?? 0;
+    return claimed === count || (status === 'not-observed' && claimed === count + missed.size);
   });
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { placeOf, resourceAddress } from './address.ts';
+import { graphPositionOf, resourceAddress } from './address.ts';
 import { driftRecord } from './drift-record.ts';
 import { anyGraph, type MemberGraph, mapDriftToGraph, nodeOf } from './placement.ts';
 import { urnParts } from './urn.ts';
@@ -38,7 +38,7 @@ describe('the node of an address (R3.17)', () => {
 
   it('of a resource of ours is an instance of its line, whatever its key holds', () => {
     const address = resourceAddress('web-env', 'env:preview:feat/"x"]:NAME');
-    expect(placeOf(address)).toEqual({ node: address, instanceOf: 'web-env' });
+    expect(graphPositionOf(address)).toEqual({ node: address, instanceOf: 'web-env' });
     expect(nodeOf({ member: 'shop', address: 'web-env' }, anyGraph)).toEqual({ node: 'shop/web-env' });
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { driftRecord } from './drift-record.ts';
 import { type Status, statuses } from './record.ts';
-import { rolledUp, rollUpByBlock, rollUpOrder } from './roll-up.ts';
+import { rollUpByBlock, rollUpOrder, rollUpStatus } from './roll-up.ts';
 
 const record = (node: string | null, status: Status, instanceOf?: string) =>
   driftRecord({
@@ -21,7 +21,7 @@ describe('the roll-up by block (R3.18)', () => {
     expect([...rollUpOrder].sort()).toEqual([...statuses].sort());
     expect(rollUpOrder).toEqual(['not-observed', 'drifted', 'missing', 'unclaimed', 'undeclared', 'pending', 'in-sync', 'recorded', 'runtime']);
     for (const [first, a] of rollUpOrder.entries()) {
-      for (const b of rollUpOrder.slice(first)) expect([rolledUp([a, b]), rolledUp([b, a])]).toEqual([a, a]);
+      for (const b of rollUpOrder.slice(first)) expect([rollUpStatus([a, b]), rollUpStatus([b, a])]).toEqual([a, a]);
     }
   });
 

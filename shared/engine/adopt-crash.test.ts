@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { mayFail, sweepFaults } from '../../test/ports/fault-sweep.ts';
 import { scopeOf, type Workbench } from '../../test/ports/workbench.ts';
 import { readLedgerLine } from '../ledger/ledger-line.ts';
-import { sayBefore } from '../rulings/lift.ts';
+import { recordOverrideForRun } from '../rulings/lift.ts';
 import { runIdOf } from '../run/create-run.ts';
 
 const lines = [{ id: 'a', things: { x: 'ours' } }];
@@ -15,7 +15,7 @@ async function lifted(bench: Workbench): Promise<void> {
   const start = 'a command';
   const run = runIdOf(start, { plan: { name: 'main' }, environment: 'preview' });
   const by = { name: 'kim', through: 'machine' } as const;
-  await sayBefore({ table: bench.memory.table, ids: bench.world().ids }, scopeOf(7), start, run, {
+  await recordOverrideForRun({ table: bench.memory.table, ids: bench.world().ids }, scopeOf(7), start, run, {
     kind: 'lift',
     line: 'a',
     by,

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { openWorkbench, repository, scopeOf, type Workbench } from '../../test/ports/workbench.ts';
-import { decide } from '../approvals/decision.ts';
+import { recordDecision } from '../approvals/decision.ts';
 import { readLedgerLine } from '../ledger/ledger-line.ts';
-import { sayBefore } from '../rulings/lift.ts';
-import type { NewRuling } from '../rulings/ruling.ts';
-import { rulingOfSaid } from '../rulings/said.ts';
+import { recordOverrideForRun } from '../rulings/lift.ts';
+import type { NewOverride } from '../rulings/ruling.ts';
+import { overrideForLineCommand } from '../rulings/said.ts';
 import { runIdOf } from '../run/create-run.ts';
 import type { Run } from '../run/items.ts';
 
@@ -18,7 +18,7 @@ async function lifted(bench: Workbench, found = first, at = new Date(bench.clock
   const start = 'a command';
   const run = runIdOf(start, { plan: { name: 'main' }, environment: 'preview' });
   const by = { name: 'kim', through: 'machine' } as const;
-  await sayBefore(bench.world(), scopeOf(7), start, run, rulingOfSaid({ verb: 'adopt', line: 'a' }, by, at) as NewRuling);
+  await recordOverrideForRun(bench.world(), scopeOf(7), start, run, overrideForLineCommand({ verb: 'adopt', line: 'a' }, by, at) as NewOverride);
   await bench.command({ start, commit: 'one', scope: 'pr-7', branch: 'feat-7', pullRequest: 7, options: { busy: 'fail', adopt: 'a' } });
   await bench.quiet();
   return bench.run(run);
@@ -37,7 +37,11 @@ const everything = (bench: Workbench) =>
 /** A gated run, answered. */
 async function approve(bench: Workbench, run: Run): Promise<Run> {
   const { q, digest } = run.question as NonNullable<Run['question']>;
-  await decide(bench.world(), { q, digest, run: run.id }, { verdict: 'approve', person: { name: 'kim', through: 'machine' }, at: '2026-01-01T00:00:00.000Z' });
+  await recordDecision(
+    bench.world(),
+    { q, digest, run: run.id },
+    { verdict: 'approve', person: { name: 'kim', through: 'machine' }, at: '2026-01-01T00:00:00.000Z' },
+  );
   await bench.world().queues.control({ format: 1, run: run.id, group: repository.id });
   await bench.quiet();
   return bench.run(run.id);

@@ -1,41 +1,46 @@
-import { amongApproved } from '../approvals/effect.ts';
+import { areEffectsApproved } from '../approvals/effect.ts';
 import { LockkeeperError, type Problem } from '../errors/error.ts';
-import { utc } from '../errors/moment.ts';
+import { formatUtc } from '../errors/moment.ts';
 import { takeClaim } from '../ledger/claim.ts';
 import type { Entry } from '../ledger/entry.ts';
 import { endAcceptance } from '../rulings/acceptance.ts';
 import type { DriftItem } from '../run/report.ts';
 import { readRunLine } from '../run/run-store.ts';
-import type { Applying } from './applying.ts';
-import { beginWrites } from './begin-writes.ts';
+import type { ApplyContext } from './applying.ts';
+import { recordIntents } from './begin-writes.ts';
 import { effectsOf, givenOutputs } from './effects.ts';
 import { inheritEntry } from './inherit.ts';
 import { entryFor, inspect, reconciles, registerOutputs } from './inspect.ts';
-import type { Inspection, Judged } from './inspecting.ts';
-import { forgetIntent } from './intents.ts';
-import { carries, onceGiven, onceInputs, onceValues } from './once.ts';
+import type { EvaluatedResource, Inspection } from './inspecting.ts';
+import { dropIntent } from './intents.ts';
+import { fingerprintOnceOutputs, hasOnceInputs, onceInputs, onceValues } from './once.ts';
 import type { Applied, Outputs } from './op.ts';
 import { ownedByOther } from './owned-by-other.ts';
 import { underParentLock } from './parent.ts';
 import { PartlyApplied } from './partly-applied.ts';
-import { begunReplacement, isReplaced, removeReplaced } from './replace.ts';
+import { isReplaced, pendingReplacement, removeReplaced } from './replace.ts';
 import { rotationNote } from './rotation.ts';
 import { saveEntries } from './save-entries.ts';
 import { withheldIds } from './secret-in-identity.ts';
-import { keepEdited } from './to-accept.ts';
-import { keepShown } from './to-adopt.ts';
+import { recordShownDrift } from './to-accept.ts';
+import { recordShownAdoptions } from './to-adopt.ts';
 
 /** `later`: the provider is still working or asked for a retry. `moved`: the changes no longer match the approval. */
 export type ApplyOutcome =
   | {
       readonly outcome: 'applied' | 'unchanged';
-      readonly resources: readonly Judged[];
+      readonly resources: readonly EvaluatedResource[];
       readonly outputs: Outputs;
       readonly warnings?: readonly Problem[] | undefined;
       readonly notes: Readonly<Record<string, string>>;
     }
-  | { readonly outcome: 'refused'; readonly resources: readonly Judged[]; readonly problem: Problem }
-  | { readonly outcome: 'failed'; readonly resources: readonly Judged[]; readonly problem: Problem; readonly notes?: Readonly<Record<string, string>> }
+  | { readonly outcome: 'refused'; readonly resources: readonly EvaluatedResource[]; readonly problem: Problem }
+  | {
+      readonly outcome: 'failed';
+      readonly resources: readonly EvaluatedResource[];
+      readonly problem: Problem;
+      readonly notes?: Readonly<Record<string, string>>;
+    }
   | { readonly outcome: 'moved' }
   | {
       readonly outcome: 'later';
@@ -52,60 +57,60 @@ export type ApplyOutcome =
  * A line that writes part of a shared parent object is inspected again under the parent's lock, which is taken after all other waits.
  * @throws ParentBusy
  */
-export async function applyLine(job: Applying): Promise<ApplyOutcome> {
+export async function applyLine(job: ApplyContext): Promise<ApplyOutcome> {
   const seen = await inspect(job);
   if (job.parent === undefined || seen.refusal || !seen.resources.some(isWrite)) return applyInspected(job, seen);
   const parent = { adapter: job.op.adapter, account: job.call.identity, key: job.parent };
   return underParentLock(job.world, parent, job.attempt, async () => applyInspected(job, await inspect(job)));
 }
 
-async function applyInspected(job: Applying, inspection: Inspection): Promise<ApplyOutcome> {
+async function applyInspected(job: ApplyContext, inspection: Inspection): Promise<ApplyOutcome> {
   const approved = job.line.spec.approved;
-  if (approved && (inspection.refusal || !amongApproved(effectsOf(job, inspection.resources), approved, givenOutputs(job)))) return { outcome: 'moved' };
-  if (inspection.refusal) return refusedBy(job, inspection, inspection.refusal);
-  await keepWord(job, inspection);
+  if (approved && (inspection.refusal || !areEffectsApproved(effectsOf(job, inspection.resources), approved, givenOutputs(job)))) return { outcome: 'moved' };
+  if (inspection.refusal) return recordRefusal(job, inspection, inspection.refusal);
+  await updateAcceptance(job, inspection);
   const ready = await inheritRenamed(job, inspection.resources);
   const claimed = await claimAll(ready, inspection.resources);
   if (claimed.problem) return { outcome: 'refused', resources: inspection.resources, problem: claimed.problem };
   const writes = inspection.resources.filter(isWrite);
-  if (writes.length === 0) return recordSeen(ready, inspection, claimed.relied);
-  if (writes.some(isReplaced)) return applyAnew(ready, inspection, claimed.relied);
+  if (writes.length === 0) return recordWithoutWrites(ready, inspection, claimed.relied);
+  if (writes.some(isReplaced)) return applyReplacement(ready, inspection, claimed.relied);
   return writeAndRecord(ready, inspection, writes, claimed.relied);
 }
 
 /** Records the drift that an acceptance covers or, when reconciling, ends the acceptance before the line is written. */
-async function keepWord(job: Applying, inspection: Inspection): Promise<void> {
-  const { world, scope, run, line, guard } = job;
+async function updateAcceptance(job: ApplyContext, inspection: Inspection): Promise<void> {
+  const { world: ports, scope, run, line, guard } = job;
   const ends = reconciles(run, line.spec.id);
   if (!ends && !inspection.accepted) return;
-  guard.beforeWrite(world.timing.storeTimeout);
-  await (ends ? endAcceptance(world, scope, run.id, line.spec.id) : keepEdited(job, inspection));
+  guard.beforeWrite(ports.timing.storeTimeout);
+  await (ends ? endAcceptance(ports, scope, run.id, line.spec.id) : recordShownDrift(job, inspection));
 }
 
 /** Deletes the resources to be replaced, inspects the line again, and creates what is missing. */
-async function applyAnew(job: Applying, inspection: Inspection, relied: ReadonlySet<string>): Promise<ApplyOutcome> {
-  let removed: Applying;
+async function applyReplacement(job: ApplyContext, inspection: Inspection, ownedElsewhere: ReadonlySet<string>): Promise<ApplyOutcome> {
+  let removed: ApplyContext;
   try {
     removed = await removeReplaced(job, inspection.resources);
   } catch (error) {
     if (!(error instanceof LockkeeperError)) throw error;
-    return failed(job, inspection.resources, error.problem);
+    return handleFailure(job, inspection.resources, error.problem);
   }
   const again = await inspect(removed);
-  if (again.refusal) return refusedBy(removed, again, again.refusal);
+  if (again.refusal) return recordRefusal(removed, again, again.refusal);
   if (again.resources.some(isReplaced))
     return { outcome: 'later', cause: 'provisioning', seconds: 2, why: 'the resource being replaced is still being deleted' };
-  return writeAndRecord(removed, again, again.resources.filter(isWrite), relied);
+  return writeAndRecord(removed, again, again.resources.filter(isWrite), ownedElsewhere);
 }
 
-async function refusedBy(job: Applying, inspection: Inspection, problem: Problem): Promise<ApplyOutcome> {
-  await keepShown(job, inspection);
-  await keepEdited(job, inspection);
+async function recordRefusal(job: ApplyContext, inspection: Inspection, problem: Problem): Promise<ApplyOutcome> {
+  await recordShownAdoptions(job, inspection);
+  await recordShownDrift(job, inspection);
   return { outcome: 'refused', resources: inspection.resources, problem };
 }
 
-const isWrite = (resource: Judged): boolean => resource.verdict.do === 'create' || resource.verdict.do === 'update' || isReplaced(resource);
-const needsClaim = (resource: Judged): boolean =>
+const isWrite = (resource: EvaluatedResource): boolean => resource.verdict.do === 'create' || resource.verdict.do === 'update' || isReplaced(resource);
+const needsClaim = (resource: EvaluatedResource): boolean =>
   isWrite(resource) || resource.verdict.do === 'adopt' || resource.verdict.do === 'own' || resource.verdict.do === 'refresh';
 
 /** Note for a line that was left unchanged because a user accepted its drift. */
@@ -114,13 +119,13 @@ export function acceptedNote({ accepted, resources }: Inspection): Readonly<Reco
   const { until, by, reason } = accepted;
   const others = resources.filter(({ verdict }) => verdict.do === 'leave' && !verdict.drift?.accepted && !verdict.ignored).map(({ change }) => change.label);
   const unwritten = others.length === 0 ? '' : `; also not applied until then: ${others.join(', ')}`;
-  return { accepted: `left unchanged until ${utc(until ?? '')}, accepted by ${by.name}: ${reason}${unwritten}` };
+  return { accepted: `left unchanged until ${formatUtc(until ?? '')}, accepted by ${by.name}: ${reason}${unwritten}` };
 }
 
-export const driftOf = (resources: readonly Judged[]): DriftItem[] =>
+export const driftOf = (resources: readonly EvaluatedResource[]): DriftItem[] =>
   resources.flatMap(({ verdict }) => ('drift' in verdict && verdict.drift ? [verdict.drift] : []));
 
-async function inheritRenamed(job: Applying, resources: readonly Judged[]): Promise<Applying> {
+async function inheritRenamed(job: ApplyContext, resources: readonly EvaluatedResource[]): Promise<ApplyContext> {
   let ledger = job.ledger;
   for (const resource of resources) {
     if (resource.standing.inherited) ledger = await inheritEntry({ ...job, ledger }, resource, resource.standing.inherited);
@@ -129,26 +134,26 @@ async function inheritRenamed(job: Applying, resources: readonly Judged[]): Prom
 }
 
 /** Claims each identity about to be written or recorded. A resource with another owner is refused if it needs a write, and otherwise returned in `relied`. */
-async function claimAll(job: Applying, resources: readonly Judged[]): Promise<{ relied: ReadonlySet<string>; problem?: Problem }> {
-  const relied = new Set<string>();
+async function claimAll(job: ApplyContext, resources: readonly EvaluatedResource[]): Promise<{ relied: ReadonlySet<string>; problem?: Problem }> {
+  const ownedElsewhere = new Set<string>();
   const isIdle = async (line: string) => (await readRunLine(job.world.table, job.run.id, line)) === undefined;
   for (const resource of resources.filter(needsClaim)) {
     job.guard.beforeWrite(job.world.timing.storeTimeout);
-    const answer = await takeClaim(job.world, resource.identity, job.scope, job.line.spec.id, isIdle);
-    if (answer.ours) continue;
+    const claim = await takeClaim(job.world, resource.identity, job.scope, job.line.spec.id, isIdle);
+    if (claim.ours) continue;
     if (!isWrite(resource)) {
-      relied.add(resource.change.key);
+      ownedElsewhere.add(resource.change.key);
       continue;
     }
-    const { scope, line } = answer.owner;
-    return { relied, problem: ownedByOther(job.op, resource.change, { scope, line }, { scope: job.scope, line: job.line.spec.id }) };
+    const { scope, line } = claim.owner;
+    return { relied: ownedElsewhere, problem: ownedByOther(job.op, resource.change, { scope, line }, { scope: job.scope, line: job.line.spec.id }) };
   }
-  return { relied };
+  return { relied: ownedElsewhere };
 }
 
 /** Records resources that already match the plan but whose ledger entries are missing or outdated. */
-async function recordSeen(job: Applying, inspection: Inspection, relied: ReadonlySet<string>): Promise<ApplyOutcome> {
-  const seen = inspection.resources.flatMap((resource) => seenEntry(job, resource, relied) ?? []);
+async function recordWithoutWrites(job: ApplyContext, inspection: Inspection, ownedElsewhere: ReadonlySet<string>): Promise<ApplyOutcome> {
+  const seen = inspection.resources.flatMap((resource) => observedEntry(job, resource, ownedElsewhere) ?? []);
   if (seen.length > 0) await saveEntries(job, seen);
   const finished = inspection.resources.some((resource) => resource.verdict.do === 'own' || isSentUpdate(job, resource));
   const outcome = finished ? 'applied' : 'unchanged';
@@ -162,13 +167,13 @@ async function recordSeen(job: Applying, inspection: Inspection, relied: Readonl
 }
 
 /** Builds the entry for a resource that matches the plan and is newly found, left by an interrupted create, or recorded differently. */
-function seenEntry(job: Applying, resource: Judged, relied: ReadonlySet<string>): Entry | undefined {
+function observedEntry(job: ApplyContext, resource: EvaluatedResource, ownedElsewhere: ReadonlySet<string>): Entry | undefined {
   const { verdict, live, standing, change } = resource;
-  if (!live || relied.has(change.key)) return undefined;
+  if (!live || ownedElsewhere.has(change.key)) return undefined;
   if (verdict.do === 'adopt') return entryFor(job, resource, live, 'adopted', job.tenure.fence);
   if (verdict.do === 'own') return entryFor(job, resource, live, 'lockkeeper', job.tenure.fence);
   const inputs = onceInputs(job);
-  if (verdict.do === 'nothing' && standing.entry && inputs && !carries(standing.entry, inputs))
+  if (verdict.do === 'nothing' && standing.entry && inputs && !hasOnceInputs(standing.entry, inputs))
     return { ...standing.entry, onceInputs: inputs, onceValues: onceValues(job, standing.entry) };
   if (verdict.do !== 'refresh' || !standing.entry) return undefined;
   const replaced = standing.entry.id !== undefined && standing.entry.id !== live.id;
@@ -176,25 +181,32 @@ function seenEntry(job: Applying, resource: Judged, relied: ReadonlySet<string>)
 }
 
 /** Whether an earlier attempt in this run sent the update and crashed before recording it. */
-const isSentUpdate = ({ run }: Applying, { verdict, standing: { entry } }: Judged): boolean =>
+const isSentUpdate = ({ run }: ApplyContext, { verdict, standing: { entry } }: EvaluatedResource): boolean =>
   verdict.do === 'refresh' && entry?.foretells !== undefined && entry.updatedBy === run.id;
 
-async function writeAndRecord(job: Applying, inspection: Inspection, writes: readonly Judged[], relied: ReadonlySet<string>): Promise<ApplyOutcome> {
-  const begun = await beginWrites(job, inspection, writes);
+async function writeAndRecord(
+  job: ApplyContext,
+  inspection: Inspection,
+  writes: readonly EvaluatedResource[],
+  ownedElsewhere: ReadonlySet<string>,
+): Promise<ApplyOutcome> {
+  const begun = await recordIntents(job, inspection, writes);
   const changes = writes.map((resource) => resource.change);
   let applied: Applied;
   try {
     applied = await job.op.apply(job.params, inspection.reading, changes, job.call);
   } catch (error) {
     if (!(error instanceof LockkeeperError)) throw error;
-    const anew = replacing(job, writes);
-    if (error instanceof PartlyApplied) await recordPart(begun, inspection, error, relied);
-    const outcome = await failed(begun, inspection.resources, error.problem);
-    return anew.length > 0 && (outcome.outcome === 'failed' || outcome.outcome === 'later') ? { ...outcome, notes: deletedNote(anew) } : outcome;
+    const replacedLabels = labelsBeingReplaced(job, writes);
+    if (error instanceof PartlyApplied) await recordPart(begun, inspection, error, ownedElsewhere);
+    const outcome = await handleFailure(begun, inspection.resources, error.problem);
+    return replacedLabels.length > 0 && (outcome.outcome === 'failed' || outcome.outcome === 'later')
+      ? { ...outcome, notes: deletedNote(replacedLabels) }
+      : outcome;
   }
   if (!applied.done) return { outcome: 'later', cause: 'provisioning', seconds: applied.seconds, why: applied.why };
   registerOutputs(job, applied.outputs);
-  await record(begun, inspection, applied, relied);
+  await record(begun, inspection, applied, ownedElsewhere);
   return {
     outcome: 'applied',
     resources: inspection.resources,
@@ -205,12 +217,12 @@ async function writeAndRecord(job: Applying, inspection: Inspection, writes: rea
 }
 
 /** Labels of the resources that this run deleted in order to recreate them. */
-const replacing = (job: Applying, writes: readonly Judged[]): string[] =>
-  writes.filter(({ standing, verdict }) => verdict.do === 'create' && begunReplacement(job, standing.entry)).map(({ change }) => change.label);
+const labelsBeingReplaced = (job: ApplyContext, writes: readonly EvaluatedResource[]): string[] =>
+  writes.filter(({ standing, verdict }) => verdict.do === 'create' && pendingReplacement(job, standing.entry)).map(({ change }) => change.label);
 
-function recordPart(job: Applying, inspection: Inspection, { written }: PartlyApplied, relied: ReadonlySet<string>): Promise<void> {
+function recordPart(job: ApplyContext, inspection: Inspection, { written }: PartlyApplied, ownedElsewhere: ReadonlySet<string>): Promise<void> {
   const resources = inspection.resources.filter(({ change }) => written.some(({ key }) => key === change.key));
-  return record(job, { ...inspection, resources }, { done: true, resources: written, created: [], outputs: {} }, relied);
+  return record(job, { ...inspection, resources }, { done: true, resources: written, created: [], outputs: {} }, ownedElsewhere);
 }
 
 /** Warns the user that a failed replacement left resources deleted. */
@@ -218,35 +230,40 @@ const deletedNote = (labels: readonly string[]): Record<string, string> => ({
   deleted: `${labels.join(', ')} (not recreated); run \`lockkeeper apply\` to create ${labels.length === 1 ? 'it' : 'them'}`,
 });
 
-function notesOf(job: Applying, writes: readonly Judged[], applied: Extract<Applied, { done: true }>): Record<string, string> {
+function notesOf(job: ApplyContext, writes: readonly EvaluatedResource[], applied: Extract<Applied, { done: true }>): Record<string, string> {
   const reconciled = writes.some(({ verdict }) => 'drift' in verdict && verdict.drift?.kind === 'changed');
   const adopted = writes.filter(({ verdict }) => verdict.do === 'update' && verdict.adopts).map(({ change }) => change.label);
-  const anew = replacing(job, writes);
+  const replacedLabels = labelsBeingReplaced(job, writes);
   return {
     ...applied.notes,
     ...(reconciled ? { reconciled: 'true' } : {}),
     ...(adopted.length > 0 ? { adopted: adopted.join(', ') } : {}),
-    ...(anew.length > 0 ? { recreated: anew.join(', ') } : {}),
+    ...(replacedLabels.length > 0 ? { recreated: replacedLabels.join(', ') } : {}),
   };
 }
 
 /** Records the provider's response, even when the job's deadline is near. */
-async function record(job: Applying, inspection: Inspection, applied: Extract<Applied, { done: true }>, relied: ReadonlySet<string>): Promise<void> {
+async function record(
+  job: ApplyContext,
+  inspection: Inspection,
+  applied: Extract<Applied, { done: true }>,
+  ownedElsewhere: ReadonlySet<string>,
+): Promise<void> {
   // mutation-point: apply.record-resources
-  const made = inspection.resources.flatMap((resource) => {
+  const entries = inspection.resources.flatMap((resource) => {
     const now = applied.resources.find((one) => one.key === resource.change.key) ?? resource.live;
-    if (!now || relied.has(resource.change.key)) return [];
-    if (!isWrite(resource)) return seenEntry(job, resource, relied) ?? [];
+    if (!now || ownedElsewhere.has(resource.change.key)) return [];
+    if (!isWrite(resource)) return observedEntry(job, resource, ownedElsewhere) ?? [];
     // mutation-point: apply.record-entry
-    const entry = entryFor(job, resource, now, makerOf(resource), job.tenure.fence);
-    const given = resource.verdict.do === 'create' ? onceGiven(job, applied.outputs) : {};
+    const entry = entryFor(job, resource, now, creatorOf(resource), job.tenure.fence);
+    const given = resource.verdict.do === 'create' ? fingerprintOnceOutputs(job, applied.outputs) : {};
     return [Object.keys(given).length === 0 ? entry : { ...entry, onceFingerprints: given }];
   });
-  await saveEntries(job, made);
+  await saveEntries(job, entries);
 }
 
 /** A created resource belongs to Lockkeeper, and an update keeps the recorded creator. A resource that was replaced outside Lockkeeper counts as adopted. */
-function makerOf({ verdict, standing }: Judged): Entry['createdBy'] {
+function creatorOf({ verdict, standing }: EvaluatedResource): Entry['createdBy'] {
   if (verdict.do === 'create') return 'lockkeeper';
   if (verdict.do === 'update' && (verdict.replaced || verdict.adopts || verdict.pointer)) return 'adopted';
   return standing.entry?.createdBy === 'adopted' ? 'adopted' : 'lockkeeper';
@@ -256,7 +273,7 @@ function makerOf({ verdict, standing }: Judged): Entry['createdBy'] {
  * Maps a provider error to an outcome. If a single create failed because the resource exists, it is not ours and its intent is dropped. With
  * several creates the failing one is unknown, so rollback resolves their intents.
  */
-async function failed(job: Applying, resources: readonly Judged[], problem: Problem): Promise<ApplyOutcome> {
+async function handleFailure(job: ApplyContext, resources: readonly EvaluatedResource[], problem: Problem): Promise<ApplyOutcome> {
   if (problem.code === 'PROVIDER_AGAIN') {
     const at = typeof problem.details?.['at'] === 'number' ? problem.details['at'] : job.world.clock.now();
     return {
@@ -268,6 +285,6 @@ async function failed(job: Applying, resources: readonly Judged[], problem: Prob
   }
   const [create, ...others] = resources.filter(({ verdict }) => verdict.do === 'create');
   // mutation-point: apply.drop-refused-intent
-  if (problem.details?.['exists'] === true && create && others.length === 0) await forgetIntent(job, create);
+  if (problem.details?.['exists'] === true && create && others.length === 0) await dropIntent(job, create);
   return { outcome: 'failed', resources, problem };
 }

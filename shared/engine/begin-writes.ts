@@ -1,42 +1,42 @@
 import { LockkeeperError } from '../errors/error.ts';
 import { type Entry, isIntent } from '../ledger/entry.ts';
-import { largestLine } from '../ledger/ledger-line.ts';
+import { maxLineBytes } from '../ledger/ledger-line.ts';
 import { withoutRestoreState } from '../ledger/previous-value.ts';
 import { previousToKeep } from '../restore/keep-previous.ts';
 import { fingerprint } from '../secrets/fingerprint.ts';
-import type { Applying } from './applying.ts';
+import type { ApplyContext } from './applying.ts';
 import { entryFor, redeployMark } from './inspect.ts';
-import type { Inspection, Judged } from './inspecting.ts';
-import { isForetold } from './judge.ts';
+import type { EvaluatedResource, Inspection } from './inspecting.ts';
+import { matchesPendingWrite } from './judge.ts';
 import type { LiveResource } from './op.ts';
-import { originalToKeep } from './original.ts';
+import { captureOriginal } from './original.ts';
 import { saveEntries } from './save-entries.ts';
 
 /** Records writes in the ledger before they are sent: an intent for each create, and the expected fingerprint for each update. */
-export async function beginWrites(job: Applying, inspection: Inspection, writes: readonly Judged[]): Promise<Applying> {
-  const { world, tenure } = job;
+export async function recordIntents(job: ApplyContext, inspection: Inspection, writes: readonly EvaluatedResource[]): Promise<ApplyContext> {
+  const { world: ports, tenure } = job;
   // Backdate by the allowed clock skew so that our own create never looks older than its intent.
-  const begunAt = world.clock.now() - world.timing.skew;
+  const begunAt = ports.clock.now() - ports.timing.skew;
   const intents = writes.map((resource): Entry => {
-    const foretells = resource.change.hash === undefined ? {} : { foretells: fingerprint(world.keys.fingerprint, resource.change.hash) };
+    const foretells = resource.change.hash === undefined ? {} : { foretells: fingerprint(ports.keys.fingerprint, resource.change.hash) };
     const known = resource.standing.entry;
     // mutation-point: original.capture-before-write
-    const original = originalToKeep(job, inspection, resource);
+    const original = captureOriginal(job, inspection, resource);
     const first = { ...(original && { original }), ...previousToKeep(job, inspection.reading, resource, begunAt) };
     const { verdict, live } = resource;
     if (verdict.do === 'update' && (verdict.adopts || verdict.pointer) && live)
-      return { ...adoption(job, inspection, resource, live), ...foretells, begunAt, ...first };
+      return { ...adoptionEntry(job, inspection, resource, live), ...foretells, begunAt, ...first };
     if (verdict.do === 'update' && known) {
-      const seen = live ? ownHalfDone(world, known, live) : {};
+      const seen = live ? interruptedWriteState(ports, known, live) : {};
       return { ...known, ...seen, ...foretells, ...redeployMark(job, resource), begunAt: known.begunAt ?? begunAt, updatedBy: job.run.id, ...first };
     }
-    const made = { key: resource.change.key, id: '', hash: '', label: resource.change.label };
-    const { id: _id, fingerprint: _none, cleanAt: _never, ...entry } = entryFor(job, resource, made, 'intent', tenure.fence);
+    const placeholder = { key: resource.change.key, id: '', hash: '', label: resource.change.label };
+    const { id: _id, fingerprint: _none, cleanAt: _never, ...entry } = entryFor(job, resource, placeholder, 'intent', tenure.fence);
     // Keep the first attempt's start time. Its resource may appear only later, with a creation time earlier than this attempt.
     const since = known !== undefined && isIntent(known) ? known.begunAt : undefined;
     return { ...entry, ...foretells, begunAt: since ?? begunAt };
   });
-  job.guard.beforeWrite(world.timing.storeTimeout);
+  job.guard.beforeWrite(ports.timing.storeTimeout);
   refuseTooLarge(job, intents);
   return { ...job, ledger: await saveEntries(job, intents) };
 }
@@ -45,26 +45,26 @@ export async function beginWrites(job: Applying, inspection: Inspection, writes:
  * Records the state left by an interrupted write. The next intent overwrites the marker that identifies this state as ours, so a second crash
  * would otherwise leave the resource unrecognizable.
  */
-function ownHalfDone({ keys }: Applying['world'], known: Entry, live: LiveResource): Pick<Entry, 'fingerprint' | 'recall'> {
+function interruptedWriteState({ keys }: ApplyContext['world'], known: Entry, live: LiveResource): Pick<Entry, 'fingerprint' | 'recall'> {
   const found = fingerprint(keys.fingerprint, live.hash);
-  const isOurs = isIntent(known) || isForetold(known, found);
+  const isOurs = isIntent(known) || matchesPendingWrite(known, found);
   return isOurs ? { fingerprint: found, ...(live.recall === undefined ? {} : { recall: live.recall }) } : {};
 }
 
 /** Records an adopted resource as found before writing to it, so that a retry can finish the adoption. */
-function adoption(job: Applying, { lift }: Inspection, resource: Judged, live: LiveResource): Entry {
+function adoptionEntry(job: ApplyContext, { lift }: Inspection, resource: EvaluatedResource, live: LiveResource): Entry {
   const by = lift ? { lift: { by: lift.by.name, at: lift.at } } : {};
   return { ...entryFor(job, resource, live, 'adopted', job.tenure.fence), ...by };
 }
 
 /** Space that the id, fingerprint and timestamp add to an intent. */
-const recordRoom = 300;
+const recordOverheadBytes = 300;
 
 /** Checks before calling the provider that the results will fit in the ledger item. */
-function refuseTooLarge({ line, ledger }: Applying, intents: readonly Entry[]): void {
+function refuseTooLarge({ line, ledger }: ApplyContext, intents: readonly Entry[]): void {
   const entries = [...ledger.entries, ...intents].map(withoutRestoreState);
-  const size = Buffer.byteLength(JSON.stringify(entries)) + entries.length * recordRoom;
-  if (size <= largestLine) return;
-  const message = `Line ${line.spec.id} needs ${Math.ceil(size / 1024)} KB to record ${entries.length} resources. The limit is ${largestLine / 1024} KB per line.`;
+  const size = Buffer.byteLength(JSON.stringify(entries)) + entries.length * recordOverheadBytes;
+  if (size <= maxLineBytes) return;
+  const message = `Line ${line.spec.id} needs ${Math.ceil(size / 1024)} KB to record ${entries.length} resources. The limit is ${maxLineBytes / 1024} KB per line.`;
   throw new LockkeeperError({ code: 'LINE_TOO_LARGE', message });
 }

@@ -1,10 +1,10 @@
 import type { Entry } from '../ledger/entry.ts';
 import type { Identity } from '../ledger/identity.ts';
 import type { Fingerprint } from '../secrets/fingerprint.ts';
-import type { Applying } from './applying.ts';
+import type { ApplyContext } from './applying.ts';
 
 /** A completed manual step or one-time action. */
-export interface Deed extends Pick<Entry, 'manual' | 'action'> {
+export interface OneTimeRecord extends Pick<Entry, 'manual' | 'action'> {
   readonly identity: Identity;
   readonly label: string;
   readonly fingerprint: Fingerprint;
@@ -12,7 +12,10 @@ export interface Deed extends Pick<Entry, 'manual' | 'action'> {
   readonly before: Entry | undefined;
 }
 
-export function deedEntry({ world, op, line, run, tenure }: Applying, { identity, label, fingerprint, before, ...kind }: Deed): Entry {
+export function buildOneTimeEntry(
+  { world: ports, op, line, run, tenure }: ApplyContext,
+  { identity, label, fingerprint, before, ...kind }: OneTimeRecord,
+): Entry {
   return {
     adapter: op.adapter,
     op: op.name,
@@ -26,8 +29,8 @@ export function deedEntry({ world, op, line, run, tenure }: Applying, { identity
     createdBy: 'lockkeeper',
     run: run.id,
     fence: tenure.fence,
-    sequence: before?.sequence ?? world.ids.fresh(),
-    cleanAt: new Date(world.clock.now()).toISOString(),
+    sequence: before?.sequence ?? ports.ids.fresh(),
+    cleanAt: new Date(ports.clock.now()).toISOString(),
     ...kind,
   };
 }

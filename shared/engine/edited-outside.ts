@@ -1,9 +1,9 @@
 import type { Problem } from '../errors/error.ts';
 import { listed } from '../errors/quoted.ts';
-import { type WaysOn, waysFromDrift } from './ways-on.ts';
+import { driftHint, type SuggestedCommands } from './ways-on.ts';
 
 /** A resource that was changed outside Lockkeeper. */
-export interface Edit {
+export interface OutsideEdit {
   readonly key: string;
   /** The resource's label. */
   readonly resource: string;
@@ -20,28 +20,28 @@ export interface Edit {
 }
 
 /** Builds the DRIFT_CHANGED problem for a line, listing the changed resources and the commands that resolve it. */
-export function editedOutside(line: string, ways: WaysOn, edits: readonly Edit[]): Problem {
-  const [first, ...others] = edits as [Edit, ...Edit[]];
+export function buildDriftProblem(line: string, ways: SuggestedCommands, edits: readonly OutsideEdit[]): Problem {
+  const [first, ...others] = edits as [OutsideEdit, ...OutsideEdit[]];
   const message =
     others.length === 0
-      ? `${editText(first)}; line ${line} would overwrite it.${first.wantsOther ? ` ${bothText}` : ''}`
-      : `${edits.length} resources were changed outside Lockkeeper, and line ${line} would overwrite them: ${severalText(edits)}.${edits.some(({ wantsOther }) => wantsOther) ? ` ${bothText}` : ''}`;
+      ? `${editText(first)}; line ${line} would overwrite it.${first.wantsOther ? ` ${diffCaveat}` : ''}`
+      : `${edits.length} resources were changed outside Lockkeeper, and line ${line} would overwrite them: ${severalText(edits)}.${edits.some(({ wantsOther }) => wantsOther) ? ` ${diffCaveat}` : ''}`;
   const { reconcile, absorb, accept } = ways;
   const absorbs = edits.some((edit) => edit.absorbs);
   const details = { line, ...first, ways: { reconcile, accept, ...(absorbs ? { absorb } : {}) }, ...(others.length === 0 ? {} : { edits }) };
-  return { code: 'DRIFT_CHANGED', message, hint: waysFromDrift(ways, absorbs), details };
+  return { code: 'DRIFT_CHANGED', message, hint: driftHint(ways, absorbs), details };
 }
 
-export function allEdited(line: string, ways: WaysOn, problems: readonly Problem[]): Problem {
-  return editedOutside(
+export function mergeDriftProblems(line: string, ways: SuggestedCommands, problems: readonly Problem[]): Problem {
+  return buildDriftProblem(
     line,
     ways,
-    problems.map(({ details }) => details as unknown as Edit),
+    problems.map(({ details }) => details as unknown as OutsideEdit),
   );
 }
 
 const editText = (
-  { resource, replaced, paths, run, cleanAt, wantsOther }: Edit,
+  { resource, replaced, paths, run, cleanAt, wantsOther }: OutsideEdit,
   what = ` was ${replaced ? 'replaced' : 'changed'} outside Lockkeeper`,
 ): string => {
   const where = paths.length === 0 ? '' : ` (${listed(paths)})`;
@@ -49,11 +49,11 @@ const editText = (
   return `${resource}${what}${where} since run ${run} wrote it${when}${wantsOther ? ', and the plan file has changed it too' : ''}`;
 };
 
-const mostNamed = 10;
+const maxListed = 10;
 
-const severalText = (edits: readonly Edit[]): string => {
-  const named = edits.slice(0, mostNamed).map((edit) => editText(edit, edit.replaced ? ', replaced,' : ''));
-  return [...named, ...(edits.length > mostNamed ? [`and ${edits.length - mostNamed} more`] : [])].join('; ');
+const severalText = (edits: readonly OutsideEdit[]): string => {
+  const named = edits.slice(0, maxListed).map((edit) => editText(edit, edit.replaced ? ', replaced,' : ''));
+  return [...named, ...(edits.length > maxListed ? [`and ${edits.length - maxListed} more`] : [])].join('; ');
 };
 
-const bothText = 'The diff compares live state with the current plan file, because the last applied value is not stored in plain text.';
+const diffCaveat = 'The diff compares live state with the current plan file, because the last applied value is not stored in plain text.';

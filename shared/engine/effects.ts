@@ -1,21 +1,21 @@
-import { type Action, type Effect, type GivenOutputs, inOrder, type PathEffect } from '../approvals/effect.ts';
-import type { Accepted } from '../approvals/plan-document.ts';
+import { type Action, type Effect, type GivenOutputs, type PathEffect, sortEffects } from '../approvals/effect.ts';
+import type { AcceptedDrift } from '../approvals/plan-document.ts';
 import { fingerprint } from '../secrets/fingerprint.ts';
-import type { Inspecting, Inspection, Judged } from './inspecting.ts';
+import type { EvaluatedResource, InspectContext, Inspection } from './inspecting.ts';
 import type { LiveResource, ResourceChange } from './op.ts';
-import { begunReplacement } from './replace.ts';
+import { pendingReplacement } from './replace.ts';
 import { leaves } from './resolve.ts';
 import { hashOfValue, outputsOf } from './value.ts';
 
-export type Planning = Pick<Inspecting, 'world' | 'op' | 'call'>;
+export type EffectContext = Pick<InspectContext, 'world' | 'op' | 'call'>;
 
 /** The writes that a line would make, in the form used for approval. */
-export function effectsOf(job: Planning & Pick<Inspecting, 'run'>, resources: readonly Judged[]): Effect[] {
-  return inOrder(
+export function effectsOf(job: EffectContext & Pick<InspectContext, 'run'>, resources: readonly EvaluatedResource[]): Effect[] {
+  return sortEffects(
     resources.flatMap(({ change, live, verdict, standing }) => {
       if (verdict.do === 'replace') return [effectOf(job, change, 'replace', live)];
       if (verdict.do !== 'create' && verdict.do !== 'update') return [];
-      const begun = verdict.do === 'create' ? begunReplacement(job, standing.entry) : undefined;
+      const begun = verdict.do === 'create' ? pendingReplacement(job, standing.entry) : undefined;
       if (begun) return [{ ...effectOf(job, change, 'replace'), ...(begun.before ? { before: begun.before } : {}) }];
       return [effectOf(job, change, verdict.do === 'update' && verdict.adopts ? 'adopt' : verdict.do, live)];
     }),
@@ -23,9 +23,9 @@ export function effectsOf(job: Planning & Pick<Inspecting, 'run'>, resources: re
 }
 
 /** Plan document entries for resources that the line reads but does not write. A refused line has none. */
-export function seenOf(job: Planning, resources: readonly Judged[]): Effect[] {
+export function readOnlyEffectsOf(job: EffectContext, resources: readonly EvaluatedResource[]): Effect[] {
   const key = job.world.keys.fingerprint;
-  return inOrder(
+  return sortEffects(
     resources.flatMap(({ change, live, verdict }): Effect[] => {
       if (!live || verdict.do === 'create' || verdict.do === 'update' || verdict.do === 'replace' || verdict.do === 'refuse') return [];
       const action: Action = verdict.do === 'rely' || live.kept ? 'read' : 'no-op';
@@ -35,7 +35,7 @@ export function seenOf(job: Planning, resources: readonly Judged[]): Effect[] {
 }
 
 /** Plan document entries for drift that a user has accepted. */
-export function acceptedOf({ op, call }: Planning, { accepted, resources }: Pick<Inspection, 'accepted' | 'resources'>): Accepted[] {
+export function acceptedDriftOf({ op, call }: EffectContext, { accepted, resources }: Pick<Inspection, 'accepted' | 'resources'>): AcceptedDrift[] {
   const { until } = accepted ?? {};
   if (until === undefined) return [];
   const left = resources.filter(({ verdict }) => verdict.do === 'leave' && verdict.drift?.accepted);
@@ -44,27 +44,27 @@ export function acceptedOf({ op, call }: Planning, { accepted, resources }: Pick
 }
 
 /** A resource's address: adapter, account and key as JSON. */
-export const addressOf = (op: Inspecting['op'], call: Inspecting['call'], change: ResourceChange): string =>
+export const addressOf = (op: InspectContext['op'], call: InspectContext['call'], change: ResourceChange): string =>
   JSON.stringify([op.adapter, Object.entries(call.identity).sort(), change.key]);
 
 /** The resolved outputs and interpolated strings of a line, for matching against references that were pending at approval. */
-export function givenOutputs({ world, params }: Pick<Inspecting, 'world' | 'params'>): GivenOutputs {
+export function givenOutputs({ world: ports, params }: Pick<InspectContext, 'world' | 'params'>): GivenOutputs {
   const given = leaves(params)
     .flatMap(({ value }) => [value, ...outputsOf(value)])
     .flatMap((value) => (value.kind === 'known' && value.ref !== undefined ? [[value.ref, value.value] as const] : []));
-  const key = world.keys.fingerprint;
+  const key = ports.keys.fingerprint;
   return new Map(given.map(([ref, value]) => [ref, { text: String(value), fingerprint: fingerprint(key, hashOfValue(value)) }]));
 }
 
 /** Converts a change to an effect. @param inName the pending outputs whose placeholders appear in the resource key. */
 export function effectOf(
-  { world, op, call }: Planning,
+  { world: ports, op, call }: EffectContext,
   change: ResourceChange,
   action: Effect['action'],
   live?: LiveResource,
   inName: readonly string[] = [],
 ): Effect {
-  const key = world.keys.fingerprint;
+  const key = ports.keys.fingerprint;
   const paths = change.fields.map((field): PathEffect => {
     const { path, after, hashBefore, hashAfter, hashesKnown } = field;
     const before = hashBefore === undefined ? {} : { before: fingerprint(key, hashBefore) };
@@ -92,5 +92,5 @@ const mapValues = <V, W>(map: Readonly<Record<string, V>>, change: (value: V) =>
  * Drops effects whose resource key contains a secret, so the rest can be stored. Such lines are normally refused earlier; a dropped effect
  * cannot be approved, so it is never applied. Adapter, account and attribute names are public and are not checked.
  */
-export const withoutSecretNames = ({ redactor }: Pick<Inspecting['world'], 'redactor'>, effects: readonly Effect[]): Effect[] =>
+export const withoutSecretNames = ({ redactor }: Pick<InspectContext['world'], 'redactor'>, effects: readonly Effect[]): Effect[] =>
   effects.filter(({ address }) => !redactor.contains(String((JSON.parse(address) as readonly unknown[])[2])));

@@ -4,13 +4,13 @@ import { exampleRegistry, things } from '../../test/ports/example-op.ts';
 import { written } from '../../test/ports/memory-table.ts';
 import { openWorkbench, scopeOf, type Workbench, type WorkbenchParts } from '../../test/ports/workbench.ts';
 import { readLedgerLine } from '../ledger/ledger-line.ts';
-import { Again } from '../run/again.ts';
+import { RetryLater } from '../run/again.ts';
 import type { LiveResource, Op } from './op.ts';
 
 const line = (value: string) => [{ id: 'a', things: { x: value } }];
 const entry = async (bench: Workbench) => (await readLedgerLine(bench.memory.table, scopeOf(7), 'a'))?.entries[0];
 /** A death that the next delivery of the same message follows. */
-const died = (what: string) => new Again(`died before it ${what}`, 1);
+const died = (what: string) => new RetryLater(`died before it ${what}`, 1);
 
 /** The example op with what it shows of its things changed. */
 const showing = (seen: (resource: LiveResource) => LiveResource, more: Partial<typeof things> = {}): WorkbenchParts => {

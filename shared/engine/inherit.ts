@@ -1,43 +1,43 @@
 import { moveClaim } from '../ledger/claim.ts';
-import { type Entry, everWritten, type LedgerLine } from '../ledger/entry.ts';
+import { type Entry, type LedgerLine, writtenEnvironments } from '../ledger/entry.ts';
 import { type Identity, identityHash } from '../ledger/identity.ts';
-import { LedgerMoved, readLedgerLine, saveLedgerLine } from '../ledger/ledger-line.ts';
-import type { Applying } from './applying.ts';
-import type { Standing } from './evidence.ts';
-import type { Judged } from './inspecting.ts';
+import { LedgerConflict, readLedgerLine, saveLedgerLine } from '../ledger/ledger-line.ts';
+import type { ApplyContext } from './applying.ts';
+import type { OwnershipState } from './evidence.ts';
+import type { EvaluatedResource } from './inspecting.ts';
 
 /**
  * Moves an entry to a renamed line: copy the entry, move the claim, delete the old entry (P4). A copy without the claim is never written or
  * destroyed, so a crash at any point leaves one owner, and `takenFrom` lets a retry finish. The old line's written environments carry over.
  * Returns the updated ledger line.
  */
-export const inheritEntry = (job: Applying, resource: Judged, inherited: NonNullable<Standing['inherited']>): Promise<LedgerLine> =>
+export const inheritEntry = (job: ApplyContext, resource: EvaluatedResource, inherited: NonNullable<OwnershipState['inherited']>): Promise<LedgerLine> =>
   inheritIdentity(job, resource.identity, inherited);
 
 /** Like {@link inheritEntry}, for any identity. */
-export async function inheritIdentity(job: Applying, identity: Identity, inherited: NonNullable<Standing['inherited']>): Promise<LedgerLine> {
-  const { world, scope, tenure, run, line, guard } = job;
+export async function inheritIdentity(job: ApplyContext, identity: Identity, inherited: NonNullable<OwnershipState['inherited']>): Promise<LedgerLine> {
+  const { world: ports, scope, tenure, run, line, guard } = job;
   const { claim } = inherited;
-  const from = await readLedgerLine(world.table, scope, inherited.from.line); // Reread: another entry may just have moved.
+  const from = await readLedgerLine(ports.table, scope, inherited.from.line); // Reread: another entry may just have moved.
   if (!from) return job.ledger;
   const wanted = identityHash(identity);
   const entry = from.entries.find((one) => identityHash(one) === wanted);
   if (!entry) return job.ledger;
-  guard.beforeWrite(3 * world.timing.storeTimeout);
+  guard.beforeWrite(3 * ports.timing.storeTimeout);
   const others = (entries: readonly Entry[]) => entries.filter((one) => identityHash(one) !== wanted);
   const copy = { ...entry, takenFrom: from.line };
-  const copied = await saveLedgerLine(world, scope, tenure, run.id, job.ledger, {
+  const copied = await saveLedgerLine(ports, scope, tenure, run.id, job.ledger, {
     entries: [...others(job.ledger.entries), copy],
-    ...whereWritten(job.ledger, from),
+    ...mergeWrittenEnvironments(job.ledger, from),
   });
-  const ours = claim.line === line.spec.id || (await moveClaim(world, identity, claim, line.spec.id));
-  if (!ours) throw new LedgerMoved(`the claim on ${identity.key} was changed concurrently`);
-  await saveLedgerLine(world, scope, tenure, run.id, from, { entries: others(from.entries) });
+  const ours = claim.line === line.spec.id || (await moveClaim(ports, identity, claim, line.spec.id));
+  if (!ours) throw new LedgerConflict(`the claim on ${identity.key} was changed concurrently`);
+  await saveLedgerLine(ports, scope, tenure, run.id, from, { entries: others(from.entries) });
   return copied;
 }
 
 /** Carries the old line's written environments and protected flag over to the inheriting line. */
-export function whereWritten(to: Pick<LedgerLine, 'writes' | 'wrote'>, from: LedgerLine): Pick<LedgerLine, 'wrote' | 'protected'> {
-  const wrote = everWritten(from, { wrote: to.wrote ?? [] }).filter((environment) => environment !== to.writes);
+export function mergeWrittenEnvironments(to: Pick<LedgerLine, 'writes' | 'wrote'>, from: LedgerLine): Pick<LedgerLine, 'wrote' | 'protected'> {
+  const wrote = writtenEnvironments(from, { wrote: to.wrote ?? [] }).filter((environment) => environment !== to.writes);
   return { ...(wrote.length > 0 ? { wrote } : {}), ...(from.protected ? { protected: true } : {}) };
 }

@@ -1,35 +1,35 @@
 import type { Problem } from '../errors/error.ts';
 import type { LedgerLine } from '../ledger/entry.ts';
 import type { Identity } from '../ledger/identity.ts';
-import type { Ruling } from '../rulings/ruling.ts';
+import type { Override } from '../rulings/ruling.ts';
 import type { Run, RunLine } from '../run/items.ts';
-import type { World } from '../run/world.ts';
-import type { Standing } from './evidence.ts';
+import type { WorkerPorts } from '../run/world.ts';
+import type { OwnershipState } from './evidence.ts';
 import type { Verdict } from './judge.ts';
 import type { LiveResource, Op, OpCall, Reading, ResourceChange } from './op.ts';
 import type { ResolvedParams } from './value.ts';
 
 /** One resource of a line: its planned change, live state, ownership and verdict. */
-export interface Judged {
+export interface EvaluatedResource {
   readonly change: ResourceChange;
   readonly identity: Identity;
   readonly live: LiveResource | undefined;
-  readonly standing: Standing;
+  readonly standing: OwnershipState;
   readonly verdict: Verdict;
 }
 
 export interface Inspection {
   readonly reading: Reading<unknown>;
-  readonly resources: readonly Judged[];
+  readonly resources: readonly EvaluatedResource[];
   /** The first refusal, which blocks the whole line. */
   readonly refusal?: Problem;
   /** Overrides that affected the verdicts: a drift acceptance (`accepted`) or an adoption override (`lift`). */
-  readonly accepted?: Ruling;
-  readonly lift?: Ruling;
+  readonly accepted?: Override;
+  readonly lift?: Override;
 }
 
-export interface Inspecting {
-  readonly world: World;
+export interface InspectContext {
+  readonly world: WorkerPorts;
   readonly run: Run;
   readonly scope: string;
   readonly line: Pick<RunLine, 'spec'>;

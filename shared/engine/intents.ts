@@ -1,21 +1,21 @@
 import type { Tenure } from '../lease/lease.ts';
 import { dropClaim, readClaim, takeClaim } from '../ledger/claim.ts';
-import { type Entry, isIntent, type LedgerLine, type Told } from '../ledger/entry.ts';
+import { type Entry, isIntent, type LedgerLine, type UndoOutcome } from '../ledger/entry.ts';
 import { type Identity, identityHash } from '../ledger/identity.ts';
 import { saveLedgerLine } from '../ledger/ledger-line.ts';
 import type { Deadline } from '../run/deadline.ts';
 import type { Run } from '../run/items.ts';
-import type { World } from '../run/world.ts';
+import type { WorkerPorts } from '../run/world.ts';
 import { fingerprint } from '../secrets/fingerprint.ts';
-import type { Judged } from './inspecting.ts';
-import { carriesOurMark } from './judge.ts';
+import type { EvaluatedResource } from './inspecting.ts';
+import { matchesIntent } from './judge.ts';
 import type { Op, OpCall, Remembered } from './op.ts';
 import type { Attempt } from './parent.ts';
-import { storable } from './secret-in-identity.ts';
+import { storableIdAndLabel } from './secret-in-identity.ts';
 
 /** Context for working on a ledger line without the plan file, as rollback, destroy and finalization do. */
-export interface Holding {
-  readonly world: World;
+export interface LedgerContext {
+  readonly world: WorkerPorts;
   readonly run: Run;
   readonly scope: string;
   readonly tenure: Tenure;
@@ -32,36 +32,36 @@ export interface Holding {
  * only the intent is dropped. If nothing exists, the intent is dropped and then the claim. Returns the updated line.
  * @throws LockkeeperError if the provider is unavailable. The intent stays for the next run.
  */
-export async function resolveIntents(holding: Holding, only: (entry: Entry) => boolean = () => true): Promise<LedgerLine> {
-  let { ledger } = holding;
+export async function resolveIntents(context: LedgerContext, only: (entry: Entry) => boolean = () => true): Promise<LedgerLine> {
+  let { ledger } = context;
   for (const entry of ledger.entries.filter((one) => isIntent(one) && only(one))) {
-    ledger = await resolveIntent({ ...holding, ledger }, entry);
+    ledger = await resolveIntent({ ...context, ledger }, entry);
   }
   return ledger;
 }
 
-async function resolveIntent(holding: Holding, intent: Entry): Promise<LedgerLine> {
-  const { world, scope, ledger, guard } = holding;
-  guard.beforeWrite(world.timing.storeTimeout);
+async function resolveIntent(context: LedgerContext, intent: Entry): Promise<LedgerLine> {
+  const { world: ports, scope, ledger, guard } = context;
+  guard.beforeWrite(ports.timing.storeTimeout);
   // mutation-point: intent.take-claim
-  const claim = await takeClaim(world, intent, scope, ledger.line);
-  if (!claim.ours) return replaceEntry(holding, intent, undefined);
-  const { op, call } = await holding.callOf(intent);
-  const live = await op.lookup(remembered({ ...intent, id: undefined }), call);
-  const found = live && fingerprint(world.keys.fingerprint, live.hash);
+  const claim = await takeClaim(ports, intent, scope, ledger.line);
+  if (!claim.ours) return replaceEntry(context, intent, undefined);
+  const { op, call } = await context.callOf(intent);
+  const live = await op.lookup(toLookupTarget({ ...intent, id: undefined }), call);
+  const found = live && fingerprint(ports.keys.fingerprint, live.hash);
   // mutation-point: intent.deadline
-  guard.beforeWrite(world.timing.storeTimeout);
-  if (live && found && carriesOurMark(intent, live, found)) {
+  guard.beforeWrite(ports.timing.storeTimeout);
+  if (live && found && matchesIntent(intent, live, found)) {
     const { foretells: _foretells, begunAt: _begunAt, ...kept } = intent;
-    return replaceEntry(holding, intent, { ...kept, ...storable(world, live), fingerprint: found, createdBy: 'lockkeeper' });
+    return replaceEntry(context, intent, { ...kept, ...storableIdAndLabel(ports, live), fingerprint: found, createdBy: 'lockkeeper' });
   }
-  const without = await replaceEntry(holding, intent, undefined);
+  const without = await replaceEntry(context, intent, undefined);
   // mutation-point: intent.drop-claim
-  if (!live) await dropClaim(world, intent, { scope, line: ledger.line, writeId: claim.writeId });
+  if (!live) await dropClaim(ports, intent, { scope, line: ledger.line, writeId: claim.writeId });
   return without;
 }
 
-export const remembered = ({ key, id, recall }: Pick<Entry, 'key' | 'recall'> & { readonly id?: string | undefined }): Remembered => ({
+export const toLookupTarget = ({ key, id, recall }: Pick<Entry, 'key' | 'recall'> & { readonly id?: string | undefined }): Remembered => ({
   key,
   ...(id === undefined ? {} : { id }),
   ...(recall === undefined ? {} : { recall }),
@@ -69,21 +69,24 @@ export const remembered = ({ key, id, recall }: Pick<Entry, 'key' | 'recall'> & 
 
 /** Replaces or removes one entry. Stores `outcome` in the same write, so that it can still be reported after a crash. */
 export async function replaceEntry(
-  holding: Pick<Holding, 'world' | 'run' | 'scope' | 'tenure' | 'ledger'>,
+  context: Pick<LedgerContext, 'world' | 'run' | 'scope' | 'tenure' | 'ledger'>,
   entry: Identity,
   next: Entry | undefined,
-  told?: Told,
+  outcome?: UndoOutcome,
 ): Promise<LedgerLine> {
-  const { world, run, scope, tenure, ledger } = holding;
+  const { world: ports, run, scope, tenure, ledger } = context;
   const wanted = identityHash(entry);
   const entries = ledger.entries.flatMap((one) => (identityHash(one) === wanted ? (next ? [next] : []) : [one]));
-  return saveLedgerLine(world, scope, tenure, run.id, ledger, { entries, ...(told ? { told: { ...told, run: run.id } } : {}) });
+  return saveLedgerLine(ports, scope, tenure, run.id, ledger, { entries, ...(outcome ? { told: { ...outcome, run: run.id } } : {}) });
 }
 
 /** Removes the intent of a create that the provider definitely rejected, then releases its claim. */
-export async function forgetIntent(holding: Pick<Holding, 'world' | 'run' | 'scope' | 'tenure' | 'ledger'>, { identity }: Judged): Promise<void> {
-  const { world, scope } = holding;
-  const claim = await readClaim(world, identity);
-  const ledger = await replaceEntry(holding, identity, undefined);
-  if (claim?.scope === scope && claim.line === ledger.line) await dropClaim(world, identity, claim);
+export async function dropIntent(
+  context: Pick<LedgerContext, 'world' | 'run' | 'scope' | 'tenure' | 'ledger'>,
+  { identity }: EvaluatedResource,
+): Promise<void> {
+  const { world: ports, scope } = context;
+  const claim = await readClaim(ports, identity);
+  const ledger = await replaceEntry(context, identity, undefined);
+  if (claim?.scope === scope && claim.line === ledger.line) await dropClaim(ports, identity, claim);
 }

@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import type { Entry } from '../ledger/entry.ts';
 import { fingerprint } from '../secrets/fingerprint.ts';
 import { fingerprintKey } from '../secrets/keys.ts';
-import { carriesOurMark, type Evidence, judge, type Ownership } from './judge.ts';
+import { type Evidence, evaluateResource, matchesIntent, type Ownership } from './judge.ts';
 import type { LiveResource } from './op.ts';
-import { waysOn } from './ways-on.ts';
+import { suggestCommands } from './ways-on.ts';
 
 const key = fingerprintKey('a fingerprint key that is long enough');
 const of = (text: string) => fingerprint(key, text);
@@ -54,9 +54,9 @@ function verdictOf({ wants, live: found, entry: known, owner, reconcile = false,
     reconcile,
     mayAdopt,
     restorable: true,
-    ways: waysOn('a', { environment: 'preview', branch: 'feat', plan: { name: 'main', path: 'release.plan.yaml' } }),
+    ways: suggestCommands('a', { environment: 'preview', branch: 'feat', plan: { name: 'main', path: 'release.plan.yaml' } }),
   };
-  const verdict = judge(evidence);
+  const verdict = evaluateResource(evidence);
   const drift = 'drift' in verdict && verdict.drift ? ` ${verdict.drift.kind}${verdict.drift.replaced ? ' replaced' : ''}` : '';
   return `${verdict.do}${'adopts' in verdict ? ' adopts' : ''}${verdict.do === 'refuse' ? ` ${verdict.problem.code}` : ''}${drift}`;
 }
@@ -123,16 +123,16 @@ describe('the verdict on one resource', () => {
 
 describe('our mark on what an intent points at (P4)', () => {
   test('is a state that the intent foretold, whatever the age', () => {
-    expect(carriesOurMark(intent(), live('wanted', { createdAt: 0 }), of('wanted'))).toBe(true);
+    expect(matchesIntent(intent(), live('wanted', { createdAt: 0 }), of('wanted'))).toBe(true);
   });
 
   test('or a creation that is not older than the intent, to the second as providers tell it', () => {
     const second = Math.floor(born / 1_000) * 1_000;
-    expect(carriesOurMark(intent(), live('x', { createdAt: second }), of('x'))).toBe(true);
-    expect(carriesOurMark(intent(), live('x', { createdAt: second - 1 }), of('x'))).toBe(false);
+    expect(matchesIntent(intent(), live('x', { createdAt: second }), of('x'))).toBe(true);
+    expect(matchesIntent(intent(), live('x', { createdAt: second - 1 }), of('x'))).toBe(false);
   });
 
   test('and never a fingerprint under another key', () => {
-    expect(carriesOurMark(intent({ foretells: { key: 'older', mac: of('wanted').mac } }), live('wanted'), of('wanted'))).toBe(false);
+    expect(matchesIntent(intent({ foretells: { key: 'older', mac: of('wanted').mac } }), live('wanted'), of('wanted'))).toBe(false);
   });
 });

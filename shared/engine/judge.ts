@@ -2,11 +2,11 @@ import type { Problem } from '../errors/error.ts';
 import { type Entry, isIntent } from '../ledger/entry.ts';
 import type { DriftItem } from '../run/report.ts';
 import type { ScannedResource } from '../scans/scanned-line.ts';
-import { compare, type Fingerprint } from '../secrets/fingerprint.ts';
-import { type Edit, editedOutside } from './edited-outside.ts';
+import { compareFingerprints, type Fingerprint } from '../secrets/fingerprint.ts';
+import { buildDriftProblem, type OutsideEdit } from './edited-outside.ts';
 import type { LiveResource, Op, ResourceChange } from './op.ts';
 import { ownedByOther } from './owned-by-other.ts';
-import { type WaysOn, waysFromUnknown } from './ways-on.ts';
+import { adoptionHint, type SuggestedCommands } from './ways-on.ts';
 
 /** The owner of an identity according to its claim. An abandoned claim counts as `nobody`. */
 export type Ownership = { readonly by: 'nobody' } | { readonly by: 'us' } | { readonly by: 'other'; readonly scope: string; readonly line: string };
@@ -33,7 +33,7 @@ export interface Evidence {
   /** Whether the live value could be restored after being overwritten. */
   readonly restorable: boolean;
   /** Commands to suggest in a refusal. */
-  readonly ways: WaysOn;
+  readonly ways: SuggestedCommands;
 }
 
 /**
@@ -53,49 +53,49 @@ export type Verdict =
   | { readonly do: 'refuse'; readonly problem: Problem; readonly drift?: DriftItem };
 
 /** Decides what to do with one resource from its ledger entry, claim and live state. Pure. */
-export function judge(evidence: Evidence): Verdict {
+export function evaluateResource(evidence: Evidence): Verdict {
   const { op, change, live, entry, owner } = evidence;
   if (owner.by === 'other')
     return change.kind === 'unchanged'
       ? { do: 'rely' }
       : { do: 'refuse', problem: ownedByOther(op, change, owner, { scope: evidence.scope, line: evidence.line }) };
   if (!live) return entry && !isIntent(entry) ? { do: 'create', drift: driftOf(evidence, 'missing') } : { do: 'create' };
-  if (!entry) return judgeUnknown(evidence);
-  if (isIntent(entry)) return carriesOurMark(entry, live, evidence.found) ? judgeOwn(change) : judgeUnknown(evidence);
-  return judgeKnown(evidence, entry, live);
+  if (!entry) return evaluateUnmanaged(evidence);
+  if (isIntent(entry)) return matchesIntent(entry, live, evidence.found) ? evaluateInterruptedCreate(change) : evaluateUnmanaged(evidence);
+  return evaluateManaged(evidence, entry, live);
 }
 
-const judgeOwn = (change: ResourceChange): Verdict => ({ do: change.kind === 'unchanged' ? 'own' : 'update' });
+const evaluateInterruptedCreate = (change: ResourceChange): Verdict => ({ do: change.kind === 'unchanged' ? 'own' : 'update' });
 
-function judgeUnknown(evidence: Evidence): Verdict {
+function evaluateUnmanaged(evidence: Evidence): Verdict {
   const { change, op, line, mayAdopt, restorable, ways, entry } = evidence;
   if (change.kind === 'unchanged') return { do: 'adopt' };
   if (op.promotes !== undefined) return { do: 'update', pointer: true };
   // mutation-point: adopt.needs-permission
   if (mayAdopt) return { do: 'update', adopts: true };
-  const whose = entry?.kept ? 'has never been written by Lockkeeper' : 'is not managed by Lockkeeper';
-  const first = restorable ? '' : ` ${unrestorable(op.adapter)}`;
-  const message = `${change.label} already exists at ${op.adapter} and ${whose}, but line ${line} would change it.${first}`;
+  const status = entry?.kept ? 'has never been written by Lockkeeper' : 'is not managed by Lockkeeper';
+  const warning = restorable ? '' : ` ${unrestorableWarning(op.adapter)}`;
+  const message = `${change.label} already exists at ${op.adapter} and ${status}, but line ${line} would change it.${warning}`;
   const details = { key: change.key, line, paths: change.fields.map(({ path }) => path), restorable };
-  return { do: 'refuse', problem: { code: 'ADOPT_REQUIRED', message, hint: waysFromUnknown(ways), details } };
+  return { do: 'refuse', problem: { code: 'ADOPT_REQUIRED', message, hint: adoptionHint(ways), details } };
 }
 
-export const unrestorable = (adapter: string): string => `Its current value cannot be read from ${adapter}, so it cannot be restored once overwritten.`;
+export const unrestorableWarning = (adapter: string): string => `Its current value cannot be read from ${adapter}, so it cannot be restored once overwritten.`;
 
-function judgeKnown(evidence: Evidence, entry: Entry, live: LiveResource): Verdict {
+function evaluateManaged(evidence: Evidence, entry: Entry, live: LiveResource): Verdict {
   const { change } = evidence;
   const replaced = entry.id !== undefined && entry.id !== live.id;
   const sameView = entry.kept === live.kept;
   const isKept = live.kept === true && entry.nowKept === true;
-  const recorded = entry.fingerprint && evidence.found && sameView ? compare(entry.fingerprint, evidence.found) : 'not-comparable';
-  const ownHalfDone = isForetold(entry, evidence.found) || isUnseenHalfDone(entry, change, live);
+  const recorded = entry.fingerprint && evidence.found && sameView ? compareFingerprints(entry.fingerprint, evidence.found) : 'not-comparable';
+  const isInterruptedWrite = matchesPendingWrite(entry, evidence.found) || isInterruptedHiddenWrite(entry, change, live);
   const asRecorded = isKept || (recorded === 'same' && !entry.foretells && entry.nowKept === undefined);
-  const settled = asRecorded && !entry.orphan && entry.takenFrom === undefined;
-  if (change.kind === 'unchanged') return !replaced && settled ? { do: 'nothing' } : { do: 'refresh' };
-  if (!replaced && isOnlyKept(entry, live)) return judgeUnknown(evidence);
+  const upToDate = asRecorded && !entry.orphan && entry.takenFrom === undefined;
+  if (change.kind === 'unchanged') return !replaced && upToDate ? { do: 'nothing' } : { do: 'refresh' };
+  if (!replaced && isOnlyKept(entry, live)) return evaluateUnmanaged(evidence);
   const isAsRecorded =
-    entry.fingerprint !== undefined && evidence.foundAsRecorded !== undefined && compare(entry.fingerprint, evidence.foundAsRecorded) === 'same';
-  if (!replaced && (recorded !== 'different' || ownHalfDone || isAsRecorded)) return { do: 'update' };
+    entry.fingerprint !== undefined && evidence.foundAsRecorded !== undefined && compareFingerprints(entry.fingerprint, evidence.foundAsRecorded) === 'same';
+  if (!replaced && (recorded !== 'different' || isInterruptedWrite || isAsRecorded)) return { do: 'update' };
   const drift = driftOf(evidence, 'changed', replaced);
   // mutation-point: drift.needs-reconcile
   if (evidence.reconcile) return replaced ? { do: 'update', drift, replaced: true } : { do: 'update', drift };
@@ -110,31 +110,31 @@ const isOnlyKept = (entry: Entry, live: LiveResource): boolean =>
  * Whether a live resource is the one that an intent started to create (P4). It is if its state matches the expected or previously recorded
  * fingerprint, or if it is no older than the intent. Times are compared in whole seconds, as providers report them.
  */
-export function carriesOurMark(intent: Entry, live: LiveResource, found: Fingerprint | undefined): boolean {
-  const wasOurs = intent.fingerprint !== undefined && found !== undefined && compare(intent.fingerprint, found) === 'same';
-  if (wasOurs || isForetold(intent, found)) return true;
+export function matchesIntent(intent: Entry, live: LiveResource, found: Fingerprint | undefined): boolean {
+  const wasOurs = intent.fingerprint !== undefined && found !== undefined && compareFingerprints(intent.fingerprint, found) === 'same';
+  if (wasOurs || matchesPendingWrite(intent, found)) return true;
   if (live.createdAt === undefined || intent.begunAt === undefined) return false;
   // mutation-point: intent.created-after
   return live.createdAt >= Math.floor(intent.begunAt / 1000) * 1000;
 }
 
 /** Longest time from recording an intent to finishing the write: the function timeout plus clock skew in both directions. */
-const longestWrite = 120_000;
+const maxWriteMs = 120_000;
 
 /** Recognizes our own unrecorded write by its timestamp when the provider hides the value. An outside change in the same time window is indistinguishable. */
-function isUnseenHalfDone({ foretells, begunAt }: Entry, { unreadable }: ResourceChange, live: LiveResource): boolean {
+function isInterruptedHiddenWrite({ foretells, begunAt }: Entry, { unreadable }: ResourceChange, live: LiveResource): boolean {
   return unreadable === true && foretells !== undefined && isWrittenAround(begunAt, live);
 }
 
 /** Whether a write that began at `begunAt` (epoch ms) can be the resource's last one. */
 export function isWrittenAround(begunAt: number | undefined, { changedAt }: LiveResource): boolean {
   if (begunAt === undefined || changedAt === undefined) return false;
-  return changedAt >= Math.floor(begunAt / 1000) * 1000 && changedAt <= begunAt + longestWrite;
+  return changedAt >= Math.floor(begunAt / 1000) * 1000 && changedAt <= begunAt + maxWriteMs;
 }
 
 /** Whether live state matches a write that we started but have not recorded. */
-export const isForetold = (entry: Entry, found: Fingerprint | undefined): boolean =>
-  entry.foretells !== undefined && found !== undefined && compare(entry.foretells, found) === 'same';
+export const matchesPendingWrite = (entry: Entry, found: Fingerprint | undefined): boolean =>
+  entry.foretells !== undefined && found !== undefined && compareFingerprints(entry.foretells, found) === 'same';
 
 function driftOf({ op, line, change, live, entry, reconcile }: Evidence, kind: 'changed' | 'missing', replaced = false): DriftItem {
   const id = live?.id ?? entry?.id;
@@ -152,7 +152,7 @@ function changedOutside(evidence: Evidence, entry: Entry, replaced: boolean): Pr
   const run = entry.updatedBy ?? entry.run;
   const paths = change.fields.map((field) => field.path);
   const clean = entry.cleanAt === undefined ? {} : { cleanAt: entry.cleanAt };
-  const edit: Edit = {
+  const edit: OutsideEdit = {
     key: change.key,
     resource: change.label,
     paths,
@@ -162,5 +162,5 @@ function changedOutside(evidence: Evidence, entry: Entry, replaced: boolean): Pr
     ...(wantsOther ? { wantsOther } : {}),
     absorbs: !replaced && !wantsOther && change.fields.some(({ before, after }) => before.state === 'literal' && after.state === 'literal'),
   };
-  return editedOutside(line, ways, [edit]);
+  return buildDriftProblem(line, ways, [edit]);
 }

@@ -1,7 +1,7 @@
 import { LockkeeperError, type Problem } from '../errors/error.ts';
 import type { ProviderBlock, ReleaseContext } from '../plan/types.ts';
 import type { Run, RunLine } from '../run/items.ts';
-import type { World } from '../run/world.ts';
+import type { WorkerPorts } from '../run/world.ts';
 import type { SecretSet } from '../secrets/sealed-set.ts';
 import type { WriteGuard } from './bind.ts';
 import type { CredentialSpec, Op, OpCall } from './op.ts';
@@ -15,22 +15,28 @@ export const contextOf = (run: Pick<Run, 'environment' | 'scope' | 'branch' | 'c
 });
 
 /** Finds a line's op. The plan was validated, so a missing op means that Lockkeeper's version changed after the run was prepared. */
-export function opOf(world: World, at: { adapter: string; op: string }): Op {
-  const op = world.registry.find(at.adapter, at.op);
+export function opOf(ports: WorkerPorts, at: { adapter: string; op: string }): Op {
+  const op = ports.registry.find(at.adapter, at.op);
   if (op) return op;
   throw new LockkeeperError({ code: 'OP_UNKNOWN', message: `This version of Lockkeeper has no op ${at.adapter}.${at.op}.` });
 }
 
 /** Whether a line is a Terraform, OpenTofu or Pulumi stack. */
-export const isStack = (world: World, at: { adapter: string; op: string }): boolean => opOf(world, at).stack !== undefined;
+export const isStack = (ports: WorkerPorts, at: { adapter: string; op: string }): boolean => opOf(ports, at).stack !== undefined;
 
 /** The adapter's credentials plus any that the provider block names. */
 export const credentialsOf = (op: Op, provider: ProviderBlock): readonly CredentialSpec[] => [...op.credentials, ...(op.credentialsFor?.(provider) ?? [])];
 
 /** Binds a line's op to its credentials, its provider's ids and the job's deadline. */
-export async function callFor(world: World, run: Run, line: Pick<RunLine, 'spec'>, secrets: SecretSet, guard: WriteGuard): Promise<{ op: Op; call: OpCall }> {
-  const op = opOf(world, line.spec);
-  const bound = world.bindOp(op, { line: line.spec.id, credentials: secrets.credentials, provider: line.spec.provider, context: contextOf(run), guard });
+export async function bindLineOp(
+  ports: WorkerPorts,
+  run: Run,
+  line: Pick<RunLine, 'spec'>,
+  secrets: SecretSet,
+  guard: WriteGuard,
+): Promise<{ op: Op; call: OpCall }> {
+  const op = opOf(ports, line.spec);
+  const bound = ports.bindOp(op, { line: line.spec.id, credentials: secrets.credentials, provider: line.spec.provider, context: contextOf(run), guard });
   const identity = line.spec.account ?? (await identityOf(op, run, bound));
   return { op, call: { ...bound, identity } };
 }
@@ -40,7 +46,7 @@ export const identityOf = (op: Op, { repository }: Pick<Run, 'repository'>, boun
   op.stack ? Promise.resolve({ repository: repository.id }) : op.identity(bound);
 
 /** Masks secrets in a problem so that it can be stored and displayed. */
-export function maskProblem(world: Pick<World, 'redactor'>, problem: Problem): Problem {
+export function maskProblem(ports: Pick<WorkerPorts, 'redactor'>, problem: Problem): Problem {
   const { code, ...rest } = problem;
-  return { code, ...world.redactor.maskJson(rest) };
+  return { code, ...ports.redactor.maskJson(rest) };
 }

@@ -7,8 +7,8 @@ import { createRegistry } from '../adapters/registry.ts';
 import { LockkeeperError } from '../errors/error.ts';
 import { readLedgerLine } from '../ledger/ledger-line.ts';
 import { confirmStep, findStep } from '../rulings/confirm-line.ts';
-import { rule } from '../rulings/ruling.ts';
-import { Again } from '../run/again.ts';
+import { writeOverride } from '../rulings/ruling.ts';
+import { RetryLater } from '../run/again.ts';
 import { resumeById } from '../run/resume.ts';
 import type { Op } from './op.ts';
 
@@ -67,7 +67,7 @@ test('changed instructions are a step nobody has done: a word about the old ones
   const other = await on.release(7, 'two', [changes[0] as object, { ...manual, instructions: 'Do something else.' }, needing]);
   expect(await on.statuses(other.id)).toEqual({ a: 'unchanged', invite: 'waiting', b: 'waiting' });
   const { by, at, start } = word(on, 'kim');
-  await rule(on.world(), scopeOf(7), `${start} again`, { kind: 'confirm', line: 'invite', by, at, shown: { key: 'x', mac: 'of something else' } });
+  await writeOverride(on.world(), scopeOf(7), `${start} again`, { kind: 'confirm', line: 'invite', by, at, shown: { key: 'x', mac: 'of something else' } });
   await resumeById(on.world(), other.id);
   await on.quiet();
   expect(await on.statuses(other.id)).toMatchObject({ invite: 'waiting' });
@@ -164,7 +164,7 @@ test('a renamed step that a death left in both lines is taken out of the old one
   await on.release(7, 'one', [undone]);
   await confirmed(on);
   const isTaken = written('SCOPE#', 'LEDGER#invite');
-  on.memory.faults.fail((call) => isTaken(call) && hasNewName(on), new Again('died in between', 1));
+  on.memory.faults.fail((call) => isTaken(call) && hasNewName(on), new RetryLater('died in between', 1));
   const run = await on.release(7, 'two', [{ ...undone, id: 'bot' }]);
   expect(await on.statuses(run.id)).toEqual({ bot: 'unchanged' });
   expect((await on.report(run.id)).drift).toEqual([]);

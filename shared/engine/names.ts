@@ -1,10 +1,10 @@
 import { identityHash } from '../ledger/identity.ts';
 import type { NamedResource } from '../run/items.ts';
-import type { Inspecting, Judged } from './inspecting.ts';
+import type { EvaluatedResource, InspectContext } from './inspecting.ts';
 import type { ResourceChange } from './op.ts';
 
 /** The resources that a planned line names, used to detect conflicts between lines. */
-export const namesOf = (resources: readonly Judged[]): NamedResource[] =>
+export const namesOf = (resources: readonly EvaluatedResource[]): NamedResource[] =>
   resources.map(({ change, identity, verdict, standing, live }) => ({
     identity: identityHash(identity),
     label: change.label,
@@ -14,5 +14,5 @@ export const namesOf = (resources: readonly Judged[]): NamedResource[] =>
   }));
 
 /** Like {@link namesOf}, for names that contain pending outputs. Equal placeholders count as equal values. */
-export const namesOfUnnamed = ({ op, call }: Pick<Inspecting, 'op' | 'call'>, changes: readonly ResourceChange[]): NamedResource[] =>
+export const namesWithPlaceholders = ({ op, call }: Pick<InspectContext, 'op' | 'call'>, changes: readonly ResourceChange[]): NamedResource[] =>
   changes.map(({ key, label }) => ({ identity: identityHash({ adapter: op.adapter, account: call.identity, key }), label, writes: true as const }));

@@ -3,10 +3,10 @@ import type { Problem } from '../errors/error.ts';
 import { listed } from '../errors/quoted.ts';
 import type { Entry } from '../ledger/entry.ts';
 import { splitReference } from '../plan/references.ts';
-import { compare, type Fingerprint, fingerprint } from '../secrets/fingerprint.ts';
+import { compareFingerprints, type Fingerprint, fingerprint } from '../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../secrets/keys.ts';
 import { declaredOutputs } from './declared-outputs.ts';
-import type { Inspecting, Judged } from './inspecting.ts';
+import type { EvaluatedResource, InspectContext } from './inspecting.ts';
 import type { Outputs, ResourceChange } from './op.ts';
 import { leaves } from './resolve.ts';
 import { hashOfValue, type OncePart, type ResolvedParams, type Value } from './value.ts';
@@ -17,22 +17,25 @@ import { hashOfValue, type OncePart, type ResolvedParams, type Value } from './v
  * matches is left unchanged, and any other is refused because the value is no longer available.
  */
 
-export function onceGiven({ world, op, line }: Pick<Inspecting, 'world' | 'op' | 'line'>, outputs: Outputs): Readonly<Record<string, Fingerprint>> {
+export function fingerprintOnceOutputs(
+  { world: ports, op, line }: Pick<InspectContext, 'world' | 'op' | 'line'>,
+  outputs: Outputs,
+): Readonly<Record<string, Fingerprint>> {
   const once = Object.entries(declaredOutputs(op, line.spec.params)).filter(([name, spec]) => spec.once && outputs[name] !== undefined);
-  return Object.fromEntries(once.map(([name]) => [name, fingerprint(world.keys.fingerprint, hashOfValue(outputs[name] as string))]));
+  return Object.fromEntries(once.map(([name]) => [name, fingerprint(ports.keys.fingerprint, hashOfValue(outputs[name] as string))]));
 }
 
-export function lastingOutputs({ op, line }: Pick<Inspecting, 'op' | 'line'>, outputs: Outputs): Outputs {
+export function withoutOnceOutputs({ op, line }: Pick<InspectContext, 'op' | 'line'>, outputs: Outputs): Outputs {
   const declared = declaredOutputs(op, line.spec.params);
   return Object.fromEntries(Object.entries(outputs).filter(([name]) => !declared[name]?.once));
 }
 
 /** Fingerprints of the once-only outputs recorded when the resources were created. */
-export const onceCarried = (resources: readonly Pick<Judged, 'standing'>[]): Readonly<Record<string, Fingerprint>> =>
+export const recordedOnceOutputs = (resources: readonly Pick<EvaluatedResource, 'standing'>[]): Readonly<Record<string, Fingerprint>> =>
   Object.assign({}, ...resources.map(({ standing }) => standing.entry?.onceFingerprints ?? {})) as Record<string, Fingerprint>;
 
 /** Combines a parameter's literal text and once-only fingerprints into one fingerprint. Undefined if a fingerprint is missing or uses another key. */
-function inputOf(key: FingerprintKey, parts: readonly OncePart[]): Fingerprint | undefined {
+function fingerprintInput(key: FingerprintKey, parts: readonly OncePart[]): Fingerprint | undefined {
   const pieces: string[] = [];
   for (const part of parts) {
     if (typeof part === 'string') pieces.push(`text ${part}`);
@@ -48,23 +51,23 @@ const onceLeaves = (params: ResolvedParams): { ref: string; value: Extract<Value
   );
 
 /** Fingerprints of the line's once-only inputs by reference; undefined if it has none. */
-export function onceInputs({ world, params }: Pick<Inspecting, 'world' | 'params'>): Readonly<Record<string, Fingerprint>> | undefined {
+export function onceInputs({ world: ports, params }: Pick<InspectContext, 'world' | 'params'>): Readonly<Record<string, Fingerprint>> | undefined {
   const known = onceLeaves(params).flatMap(({ ref, parts }) => {
-    const input = inputOf(world.keys.fingerprint, parts);
+    const input = fingerprintInput(ports.keys.fingerprint, parts);
     return input ? [[ref, input] as const] : [];
   });
   return known.length === 0 ? undefined : Object.fromEntries(known);
 }
 
 /** Fingerprints of the resolved input values if they are known, or else those recorded earlier. */
-export function onceValues({ world, params }: Pick<Inspecting, 'world' | 'params'>, before: Entry | undefined): readonly Fingerprint[] {
-  const known = onceLeaves(params).flatMap(({ value }) => (value.kind === 'known' ? [fingerprint(world.keys.fingerprint, hashOfValue(value.value))] : []));
+export function onceValues({ world: ports, params }: Pick<InspectContext, 'world' | 'params'>, before: Entry | undefined): readonly Fingerprint[] {
+  const known = onceLeaves(params).flatMap(({ value }) => (value.kind === 'known' ? [fingerprint(ports.keys.fingerprint, hashOfValue(value.value))] : []));
   return known.length > 0 ? known : (before?.onceValues ?? []);
 }
 
 /** Masks live values whose fingerprint matches a once-only value written earlier. */
 export function registerOnce(
-  { world, line, ledger }: Pick<Inspecting, 'world' | 'line' | 'ledger'>,
+  { world: ports, line, ledger }: Pick<InspectContext, 'world' | 'line' | 'ledger'>,
   outputs: Outputs,
   changes: readonly ResourceChange[],
 ): void {
@@ -72,22 +75,22 @@ export function registerOnce(
   if (values.length === 0) return;
   const sides = changes.flatMap(({ fields }) => fields.flatMap(({ before }) => (before.state === 'literal' ? [before.value] : [])));
   for (const found of [...Object.values(outputs), ...sides]) {
-    const of = fingerprint(world.keys.fingerprint, hashOfValue(found));
-    if (values.some((one) => compare(one, of) === 'same')) world.redactor.register(String(found), `once-only value in line ${line.spec.id}`);
+    const of = fingerprint(ports.keys.fingerprint, hashOfValue(found));
+    if (values.some((one) => compareFingerprints(one, of) === 'same')) ports.redactor.register(String(found), `once-only value in line ${line.spec.id}`);
   }
 }
 
 /** Whether the entry already records all of these inputs. */
-export const carries = (entry: Entry, inputs: Readonly<Record<string, Fingerprint>>): boolean =>
-  Object.values(inputs).every((input) => Object.values(entry.onceInputs ?? {}).some((one) => compare(one, input) === 'same'));
+export const hasOnceInputs = (entry: Entry, inputs: Readonly<Record<string, Fingerprint>>): boolean =>
+  Object.values(inputs).every((input) => Object.values(entry.onceInputs ?? {}).some((one) => compareFingerprints(one, input) === 'same'));
 
 /** Parameters built from once-only values that are no longer available. */
-export const spentIn = (params: ResolvedParams): readonly Pick<ReturnType<typeof onceLeaves>[number], 'ref' | 'parts'>[] =>
+export const unavailableOnceInputs = (params: ResolvedParams): readonly Pick<ReturnType<typeof onceLeaves>[number], 'ref' | 'parts'>[] =>
   onceLeaves(params).filter(({ value }) => value.kind === 'keep');
 
 /** Turns unavailable once-only values from `keep` into `pending`, so that the op reads and hashes the full live value. */
-export function lookingAt(params: ResolvedParams): ResolvedParams {
-  if (spentIn(params).length === 0) return params;
+export function paramsForRead(params: ResolvedParams): ResolvedParams {
+  if (unavailableOnceInputs(params).length === 0) return params;
   return mapLeaves(params, (value) => (value.kind === 'keep' && value.once ? { kind: 'pending', ref: value.ref ?? '', sensitive: true } : value));
 }
 
@@ -103,30 +106,34 @@ function mapLeaves(params: ResolvedParams, change: (value: Value) => Value): Res
  * Refuses a line that would need an unavailable once-only value: its fingerprint is unknown, or a resource is missing, has drifted or was
  * written with another value. Reconciling cannot help, because there is no value to write.
  */
-export function onceRefusal({ world, params, line }: Inspecting, resources: readonly Judged[]): Problem | undefined {
+export function onceRefusal({ world: ports, params, line }: InspectContext, resources: readonly EvaluatedResource[]): Problem | undefined {
   const spent = onceLeaves(params).filter(({ value }) => value.kind === 'keep');
   for (const { ref, parts } of spent) {
-    const input = inputOf(world.keys.fingerprint, parts);
-    if (!input) return unavailable(line.spec.id, ref, parts, 'there is no usable record of that value');
+    const input = fingerprintInput(ports.keys.fingerprint, parts);
+    if (!input) return onceOutputUnavailable(line.spec.id, ref, parts, 'there is no usable record of that value');
     for (const resource of resources) {
-      const why = unlike(resource, { [ref]: input }, world.keys.fingerprint);
-      if (why !== undefined) return unavailable(line.spec.id, ref, parts, `${resource.change.label} ${why}`);
+      const why = describeMismatch(resource, { [ref]: input }, ports.keys.fingerprint);
+      if (why !== undefined) return onceOutputUnavailable(line.spec.id, ref, parts, `${resource.change.label} ${why}`);
     }
   }
   return undefined;
 }
 
 /** Explains how a resource differs from one written with these inputs; undefined if it matches. */
-function unlike({ live, verdict, standing: { entry } }: Judged, inputs: Readonly<Record<string, Fingerprint>>, key: FingerprintKey): string | undefined {
+function describeMismatch(
+  { live, verdict, standing: { entry } }: EvaluatedResource,
+  inputs: Readonly<Record<string, Fingerprint>>,
+  key: FingerprintKey,
+): string | undefined {
   if (!live || verdict.do === 'replace') return 'would be created';
   if (!entry || entry.createdBy === 'intent') return 'was not written by this line';
-  const same = entry.fingerprint && entry.kept === live.kept && compare(entry.fingerprint, fingerprint(key, live.hash)) === 'same';
+  const same = entry.fingerprint && entry.kept === live.kept && compareFingerprints(entry.fingerprint, fingerprint(key, live.hash)) === 'same';
   if (entry.id !== live.id || !same) return 'was changed outside Lockkeeper';
-  return carries(entry, inputs) ? undefined : 'was written with another value';
+  return hasOnceInputs(entry, inputs) ? undefined : 'was written with another value';
 }
 
 /** Builds the OUTPUT_UNAVAILABLE problem, naming the lines that would have to be recreated. */
-export function unavailable(line: string, ref: string, parts: readonly OncePart[], why: string): Problem {
+export function onceOutputUnavailable(line: string, ref: string, parts: readonly OncePart[], why: string): Problem {
   const producers = [...new Set(parts.flatMap((part) => (typeof part === 'string' ? [] : [splitReference(part.ref).line])))];
   const message = `Line ${line} needs ${ref}, which was only available when ${listed(producers, 'and')} was created: ${why.replace(/\.$/, '')}.`;
   const hint = `Run \`lockkeeper recreate ${producers[0] ?? ''}\` to get a new value, or keep the value in a secret store and reference it with { secret }.`;

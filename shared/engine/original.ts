@@ -3,16 +3,16 @@ import { LockkeeperError } from '../errors/error.ts';
 import type { Entry, Original } from '../ledger/entry.ts';
 import { type Identity, identityHash } from '../ledger/identity.ts';
 import { scalar } from '../plan/value-forms.ts';
-import type { World } from '../run/world.ts';
+import type { WorkerPorts } from '../run/world.ts';
 import { fingerprint } from '../secrets/fingerprint.ts';
-import { open, seal } from '../secrets/seal.ts';
-import type { Inspecting, Inspection, Judged } from './inspecting.ts';
+import { decrypt, encrypt } from '../secrets/seal.ts';
+import type { EvaluatedResource, InspectContext, Inspection } from './inspecting.ts';
 import type { Previous } from './op.ts';
 
-const previous = z.object({ secret: z.string(), form: z.record(z.string(), scalar).optional() });
+const previousSchema = z.object({ secret: z.string(), form: z.record(z.string(), scalar).optional() });
 
 /** Binds the encrypted value to one resource. */
-const placeOf = (identity: Identity): string => `original ${identityHash(identity)}`;
+const encryptionContext = (identity: Identity): string => `original ${identityHash(identity)}`;
 
 /**
  * Captures the value of a resource that Lockkeeper is about to overwrite for the first time: one that is adopted, or was recreated outside
@@ -20,10 +20,10 @@ const placeOf = (identity: Identity): string => `original ${identityHash(identit
  * our value for the original (P4).
  */
 // mutation-point: original.capture
-export function originalToKeep(
-  job: Pick<Inspecting, 'world' | 'op' | 'params'>,
+export function captureOriginal(
+  job: Pick<InspectContext, 'world' | 'op' | 'params'>,
   { reading }: Pick<Inspection, 'reading'>,
-  resource: Judged,
+  resource: EvaluatedResource,
 ): Original | undefined {
   const { live, verdict, identity, change, standing } = resource;
   if (!live || verdict.do !== 'update' || !takesOver(verdict, standing.entry)) return undefined;
@@ -32,16 +32,16 @@ export function originalToKeep(
   const found = job.op.capture?.(change.key, reading, job.params);
   if (found) job.world.redactor.register(found.secret, `original value of ${change.label}`);
   const of = fingerprint(job.world.keys.fingerprint, live.hash);
-  return { id: live.id, of, ...(found ? { sealed: seal(job.world.keys.sealing, JSON.stringify(found), placeOf(identity)) } : {}) };
+  return { id: live.id, of, ...(found ? { sealed: encrypt(job.world.keys.sealing, JSON.stringify(found), encryptionContext(identity)) } : {}) };
 }
 
-const takesOver = (verdict: Extract<Judged['verdict'], { do: 'update' }>, entry: Entry | undefined): boolean =>
+const takesOver = (verdict: Extract<EvaluatedResource['verdict'], { do: 'update' }>, entry: Entry | undefined): boolean =>
   verdict.adopts === true || verdict.replaced === true || (entry?.createdBy === 'adopted' && (entry.original !== undefined || entry.updatedBy === undefined));
 
 /** Decrypts the original value and registers it for masking. Undefined if it could not be captured. @throws LockkeeperError SEAL_UNREADABLE. */
-export function openOriginal({ keys, redactor }: Pick<World, 'keys' | 'redactor'>, entry: Entry, { sealed }: Original): Previous | undefined {
+export function decryptOriginal({ keys, redactor }: Pick<WorkerPorts, 'keys' | 'redactor'>, entry: Entry, { sealed }: Original): Previous | undefined {
   if (sealed === undefined) return undefined;
-  const { data } = previous.safeParse(JSON.parse(open(keys.sealing, sealed, placeOf(entry))));
+  const { data } = previousSchema.safeParse(JSON.parse(decrypt(keys.sealing, sealed, encryptionContext(entry))));
   if (!data)
     throw new LockkeeperError({
       code: 'SEAL_UNREADABLE',

@@ -1,6 +1,6 @@
 import type { Scalar } from '../plan/types.ts';
 import type { LineSpec } from '../run/items.ts';
-import type { World } from '../run/world.ts';
+import type { WorkerPorts } from '../run/world.ts';
 import { declaredOutputs } from './declared-outputs.ts';
 import type { Op, Outputs } from './op.ts';
 
@@ -12,10 +12,10 @@ export interface StoredOutputs {
 }
 
 /** Prepares outputs for storage. Sensitive outputs become null, and their values are returned separately if the line has dependents. */
-export function storeOutputs(world: World, line: LineSpec, op: Op, outputs: Outputs): StoredOutputs {
+export function storeOutputs(ports: WorkerPorts, line: LineSpec, op: Op, outputs: Outputs): StoredOutputs {
   const declared = declaredOutputs(op, line.params);
   const isMarked = (name: string) => declared[name]?.sensitive === true || declared[name]?.once === true;
-  const isSensitive = (name: string) => isMarked(name) || world.redactor.contains(String(outputs[name]));
+  const isSensitive = (name: string) => isMarked(name) || ports.redactor.contains(String(outputs[name]));
   const withheld = Object.keys(outputs).filter((name) => isSensitive(name) && !isMarked(name));
   const shown = Object.fromEntries(Object.entries(outputs).map(([name, value]) => [name, isSensitive(name) ? null : value]));
   const secret = Object.fromEntries(Object.entries(outputs).filter(([name]) => isSensitive(name)));

@@ -1,7 +1,7 @@
 import { LockkeeperError } from '../errors/error.ts';
-import { type LockWorld, releaseParentLock, takeParentLock } from '../lease/parent-lock.ts';
+import { type LockPorts, releaseParentLock, takeParentLock } from '../lease/parent-lock.ts';
 import { type Identity, identityHash } from '../ledger/identity.ts';
-import type { World } from '../run/world.ts';
+import type { WorkerPorts } from '../run/world.ts';
 import type { Op, OpCall } from './op.ts';
 import type { ResolvedParams } from './value.ts';
 
@@ -15,21 +15,21 @@ export interface Attempt {
  * Key of the shared object that contains the line's resources, if the op has one.
  * @throws LockkeeperError SECRET_IN_IDENTITY if the key contains a secret, because it is stored unencrypted.
  */
-export function parentOf({ redactor }: Pick<World, 'redactor'>, op: Op, params: ResolvedParams, call: OpCall): string | undefined {
+export function parentOf({ redactor }: Pick<WorkerPorts, 'redactor'>, op: Op, params: ResolvedParams, call: OpCall): string | undefined {
   const parent = op.lockOn?.(params, call);
   if (parent === undefined || !redactor.contains(parent)) return parent;
   throw new LockkeeperError({ code: 'SECRET_IN_IDENTITY', message: `The name of the parent object contains a secret: ${redactor.mask(parent)}.` });
 }
 
 /** Runs `work` under the parent's lock, or directly if there is no parent. @throws ParentBusy if another line holds the lock. */
-export async function underParentLock<T>(world: LockWorld, parent: Identity | undefined, { holder, until }: Attempt, work: () => Promise<T>): Promise<T> {
+export async function underParentLock<T>(ports: LockPorts, parent: Identity | undefined, { holder, until }: Attempt, work: () => Promise<T>): Promise<T> {
   if (parent === undefined) return work();
   const hash = identityHash(parent);
-  const lock = await takeParentLock(world, hash, holder, until);
+  const lock = await takeParentLock(ports, hash, holder, until);
   try {
     return await work();
   } finally {
     // A failed release must not hide the result. The lock expires on its own.
-    await releaseParentLock(world, hash, lock).catch(() => undefined);
+    await releaseParentLock(ports, hash, lock).catch(() => undefined);
   }
 }

@@ -1,8 +1,8 @@
-import { wayOf } from '../drift/readers/paths.ts';
-import { mayShow, shownOf } from '../drift/readers/show.ts';
+import { parseAttributePath } from '../drift/readers/paths.ts';
+import { mayShow, parseShowPattern } from '../drift/readers/show.ts';
 import { holdsSensitive, isSensitivePath } from '../drift/sensitive-key.ts';
 import { hasUrlPassword } from '../redact/url-passwords.ts';
-import type { World } from '../run/world.ts';
+import type { WorkerPorts } from '../run/world.ts';
 import { isAtOrBelow } from '../scans/ignored.ts';
 import type { FieldChange, ResourceChange } from './op.ts';
 
@@ -11,10 +11,10 @@ import type { FieldChange, ResourceChange } from './op.ts';
  * content looks sensitive or it contains a known secret.
  * @param shows attribute paths, each including its descendants.
  */
-export function reveal({ redactor }: Pick<World, 'redactor'>, shows: readonly string[], change: ResourceChange): ResourceChange {
+export function revealListedValues({ redactor }: Pick<WorkerPorts, 'redactor'>, shows: readonly string[], change: ResourceChange): ResourceChange {
   if (shows.length === 0) return change;
-  const patterns = shows.flatMap((at) => shownOf(`*#${at}`) ?? []);
-  const isListed = (path: string) => shows.some((at) => isAtOrBelow(path, at)) || mayShow(patterns, '', wayOf(path) ?? []);
+  const patterns = shows.flatMap((at) => parseShowPattern(`*#${at}`) ?? []);
+  const isListed = (path: string) => shows.some((at) => isAtOrBelow(path, at)) || mayShow(patterns, '', parseAttributePath(path) ?? []);
   const shown = (field: FieldChange): FieldChange => {
     const { path, before, after, live } = field;
     if (live === undefined || before.state !== 'sensitive' || after.state !== 'literal' || !isListed(path)) return field;

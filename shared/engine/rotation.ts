@@ -1,13 +1,13 @@
 import type { Entry } from '../ledger/entry.ts';
-import type { World } from '../run/world.ts';
-import { compare, type Fingerprint, fingerprint } from '../secrets/fingerprint.ts';
-import type { Standing } from './evidence.ts';
+import type { WorkerPorts } from '../run/world.ts';
+import { compareFingerprints, type Fingerprint, fingerprint } from '../secrets/fingerprint.ts';
+import type { OwnershipState } from './evidence.ts';
 import type { LiveResource, ResourceChange } from './op.ts';
 
-type Keyed = Pick<World, 'keys'>;
+type Keyed = Pick<WorkerPorts, 'keys'>;
 
 /** Fingerprints of the secrets that a change writes, by reference. */
-function written({ keys }: Keyed, { fields }: ResourceChange): Record<string, Fingerprint> {
+function writtenSecrets({ keys }: Keyed, { fields }: ResourceChange): Record<string, Fingerprint> {
   const secrets = fields.flatMap(({ after, hashAfter }) => (after.state === 'secret' && hashAfter !== undefined ? [[after.ref, hashAfter] as const] : []));
   return Object.fromEntries(secrets.map(([ref, hash]) => [ref, fingerprint(keys.fingerprint, hash)]));
 }
@@ -16,37 +16,51 @@ function written({ keys }: Keyed, { fields }: ResourceChange): Record<string, Fi
  * Entry fields for written values: a fingerprint per secret reference, to detect rotation and tell a destroy what to mask, and the written
  * state if the provider hides it.
  */
-export function remembered(world: Keyed, change: ResourceChange, made: LiveResource, before: Entry | undefined): Pick<Entry, 'secretFingerprints' | 'wrote'> {
-  const secrets = { ...before?.secretFingerprints, ...written(world, change) };
-  const unseen = change.kind === 'unchanged' ? before?.wrote : unshown(world, change, made);
+export function writtenFingerprints(
+  ports: Keyed,
+  change: ResourceChange,
+  live: LiveResource,
+  before: Entry | undefined,
+): Pick<Entry, 'secretFingerprints' | 'wrote'> {
+  const secrets = { ...before?.secretFingerprints, ...writtenSecrets(ports, change) };
+  const unseen = change.kind === 'unchanged' ? before?.wrote : hiddenWriteFingerprint(ports, change, live);
   return { ...(Object.keys(secrets).length === 0 ? {} : { secretFingerprints: secrets }), ...(unseen === undefined ? {} : { wrote: unseen }) };
 }
 
-const unshown = ({ keys }: Keyed, change: ResourceChange, made: LiveResource): Fingerprint | undefined =>
-  change.hash === undefined || change.hash === made.hash ? undefined : fingerprint(keys.fingerprint, change.hash);
+const hiddenWriteFingerprint = ({ keys }: Keyed, change: ResourceChange, live: LiveResource): Fingerprint | undefined =>
+  change.hash === undefined || change.hash === live.hash ? undefined : fingerprint(keys.fingerprint, change.hash);
 
 /**
  * Diffs a hidden value against the ledger. It is unchanged if the planned value matches our last write and the resource has not been written
  * since. A rotated secret is a change.
  */
-export function comparedWithLastWrite({ keys }: Keyed, change: ResourceChange, live: LiveResource | undefined, { entry, owner }: Standing): ResourceChange {
+export function compareWithLastWrite(
+  { keys }: Keyed,
+  change: ResourceChange,
+  live: LiveResource | undefined,
+  { entry, owner }: OwnershipState,
+): ResourceChange {
   if (change.unreadable !== true || change.hash === undefined || !live || owner.by !== 'us') return change;
   if (!entry?.wrote || !entry.fingerprint || entry.foretells || entry.id !== live.id) return change;
-  const untouched = compare(entry.fingerprint, fingerprint(keys.fingerprint, live.hash)) === 'same';
-  const wanted = compare(entry.wrote, fingerprint(keys.fingerprint, change.hash)) === 'same';
-  if (untouched && compare(entry.wrote, fingerprint(keys.fingerprint, change.hash)) === 'different') return { ...change, label: `${live.label}, new value` };
+  const untouched = compareFingerprints(entry.fingerprint, fingerprint(keys.fingerprint, live.hash)) === 'same';
+  const wanted = compareFingerprints(entry.wrote, fingerprint(keys.fingerprint, change.hash)) === 'same';
+  if (untouched && compareFingerprints(entry.wrote, fingerprint(keys.fingerprint, change.hash)) === 'different')
+    return { ...change, label: `${live.label}, new value` };
   if (!untouched || !wanted) return change;
   return { key: change.key, kind: 'unchanged', label: live.label, hash: change.hash, fields: [] };
 }
 
 /** Note listing the secrets rotated since the last write, and the run that made that write. */
-export function rotationNote(world: Keyed, resources: readonly { readonly change: ResourceChange; readonly standing: Standing }[]): Record<string, string> {
+export function rotationNote(
+  ports: Keyed,
+  resources: readonly { readonly change: ResourceChange; readonly standing: OwnershipState }[],
+): Record<string, string> {
   const rotated = new Map<string, string>();
   for (const { change, standing } of resources) {
     if (change.kind !== 'update' || !standing.entry) continue;
-    for (const [ref, now] of Object.entries(written(world, change))) {
+    for (const [ref, now] of Object.entries(writtenSecrets(ports, change))) {
       const then = standing.entry.secretFingerprints?.[ref];
-      if (then && compare(then, now) === 'different') rotated.set(ref, standing.entry.updatedBy ?? standing.entry.run);
+      if (then && compareFingerprints(then, now) === 'different') rotated.set(ref, standing.entry.updatedBy ?? standing.entry.run);
     }
   }
   if (rotated.size === 0) return {};

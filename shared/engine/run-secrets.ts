@@ -1,25 +1,25 @@
 import type { Run, RunLine } from '../run/items.ts';
-import type { World } from '../run/world.ts';
-import { freshSalt, keyOfRun, type SealingKey } from '../secrets/keys.ts';
-import { openSet, type SecretSet } from '../secrets/sealed-set.ts';
-import { sealedKey } from '../table/keys.ts';
-import { openSealed } from './sealed-outputs.ts';
+import type { WorkerPorts } from '../run/world.ts';
+import { deriveRunKey, type EncryptionKey, freshSalt } from '../secrets/keys.ts';
+import { decryptSecretSet, type SecretSet } from '../secrets/sealed-set.ts';
+import { runSecretsKey } from '../table/keys.ts';
+import { decryptLineOutputs } from './sealed-outputs.ts';
 
 /** A run's secrets and the key that encrypts its sensitive outputs. Deleting the stored secrets also destroys the key. */
 export interface RunSecrets extends SecretSet {
-  readonly ofOutputs: SealingKey;
+  readonly ofOutputs: EncryptionKey;
 }
 
 /**
  * Decrypts a run's secrets and registers them with the redactor. If they were already deleted, returns an empty set and a throwaway key.
  * @throws LockkeeperError SEAL_UNREADABLE
  */
-export async function openSecrets({ table, keys, redactor }: Pick<World, 'table' | 'keys' | 'redactor'>, run: Run): Promise<RunSecrets> {
-  const item = await table.get(sealedKey(run.id));
+export async function decryptRunSecrets({ table, keys, redactor }: Pick<WorkerPorts, 'table' | 'keys' | 'redactor'>, run: Run): Promise<RunSecrets> {
+  const item = await table.get(runSecretsKey(run.id));
   const { sealed, salt } = (item ?? { salt: freshSalt(keys.sealing) }) as { sealed?: string; salt?: string };
-  const set = sealed === undefined ? { references: {}, failures: {}, credentials: {} } : openSet(keys.sealing, run.id, sealed, redactor);
+  const set = sealed === undefined ? { references: {}, failures: {}, credentials: {} } : decryptSecretSet(keys.sealing, run.id, sealed, redactor);
   // Older versions stored no salt and encrypted outputs with the installation's key.
-  return { ...set, ofOutputs: salt === undefined ? keys.sealing : keyOfRun(keys.sealing, salt) };
+  return { ...set, ofOutputs: salt === undefined ? keys.sealing : deriveRunKey(keys.sealing, salt) };
 }
 
 /**
@@ -27,8 +27,8 @@ export async function openSecrets({ table, keys, redactor }: Pick<World, 'table'
  * loads only its dependencies' outputs, to avoid quadratic reads.
  * @throws LockkeeperError SEAL_UNREADABLE
  */
-export async function openEverySecret(world: World, run: Run, lines: readonly RunLine[]): Promise<RunSecrets> {
-  const secrets = await openSecrets(world, run);
-  for (const line of lines) openSealed(world, secrets, line);
+export async function decryptSecretsAndOutputs(ports: WorkerPorts, run: Run, lines: readonly RunLine[]): Promise<RunSecrets> {
+  const secrets = await decryptRunSecrets(ports, run);
+  for (const line of lines) decryptLineOutputs(ports, secrets, line);
   return secrets;
 }

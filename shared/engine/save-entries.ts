@@ -1,16 +1,16 @@
 import type { Entry, LedgerLine } from '../ledger/entry.ts';
 import { identityHash } from '../ledger/identity.ts';
-import { largestLine, saveLedgerLine } from '../ledger/ledger-line.ts';
+import { maxLineBytes, saveLedgerLine } from '../ledger/ledger-line.ts';
 import { withinSize } from '../ledger/previous-value.ts';
-import type { Applying } from './applying.ts';
+import type { ApplyContext } from './applying.ts';
 
 /** Merges entries into the line's ledger item by identity, keeping their order of creation. */
-export async function saveEntries(job: Applying, entries: readonly Entry[]): Promise<LedgerLine> {
+export async function saveEntries(job: ApplyContext, entries: readonly Entry[]): Promise<LedgerLine> {
   const changed = new Map(entries.map((entry) => [identityHash(entry), entry]));
   const kept = job.ledger.entries.map((entry) => take(changed, identityHash(entry)) ?? entry);
   const { adapter, op, needs } = job.line.spec;
   return saveLedgerLine(job.world, job.scope, job.tenure, job.run.id, job.ledger, {
-    entries: withinSize([...kept, ...changed.values()], largestLine),
+    entries: withinSize([...kept, ...changed.values()], maxLineBytes),
     adapter,
     op,
     needs,

@@ -3,16 +3,16 @@ import { canonicalJson } from '../approvals/canonical-json.ts';
 import type { ScannedLine, ScannedResource } from '../scans/scanned-line.ts';
 import { fingerprint } from '../secrets/fingerprint.ts';
 import { addressOf, effectsOf } from './effects.ts';
-import { driftedAs, ignoredOf, wantsOther } from './ignored.ts';
+import { driftKindOf, ignoredOf, planMayHaveChanged } from './ignored.ts';
 import { shownChanges } from './inspect.ts';
-import type { Inspecting, Inspection, Judged } from './inspecting.ts';
+import type { EvaluatedResource, InspectContext, Inspection } from './inspecting.ts';
 import type { ResourceChange } from './op.ts';
-import { storable } from './secret-in-identity.ts';
+import { storableIdAndLabel } from './secret-in-identity.ts';
 
 /** Turns drift refusals into updates, so that a scan shows the repair and continues with dependent lines. */
-export function asRepaired(inspection: Inspection): Inspection {
+export function withDriftAsUpdates(inspection: Inspection): Inspection {
   const { refusal, ...seen } = inspection;
-  const resources = inspection.resources.map((resource): Judged => {
+  const resources = inspection.resources.map((resource): EvaluatedResource => {
     const { verdict } = resource;
     if (verdict.do !== 'refuse' || verdict.problem.code !== 'DRIFT_CHANGED' || !verdict.drift) return resource;
     const { drift } = verdict;
@@ -23,16 +23,16 @@ export function asRepaired(inspection: Inspection): Inspection {
   return { ...seen, resources, ...(other ? { refusal: other } : {}) };
 }
 
-export const scannedOf = (job: Inspecting, { resources }: Inspection): ScannedLine => ({
+export const buildScannedLine = (job: InspectContext, { resources }: Inspection): ScannedLine => ({
   looked: 'yes',
-  resources: resources.map((resource) => scanned(job, resource)),
+  resources: resources.map((resource) => buildScannedResource(job, resource)),
 });
 
-function scanned(job: Inspecting, resource: Judged): ScannedResource {
-  const { world, op, call } = job;
+function buildScannedResource(job: InspectContext, resource: EvaluatedResource): ScannedResource {
+  const { world: ports, op, call } = job;
   const { change, live, verdict, standing } = resource;
   const found = 'drift' in verdict ? verdict.drift : undefined;
-  const id = live && storable(world, live).id;
+  const id = live && storableIdAndLabel(ports, live).id;
   const named = { key: change.key, label: change.label, ...(id === undefined ? {} : { id }), address: addressOf(op, call, change) };
   if (verdict.do === 'leave' && verdict.ignored) return { ...named, ignored: verdict.ignored, ...(live ? {} : { gone: true as const }) };
   if (found?.accepted || verdict.do === 'leave') {
@@ -40,16 +40,16 @@ function scanned(job: Inspecting, resource: Judged): ScannedResource {
     return { ...named, ...(found?.accepted ? { accepted: found.accepted } : {}), ...(shown ? { change: shown } : {}) };
   }
   const [effect] = effectsOf(job, [resource]);
-  const drifted = driftedAs(verdict);
+  const drifted = driftKindOf(verdict);
   const ignored = drifted ? ignoredOf(job, change, drifted) : { reasons: [], left: change.fields, all: false };
-  const told = drifted !== undefined && !ignored.all;
-  const pending = effect !== undefined && (drifted === undefined || wantsOther(job, change, standing.entry));
+  const reported = drifted !== undefined && !ignored.all;
+  const pending = effect !== undefined && (drifted === undefined || planMayHaveChanged(job, change, standing.entry));
   const ignoring = ignored.reasons.length > 0 ? { ignored: ignored.reasons } : {};
-  if (!told && !pending) return { ...named, ...ignoring };
+  if (!reported && !pending) return { ...named, ...ignoring };
   const [shown] = shownChanges([{ change: { ...change, fields: ignored.left } }]);
   return {
     ...named,
-    ...(told ? { drifted, fingerprint: driftFingerprint(job, resource, drifted, ignored.left) } : {}),
+    ...(reported ? { drifted, fingerprint: driftFingerprint(job, resource, drifted, ignored.left) } : {}),
     ...(pending ? { pending: true as const } : {}),
     ...ignoring,
     ...(shown ? { change: shown } : {}),
@@ -58,9 +58,14 @@ function scanned(job: Inspecting, resource: Judged): ScannedResource {
 }
 
 /** Identifies one instance of drift from live values only, so plan changes do not affect it. Uses the whole resource if no attribute hashes are known. */
-function driftFingerprint({ world, op, call }: Inspecting, { change, live }: Judged, drifted: string, left: ResourceChange['fields']): string {
-  const held = left.flatMap(({ path, hashBefore }) => (hashBefore === undefined ? [] : [[path, fingerprint(world.keys.fingerprint, hashBefore)] as const]));
-  const whole = live && held.length === 0 ? fingerprint(world.keys.fingerprint, live.hash) : undefined;
-  const seen = [addressOf(op, call, change), drifted, live === undefined ? null : (storable(world, live).id ?? null), held, whole ?? null];
+function driftFingerprint(
+  { world: ports, op, call }: InspectContext,
+  { change, live }: EvaluatedResource,
+  drifted: string,
+  left: ResourceChange['fields'],
+): string {
+  const held = left.flatMap(({ path, hashBefore }) => (hashBefore === undefined ? [] : [[path, fingerprint(ports.keys.fingerprint, hashBefore)] as const]));
+  const whole = live && held.length === 0 ? fingerprint(ports.keys.fingerprint, live.hash) : undefined;
+  const seen = [addressOf(op, call, change), drifted, live === undefined ? null : (storableIdAndLabel(ports, live).id ?? null), held, whole ?? null];
   return createHash('sha256').update(canonicalJson(seen)).digest('hex');
 }

@@ -1,20 +1,20 @@
 import { readClaim } from '../ledger/claim.ts';
 import { runScope } from '../run/run-scope.ts';
 import { scopeKey } from '../table/keys.ts';
-import type { Inspecting } from './inspecting.ts';
-import { type StackInHand, stackIdentity } from './stack-job.ts';
+import type { InspectContext } from './inspecting.ts';
+import { type ResolvedStack, stackIdentity } from './stack-job.ts';
 
 /**
  * Tells apart the states of one root that the policy selects through `TF_CLI_ARGS_init`. Ledgers hold such stacks under the plain identity, so the
  * first backend to claim it keeps it, and only the others get a suffix. Scopes with the same backend still compete for one claim.
  */
-export async function withPolicyBackend({ world, run }: Pick<Inspecting, 'world' | 'run'>, hand: StackInHand): Promise<StackInHand> {
+export async function withPolicyBackend({ world: ports, run }: Pick<InspectContext, 'world' | 'run'>, hand: ResolvedStack): Promise<ResolvedStack> {
   const { given, identity } = hand;
   if (given.backends === undefined || hand.stack.tool === 'pulumi' || hand.stack.root.backend !== undefined) return hand;
   const backend = given.backends[run.environment] ?? 'default';
   const stack = { ...hand.stack, root: { ...hand.stack.root, backend } };
   const suffixed = { ...hand, stack, identity: stackIdentity(identity.adapter, identity.account, stack) };
-  const [plainClaim, suffixedClaim] = await Promise.all([readClaim(world, identity), readClaim(world, suffixed.identity)]);
+  const [plainClaim, suffixedClaim] = await Promise.all([readClaim(ports, identity), readClaim(ports, suffixed.identity)]);
   if (plainClaim?.scope === runScope(run)) return hand;
   if (suffixedClaim !== undefined) return suffixed;
   const isOwnedIn = (environment: string): boolean =>

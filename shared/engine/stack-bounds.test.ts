@@ -4,7 +4,7 @@ import { toolFailed } from '../../test/ports/fake-stacks.ts';
 import { openStackBench, type StackBench, stackLine } from '../../test/ports/stack-bench.ts';
 import { scopeOf } from '../../test/ports/workbench.ts';
 import { readLedgerLine } from '../ledger/ledger-line.ts';
-import { leftOf } from '../stacks/left-job.ts';
+import { summarizeAbandonedJob } from '../stacks/left-job.ts';
 import type { ToolOutcome, ToolWork } from '../stacks/tool-work.ts';
 
 /** DynamoDB's own bound of an item. */
@@ -70,7 +70,7 @@ test('addresses as long as documents keep no job from being recorded, be it by i
   expect(await self.bench.statuses(run.id)).toEqual({ net: 'failed' });
   expect(largestOf(self)).toBeLessThan(largestItem);
   const record = { token: 't', purpose: 'apply', run: 'r', round: 1, phase: 'applying', started: 0, deadline: 1 } as const;
-  expect(JSON.stringify(leftOf(record, { outcome: failure }, 2)).length).toBeLessThan(largestItem / 4);
+  expect(JSON.stringify(summarizeAbandonedJob(record, { outcome: failure }, 2)).length).toBeLessThan(largestItem / 4);
 });
 
 test('a secret that is part of an address is nowhere in the ledger, and what it names is ours all the same (I1)', async () => {

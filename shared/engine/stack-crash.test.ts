@@ -8,7 +8,7 @@ import { openStackBench, type StackBench, stackLine } from '../../test/ports/sta
 import { commitOf, scopeOf, type Workbench } from '../../test/ports/workbench.ts';
 import type { LedgerLine } from '../ledger/entry.ts';
 import { readLedgerLine } from '../ledger/ledger-line.ts';
-import { deadLine } from '../run/dead-letter.ts';
+import { handleDeadLine } from '../run/dead-letter.ts';
 
 const lines = [stackLine('net', { a: '1', b: '2' }, { outputs: ['a'] }), { id: 'app', things: { x: { from: 'net.a' } } }];
 
@@ -169,7 +169,7 @@ test('a run whose line has died ends the tool that is still at work before it un
   await deliverUntil(bench, isAtWork);
   const { round } = await bench.run(run);
   const message: LineMessage = { format: 1, run, round, phase: 'applying', line: 'net', group: '7101' };
-  await deadLine(bench.world(), message);
+  await handleDeadLine(bench.world(), message);
   let undone = 0;
   await deliverUntil(bench, async () => {
     if (bench.provider.writes.some(({ method }) => method === 'DELETE') && isAtWork()) undone += 1;
@@ -219,7 +219,7 @@ test('nor does a removal settle before: what the tool did by then is noted for t
   const { tool } = bench.runner;
   bench.runner.tool = () => 'works';
   await deliverUntil(bench, () => bench.runner.processes().some(({ at }) => at === 'working'));
-  await deadLine(bench.world(), { format: 1, run, round: (await bench.run(run)).round, phase: 'applying', line: 'net', group: '7101' });
+  await handleDeadLine(bench.world(), { format: 1, run, round: (await bench.run(run)).round, phase: 'applying', line: 'net', group: '7101' });
   await deliverUntil(bench, async () => (await bench.run(run)).phase === 'done');
   expect(bench.runner.processes().every(({ at }) => at === 'ended')).toBe(true);
   expect((await bench.run(run)).outcome).toBe('failed');

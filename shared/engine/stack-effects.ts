@@ -1,7 +1,7 @@
 /** Converts a stack's plan to effects for approval and changes for display. */
 
 import { resourceOf } from '../approvals/differences.ts';
-import { type Action, actionsOf, type Effect, inOrder, isWrite, type SavedPlan } from '../approvals/effect.ts';
+import { type Action, actionsOf, type Effect, isWrite, type SavedPlan, sortEffects } from '../approvals/effect.ts';
 import type { Identity } from '../ledger/identity.ts';
 import { fingerprint } from '../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../secrets/keys.ts';
@@ -20,20 +20,23 @@ export const inStack = (stack: string, address: string): string => `${stack}/${a
 export function stackEffects(identity: Identity, plan: StackPlan): { readonly effects: readonly Effect[]; readonly seen: readonly Effect[] } {
   const all = plan.changes.map((change) => effectOf(identity, change));
   const writes = all.filter(isWrite);
-  const head = writes.length === 0 ? [] : [{ ...headOf(identity), ...savedOf(plan) }];
-  return { effects: inOrder([...head, ...writes]), seen: inOrder(all.filter((effect) => !isWrite(effect))) };
+  const head = writes.length === 0 ? [] : [{ ...stackHeadEffect(identity), ...savedOf(plan) }];
+  return { effects: sortEffects([...head, ...writes]), seen: sortEffects(all.filter((effect) => !isWrite(effect))) };
 }
 
 /** The effect address of one resource in a stack. */
 export const addressInStack = (identity: Identity, address: string): string => addressOf(identity, inStack(identity.key, address));
 
 /** The effect that represents running the tool on the whole stack. */
-export const headOf = (identity: Identity): Effect => ({ address: addressOf(identity, identity.key), action: 'run', paths: [], waitsFor: [] });
+export const stackHeadEffect = (identity: Identity): Effect => ({ address: addressOf(identity, identity.key), action: 'run', paths: [], waitsFor: [] });
 
 /** Head effect for a stack that waits for other lines. It needs a new approval once it can be planned. */
-export const waitingHead = (identity: Identity, waitsFor: readonly string[]): Effect => ({ ...headOf(identity), waitsFor: [...new Set(waitsFor)].sort() });
+export const waitingHead = (identity: Identity, waitsFor: readonly string[]): Effect => ({
+  ...stackHeadEffect(identity),
+  waitsFor: [...new Set(waitsFor)].sort(),
+});
 
-export const savedIn = (effects: readonly Effect[]): SavedPlan | undefined => effects.find(({ saved }) => saved !== undefined)?.saved;
+export const savedPlanOf = (effects: readonly Effect[]): SavedPlan | undefined => effects.find(({ saved }) => saved !== undefined)?.saved;
 
 const savedOf = ({ saved, state }: StackPlan): Pick<Effect, 'saved'> =>
   saved === undefined ? {} : { saved: { sha256: saved.sha256, ...(state ? { lineage: state.lineage, serial: state.serial } : {}) } };
@@ -61,17 +64,17 @@ const movedFrom = 'move from ';
 function actionOf({ actions, previousAddress }: StackChange): { readonly action: Action; readonly does?: readonly string[] } {
   const done = actions.filter((action) => action !== 'none');
   const moved = previousAddress === undefined ? [] : [`${movedFrom}${previousAddress}`];
-  const action = wordOf(done, moved.length > 0);
+  const action = primaryAction(done, moved.length > 0);
   const does = [...moved, ...done];
   // `order` fully describes a replacement unless it involves a forget or an import.
   const isPlain = does.length < 2 || (action === 'replace' && done.every((one) => one === 'create' || one === 'delete'));
   return moved.length === 0 && isPlain ? { action } : { action, does };
 }
 
-function wordOf(done: readonly StackAction[], moved: boolean): Action {
+function primaryAction(done: readonly StackAction[], moved: boolean): Action {
   // Report a replacement so that a create, import or read never hides the removal.
-  const goes = done.includes('delete') || done.includes('forget');
-  if (goes && done.some((one) => one === 'create' || one === 'import' || one === 'read')) return 'replace';
+  const removes = done.includes('delete') || done.includes('forget');
+  if (removes && done.some((one) => one === 'create' || one === 'import' || one === 'read')) return 'replace';
   const [first] = done;
   if (first === undefined) return moved ? 'move' : 'no-op';
   return first === 'none' ? 'no-op' : first;

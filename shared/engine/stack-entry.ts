@@ -1,13 +1,13 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../errors/error.ts';
-import type { Entry, LedgerLine, StackEntry, StackMade } from '../ledger/entry.ts';
+import type { Entry, LedgerLine, StackEntry, StackInputs } from '../ledger/entry.ts';
 import { type Identity, identityHash } from '../ledger/identity.ts';
 import { scalar } from '../plan/value-forms.ts';
-import type { World } from '../run/world.ts';
-import { open, seal } from '../secrets/seal.ts';
-import { firstTold } from '../stacks/tool-record.ts';
-import type { StateMark } from '../stacks/tool-work.ts';
-import type { Applying } from './applying.ts';
+import type { WorkerPorts } from '../run/world.ts';
+import { decrypt, encrypt } from '../secrets/seal.ts';
+import { truncateAddresses } from '../stacks/tool-record.ts';
+import type { StateVersion } from '../stacks/tool-work.ts';
+import type { ApplyContext } from './applying.ts';
 import type { StackLine } from './op.ts';
 import { nestedSecrets, stackLabel } from './stack-job.ts';
 
@@ -19,10 +19,10 @@ const variables = z.object({
   backend: z.object({ config: z.array(z.union([z.string(), z.record(z.string(), z.unknown())])), secrets: z.array(z.string()) }).exactOptional(),
 });
 
-const placeOf = (identity: Identity): string => `variables of stack ${identityHash(identity)}`;
+const encryptionContext = (identity: Identity): string => `variables of stack ${identityHash(identity)}`;
 
 /** The entry for a stack about to be applied. No intent is needed, because the tool's state records what an interrupted apply created. */
-export function begunEntry({ world, op, line, run, tenure }: Applying, identity: Identity, stack: StackLine, before: Entry | undefined): Entry {
+export function begunEntry({ world: ports, op, line, run, tenure }: ApplyContext, identity: Identity, stack: StackLine, before: Entry | undefined): Entry {
   const { tool, version, root, ...inputs } = stack;
   const known = before?.stack?.state;
   return {
@@ -37,7 +37,7 @@ export function begunEntry({ world, op, line, run, tenure }: Applying, identity:
     createdBy: before?.createdBy === 'adopted' ? 'adopted' : 'lockkeeper',
     run: before?.run ?? run.id,
     fence: before?.fence ?? tenure.fence,
-    sequence: before?.sequence ?? world.ids.fresh(),
+    sequence: before?.sequence ?? ports.ids.fresh(),
     ...(before?.updatedBy === undefined ? {} : { updatedBy: before.updatedBy }),
     ...(before?.cleanAt === undefined ? {} : { cleanAt: before.cleanAt }),
     stack: {
@@ -45,18 +45,18 @@ export function begunEntry({ world, op, line, run, tenure }: Applying, identity:
       ...(version === undefined ? {} : { version }),
       root,
       commit: run.commit,
-      sealed: seal(world.keys.sealing, JSON.stringify(inputs), placeOf(identity)),
+      sealed: encrypt(ports.keys.sealing, JSON.stringify(inputs), encryptionContext(identity)),
       ...(known ? { state: known } : {}),
       ...(before?.stack?.applied === undefined ? {} : { applied: before.stack.applied }),
       ...(before?.stack?.made ? { made: before.stack.made } : {}),
       ...(before?.stack?.fresh ? { fresh: true as const } : {}),
       begun: true,
-      ...(before?.stack ? { before: before.stack.before ?? madeOf(before.stack) } : {}),
+      ...(before?.stack ? { before: before.stack.before ?? destroyInputsOf(before.stack) } : {}),
     },
   };
 }
 
-const madeOf = ({ tool, version, root, commit, sealed }: StackEntry): StackMade => ({
+const destroyInputsOf = ({ tool, version, root, commit, sealed }: StackEntry): StackInputs => ({
   tool,
   ...(version === undefined ? {} : { version }),
   root,
@@ -67,11 +67,11 @@ const madeOf = ({ tool, version, root, commit, sealed }: StackEntry): StackMade 
 /** The entry after a job that wrote nothing. Reverts to the previous commit and variables, so that a destroy uses a configuration that was actually applied. */
 export function untouchedEntry(entry: Entry): Entry {
   const { begun: _begun, before, tool, version, root, commit, sealed, ...known } = entry.stack as StackEntry;
-  return { ...entry, stack: { ...(before ?? madeOf({ tool, ...(version === undefined ? {} : { version }), root, commit, sealed })), ...known } };
+  return { ...entry, stack: { ...(before ?? destroyInputsOf({ tool, ...(version === undefined ? {} : { version }), root, commit, sealed })), ...known } };
 }
 
-export interface StackKnown {
-  readonly state?: StateMark;
+export interface StackJobFacts {
+  readonly state?: StateVersion;
   /** Set after a successful apply. `found`: the stack has resources that Lockkeeper did not create. `plan`: SHA-256 of the saved plan. */
   readonly applied?: { readonly found: boolean; readonly plan?: string };
   /** The interrupted apply started with no state, so Lockkeeper created everything in the stack. */
@@ -83,21 +83,25 @@ export interface StackKnown {
 }
 
 /** Merges the addresses created by interrupted applies, masking secrets and truncating to fit the entry. */
-const remembered = (world: Pick<World, 'redactor'>, before: readonly string[], more: readonly string[]): string[] =>
-  firstTold([...new Set([...before, ...more.map((address) => world.redactor.mask(address))])]);
+const mergeCreatedAddresses = (ports: Pick<WorkerPorts, 'redactor'>, before: readonly string[], more: readonly string[]): string[] =>
+  truncateAddresses([...new Set([...before, ...more.map((address) => ports.redactor.mask(address))])]);
 
 /**
  * The entry after an apply with a known outcome. Until one succeeds, the entry tracks what failed applies created. Anything else in the stack
  * existed before, and such a stack is never destroyed.
  */
-export function settledEntry(world: Pick<World, 'clock' | 'redactor'>, entry: Entry, { state, applied, made: more = [], fresh, by }: StackKnown): Entry {
+export function finalizedEntry(
+  ports: Pick<WorkerPorts, 'clock' | 'redactor'>,
+  entry: Entry,
+  { state, applied, made: more = [], fresh, by }: StackJobFacts,
+): Entry {
   const { begun: _begun, before: _before, made: before = [], ...stack } = entry.stack as StackEntry;
-  const made = remembered(world, before, more);
+  const made = mergeCreatedAddresses(ports, before, more);
   return {
     ...entry,
     ...(applied?.found ? { createdBy: 'adopted' as const } : {}),
     ...(by === undefined ? {} : { updatedBy: by }),
-    ...(applied ? { cleanAt: new Date(world.clock.now()).toISOString() } : {}),
+    ...(applied ? { cleanAt: new Date(ports.clock.now()).toISOString() } : {}),
     stack: {
       ...stack,
       ...(state ? { state } : {}),
@@ -115,20 +119,20 @@ export function unknownEntry(entry: Entry, by: string): Entry {
 }
 
 /** For a stack that was never applied successfully, the addresses known to be ours. Undefined means that the whole stack may be destroyed. */
-export const onlyOurs = ({ cleanAt, stack }: Entry): readonly string[] | undefined =>
+export const destroyableAddresses = ({ cleanAt, stack }: Entry): readonly string[] | undefined =>
   cleanAt === undefined && !stack?.fresh ? (stack?.made ?? []) : undefined;
 
 /** Adds the resources created by a tool job that outlived its run, so that they do not count as pre-existing. */
-export function withLeft(world: Pick<World, 'redactor'>, entry: Entry, left: LedgerLine['left']): Entry {
+export function withEarlierJob(ports: Pick<WorkerPorts, 'redactor'>, entry: Entry, left: LedgerLine['left']): Entry {
   if (!left || !entry.stack) return entry;
   if (left.did !== 'applied' && left.did !== 'failed') return unknownEntry(entry, left.run);
-  const made = remembered(world, entry.stack.made ?? [], left.made ?? []);
+  const made = mergeCreatedAddresses(ports, entry.stack.made ?? [], left.made ?? []);
   return { ...entry, stack: { ...entry.stack, ...(left.state ? { state: left.state } : {}), ...(made.length > 0 ? { made } : {}) } };
 }
 
 /** Whether the stack had resources before Lockkeeper first applied it. */
-export function wasThere(
-  { redactor }: Pick<World, 'redactor'>,
+export function hadExistingResources(
+  { redactor }: Pick<WorkerPorts, 'redactor'>,
   { createdBy, cleanAt, stack }: Entry,
   resources: readonly string[],
   made: readonly string[],
@@ -139,9 +143,9 @@ export function wasThere(
 }
 
 /** Rebuilds a stack's configuration from its entry. @throws LockkeeperError SEAL_UNREADABLE if its variables were encrypted with another key. */
-export function stackOfEntry({ keys, redactor }: Pick<World, 'keys' | 'redactor'>, entry: Entry): StackLine & Pick<StackEntry, 'commit'> {
+export function stackOfEntry({ keys, redactor }: Pick<WorkerPorts, 'keys' | 'redactor'>, entry: Entry): StackLine & Pick<StackEntry, 'commit'> {
   const { tool, version, root, commit, sealed } = entry.stack as StackEntry;
-  const { data } = variables.safeParse(JSON.parse(open(keys.sealing, sealed, placeOf(entry))));
+  const { data } = variables.safeParse(JSON.parse(decrypt(keys.sealing, sealed, encryptionContext(entry))));
   if (!data)
     throw new LockkeeperError({
       code: 'SEAL_UNREADABLE',

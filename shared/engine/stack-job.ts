@@ -3,19 +3,19 @@ import { type Identity, identityHash } from '../ledger/identity.ts';
 import type { ToolPurpose } from '../ports/tool-runner.ts';
 import { isCancelled } from '../run/cancel.ts';
 import type { LineSpec, StackSpec } from '../run/items.ts';
-import type { World } from '../run/world.ts';
-import { openerOf } from '../stacks/kept-object.ts';
+import type { WorkerPorts } from '../run/world.ts';
+import { unwrapObjectKey } from '../stacks/kept-object.ts';
 import { roleTimeLimitMs } from '../stacks/role-time-limit.ts';
-import type { ToolJobWorld, ToolRequest } from '../stacks/tool-job.ts';
+import type { AdvanceJobPorts, ToolRequest } from '../stacks/tool-job.ts';
 import type { ToolWork } from '../stacks/tool-work.ts';
-import type { Inspecting } from './inspecting.ts';
+import type { InspectContext } from './inspecting.ts';
 import type { StackLine } from './op.ts';
 import { type Owner, ownedByOther } from './owned-by-other.ts';
 import type { RunSecrets } from './run-secrets.ts';
 import { stackFingerprintKey, stackKey } from './stack-effects.ts';
 
 /** A stack from a plan line or ledger entry, with the policy settings for its tool. */
-export interface StackInHand {
+export interface ResolvedStack {
   readonly stack: StackLine;
   readonly identity: Identity;
   readonly given: StackSpec;
@@ -25,16 +25,17 @@ export interface StackInHand {
   readonly masks: readonly string[];
 }
 
-export type StackWork = Pick<Inspecting, 'world' | 'run'> & { readonly secrets: RunSecrets };
+export type StackContext = Pick<InspectContext, 'world' | 'run'> & { readonly secrets: RunSecrets };
 
 /** The options that vary between jobs of one stack. */
-export type Asked = Pick<ToolWork, 'do' | 'destroys' | 'lock' | 'drift' | 'refresh' | 'approved' | 'only' | 'outputs'>;
+export type StackCommand = Pick<ToolWork, 'do' | 'destroys' | 'lock' | 'drift' | 'refresh' | 'approved' | 'only' | 'outputs'>;
 
 /**
  * With drift checking on, the plan also reverts the drift it finds (Pulumi refreshes only if it finds any). Scans and dashboard requests use
  * the same options, so the dashboard shows what a request will do.
  */
-export const lookOf = (looks: boolean): Pick<Asked, 'drift' | 'refresh'> => (looks ? { drift: true, refresh: true } : { drift: false });
+export const driftOptions = (checksDrift: boolean): Pick<StackCommand, 'drift' | 'refresh'> =>
+  checksDrift ? { drift: true, refresh: true } : { drift: false };
 
 /** A request for one tool job. `approved`: the job may make only approved changes. */
 export interface StackRequest extends ToolRequest {
@@ -53,7 +54,7 @@ export const stackIdentity = (adapter: string, account: Readonly<Record<string, 
   key: stackKey(root),
 });
 
-export function stackOfOther(op: Parameters<typeof ownedByOther>[0], stack: StackLine, { key }: Identity, owner: Owner, own: Owner): Problem {
+export function stackOwnedByOther(op: Parameters<typeof ownedByOther>[0], stack: StackLine, { key }: Identity, owner: Owner, own: Owner): Problem {
   const problem = ownedByOther(op, { key, kind: 'update', label: stackLabel(stack), fields: [] }, owner, own);
   return problem.hint === undefined
     ? { ...problem, hint: 'Give this line its own `workspace`, such as `shop-${ctx.slug}`, or release the stack in the other scope.' }
@@ -61,26 +62,26 @@ export function stackOfOther(op: Parameters<typeof ownedByOther>[0], stack: Stac
 }
 
 /** @throws LockkeeperError if this process cannot run infrastructure tools. */
-export function whereToolsRun({ tools, objects, ...world }: World): ToolJobWorld & Pick<World, 'roles'> {
-  if (tools && objects) return { ...world, tools, objects };
+export function requireToolPorts({ tools, objects, ...ports }: WorkerPorts): AdvanceJobPorts & Pick<WorkerPorts, 'roles'> {
+  if (tools && objects) return { ...ports, tools, objects };
   throw new LockkeeperError({ code: 'INTERNAL', message: 'No runner for infrastructure tools is configured.' });
 }
 
 /** @throws LockkeeperError if the line was prepared by a version without stack support. */
-export function givenTo({ id, stack }: LineSpec): StackSpec {
+export function stackSpecOf({ id, stack }: LineSpec): StackSpec {
   if (stack) return stack;
   throw new LockkeeperError({ code: 'INTERNAL', message: `Line ${id} was prepared without stack settings.` });
 }
 
 /** Reports that a commit's source files are unavailable to the tool. */
-export function sourceProblem({ sources }: StackWork['run'], commit: string): Problem | undefined {
+export function sourceProblem({ sources }: StackContext['run'], commit: string): Problem | undefined {
   const source = sources?.[commit];
   if (source && !('problem' in source)) return undefined;
   const why = source === undefined ? 'they were not stored' : source.problem.message.replace(/\.$/, '');
   return { code: 'SOURCE_UNUSABLE', message: `The files of commit ${commit.slice(0, 7)} are unavailable: ${why}.` };
 }
 
-export const unready = (job: StackWork, { given, commit }: Pick<StackInHand, 'given' | 'commit'>): Problem | undefined =>
+export const checkStackRunnable = (job: StackContext, { given, commit }: Pick<ResolvedStack, 'given' | 'commit'>): Problem | undefined =>
   (job.world.simulated ? notSimulated : undefined) ?? missingSecret(job, given) ?? sourceProblem(job.run, commit);
 
 const notSimulated = {
@@ -89,7 +90,7 @@ const notSimulated = {
 } as const;
 
 /** Reports the first secret in the tool's environment that could not be resolved. */
-function missingSecret({ secrets: { references, failures } }: StackWork, { secrets }: StackSpec): Problem | undefined {
+function missingSecret({ secrets: { references, failures } }: StackContext, { secrets }: StackSpec): Problem | undefined {
   const missing = Object.entries(secrets).find(([, address]) => references[address] === undefined);
   if (!missing) return undefined;
   const [name, address] = missing;
@@ -97,16 +98,16 @@ function missingSecret({ secrets: { references, failures } }: StackWork, { secre
 }
 
 /** Builds a tool job request. `work` is evaluated when the job asks for its input. */
-export function stackRequest(job: StackWork, inHand: StackInHand, asked: Asked): StackRequest {
-  const purpose = asked.do === 'plan' ? 'plan' : 'apply';
+export function stackRequest(job: StackContext, resolved: ResolvedStack, command: StackCommand): StackRequest {
+  const purpose = command.do === 'plan' ? 'plan' : 'apply';
   return {
     purpose,
-    stack: identityHash(inHand.identity),
-    ...timeLimitOf(inHand.given, purpose),
-    work: () => workOf(job, inHand, asked, purpose),
+    stack: identityHash(resolved.identity),
+    ...timeLimitOf(resolved.given, purpose),
+    work: () => buildToolWork(job, resolved, command, purpose),
     // A plan ends whenever its run stops. A running apply ends early only if a user cancels it.
     ends: purpose === 'plan' ? job.run.stopping !== undefined : isCancelled(job.run),
-    approved: asked.approved !== undefined,
+    approved: command.approved !== undefined,
   };
 }
 
@@ -115,8 +116,13 @@ function timeLimitOf({ planRole, applyRole, timeLimitMs }: StackSpec, purpose: T
   return { timeLimitMs: roleLimited ? roleTimeLimitMs : timeLimitMs, roleLimited };
 }
 
-async function workOf(job: StackWork, { stack, identity, given, commit, masks }: StackInHand, asked: Asked, purpose: ToolPurpose): Promise<ToolWork> {
-  const { world, run } = job;
+async function buildToolWork(
+  job: StackContext,
+  { stack, identity, given, commit, masks }: ResolvedStack,
+  command: StackCommand,
+  purpose: ToolPurpose,
+): Promise<ToolWork> {
+  const { world: ports, run } = job;
   const source = run.sources?.[commit];
   if (!source || 'problem' in source)
     throw new LockkeeperError(sourceProblem(run, commit) ?? { code: 'INTERNAL', message: 'The source files for the stack are missing.' });
@@ -124,11 +130,11 @@ async function workOf(job: StackWork, { stack, identity, given, commit, masks }:
   const texts = stack.secretVariables.map((name) => String(stack.variables[name]));
   return {
     format: 1,
-    ...asked,
+    ...command,
     tool: stack.tool,
     ...(stack.version === undefined ? {} : { version: stack.version }),
     root: stack.root,
-    source: openerOf(world.keys, source),
+    source: unwrapObjectKey(ports.keys, source),
     variables: stack.variables,
     secretVariables: stack.secretVariables,
     ...(stack.structured ? { structured: stack.structured } : {}),
@@ -137,8 +143,8 @@ async function workOf(job: StackWork, { stack, identity, given, commit, masks }:
     environment: { ...given.env, ...secret },
     mask: [...new Set([...Object.values(secret), ...texts, ...nestedSecrets(stack), ...masks])],
     show: given.show,
-    ...(run.kind === 'drift' || asked.do === 'apply' ? {} : { diff: true }),
-    fingerprintKey: stackFingerprintKey(world.keys.fingerprint, identityHash(identity)),
+    ...(run.kind === 'drift' || command.do === 'apply' ? {} : { diff: true }),
+    fingerprintKey: stackFingerprintKey(ports.keys.fingerprint, identityHash(identity)),
     timeoutMs: timeLimitOf(given, purpose).timeLimitMs,
   };
 }
@@ -147,7 +153,7 @@ async function workOf(job: StackWork, { stack, identity, given, commit, masks }:
 export const nestedSecrets = ({ structured = {}, backend }: Pick<StackLine, 'structured' | 'backend'>): string[] =>
   [...Object.values(structured), backend].flatMap((part) => part?.secrets ?? []);
 
-function secretVariables({ secrets }: StackWork, given: StackSpec): Record<string, string> {
+function secretVariables({ secrets }: StackContext, given: StackSpec): Record<string, string> {
   return Object.fromEntries(
     Object.entries(given.secrets).flatMap(([name, address]) => {
       const value = secrets.references[address];
@@ -157,11 +163,11 @@ function secretVariables({ secrets }: StackWork, given: StackSpec): Record<strin
 }
 
 /** Assumes the role named in the policy just before the job needs it, and registers the credentials for masking. */
-async function roleVariables({ world, run }: StackWork, { planRole, applyRole }: StackSpec, purpose: ToolPurpose): Promise<Record<string, string>> {
+async function roleVariables({ world: ports, run }: StackContext, { planRole, applyRole }: StackSpec, purpose: ToolPurpose): Promise<Record<string, string>> {
   const role = purpose === 'plan' ? planRole : applyRole;
   if (role === undefined) return {};
-  if (!world.roles) throw new LockkeeperError({ code: 'PROVIDER_AUTH', message: `Cannot assume role ${role}: roles are not supported here.` });
-  const credentials = await world.roles.assume(role, `lockkeeper-${run.id.slice(0, 12)}`);
-  for (const [name, value] of Object.entries(credentials)) if (name !== 'AWS_ACCESS_KEY_ID') world.redactor.register(value, name);
+  if (!ports.roles) throw new LockkeeperError({ code: 'PROVIDER_AUTH', message: `Cannot assume role ${role}: roles are not supported here.` });
+  const credentials = await ports.roles.assume(role, `lockkeeper-${run.id.slice(0, 12)}`);
+  for (const [name, value] of Object.entries(credentials)) if (name !== 'AWS_ACCESS_KEY_ID') ports.redactor.register(value, name);
   return { ...credentials };
 }

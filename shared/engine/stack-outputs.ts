@@ -2,7 +2,7 @@ import type { Problem } from '../errors/error.ts';
 import { listed } from '../errors/quoted.ts';
 import type { Scalar } from '../plan/types.ts';
 import type { LineResult, LineSpec } from '../run/items.ts';
-import type { World } from '../run/world.ts';
+import type { WorkerPorts } from '../run/world.ts';
 import { nullOutputsMessage } from '../stacks/output-check.ts';
 import type { StackOutput, ToolWork } from '../stacks/tool-work.ts';
 import { declaredOutputs } from './declared-outputs.ts';
@@ -10,7 +10,7 @@ import type { Op } from './op.ts';
 import { registerOutput } from './sealed-outputs.ts';
 
 /** A stack's outputs prepared for storage, and the names of those that cannot be passed on. */
-export interface GivenByStack {
+export interface StoredStackOutputs {
   readonly result: Pick<LineResult, 'outputs' | 'structured'>;
   readonly secret: Record<string, Scalar> | undefined;
   /** Used by another line, but null. A state does not record null outputs. */
@@ -19,26 +19,26 @@ export interface GivenByStack {
 }
 
 /** Limit for all outputs of a line together, which must fit in its item. */
-const mostCharacters = 64 * 1024;
+const maxOutputCharacters = 64 * 1024;
 
 /**
  * Prepares a line's declared outputs for storage. Outputs that are marked sensitive or contain a secret become null, and their values are
  * returned separately if the line has dependents. Registers marked outputs for masking.
  */
-export function storeStackOutputs(world: World, op: Op, line: LineSpec, found: Readonly<Record<string, StackOutput>>): GivenByStack {
+export function storeStackOutputs(ports: WorkerPorts, op: Op, line: LineSpec, found: Readonly<Record<string, StackOutput>>): StoredStackOutputs {
   const names = Object.keys(declaredOutputs(op, line.params));
   for (const [name, { value, sensitive }] of Object.entries(found)) {
     if (!sensitive || value === null) continue;
-    registerOutput(world, value, `${op.adapter}.${op.name} ${name}`);
-    if (names.includes(name)) world.seen?.set(name, value);
+    registerOutput(ports, value, `${op.adapter}.${op.name} ${name}`);
+    if (names.includes(name)) ports.seen?.set(name, value);
   }
-  let room = mostCharacters;
+  let room = maxOutputCharacters;
   const given = names.flatMap((name): [string, Scalar, boolean][] => {
     const output = Object.hasOwn(found, name) ? found[name] : undefined;
     if (!output || output.value === null) return [];
     room -= String(output.value).length;
     if (room < 0) return [];
-    return [[name, output.value, output.sensitive || world.redactor.contains(String(output.value))]];
+    return [[name, output.value, output.sensitive || ports.redactor.contains(String(output.value))]];
   });
   const secret = Object.fromEntries(given.flatMap(([name, value, isSecret]) => (isSecret ? [[name, value]] : [])));
   const outputs = Object.fromEntries(given.map(([name, value, isSecret]) => [name, isSecret ? null : value]));
@@ -59,7 +59,7 @@ export function wantedOutputs(op: Op, { params, links }: LineSpec): Pick<ToolWor
 }
 
 /** Fails a line whose outputs cannot be passed on: other lines would wait for them for ever. */
-export function missingOutputs({ missing, tooLarge }: GivenByStack): Problem | undefined {
+export function missingOutputs({ missing, tooLarge }: StoredStackOutputs): Problem | undefined {
   if (tooLarge.length > 0) return { code: 'PARAM_INVALID', message: `The line's outputs exceed 64 KB at ${listed(tooLarge)}. List fewer in \`outputs\`.` };
   return missing.length === 0 ? undefined : { code: 'PARAM_INVALID', message: nullOutputsMessage(missing) };
 }

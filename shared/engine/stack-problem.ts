@@ -3,7 +3,7 @@ import type { Problem } from '../errors/error.ts';
 import type { RunLine } from '../run/items.ts';
 import { roleTimeLimitMs } from '../stacks/role-time-limit.ts';
 import type { RunnerReport } from '../stacks/runner-limits.ts';
-import type { Lost } from '../stacks/tool-record.ts';
+import type { LostReason } from '../stacks/tool-record.ts';
 import type { ToolFailure, ToolFailureCause } from '../stacks/tool-work.ts';
 import { unsavedStateAdvice } from '../stacks/unsaved-state.ts';
 import { diagnosticSentences, toolOutputAdvice } from './stack-diagnostics.ts';
@@ -37,7 +37,7 @@ export function failureProblem(
 ): Problem {
   const { cause, message, diagnostics, lock, unsavedState, words } = failure;
   const code = codes[cause];
-  const said = cause === 'busy' ? `${capital(lockText(lock))}.` : cause === 'timed-out' ? `${message} ${limitAdvice(runner)}` : message;
+  const summary = cause === 'busy' ? `${capitalize(lockText(lock))}.` : cause === 'timed-out' ? `${message} ${limitAdvice(runner)}` : message;
   const unsaved = unsavedState === undefined ? [] : ['The state could not be saved to the backend; Lockkeeper kept an encrypted copy.'];
   const hints = [
     ...(unsavedState === undefined ? [] : [unsavedStateAdvice(run, spec.id)]),
@@ -45,7 +45,7 @@ export function failureProblem(
   ];
   return {
     code,
-    message: [said, ...unsaved, ...diagnosticSentences(diagnostics)].join(' '),
+    message: [summary, ...unsaved, ...diagnosticSentences(diagnostics)].join(' '),
     ...(hints.length > 0 ? { hint: hints.join(' ') } : {}),
     details: { cause },
   };
@@ -60,17 +60,22 @@ function limitAdvice({ cappedAtMs, roleLimited }: RunnerReport): string {
 }
 
 /** Describes a tool job that ended without a result. */
-export function lostProblem({ lost, ...runner }: { readonly lost: Lost } & RunnerReport): Problem {
+export function lostProblem({ lost, ...runner }: { readonly lost: LostReason } & RunnerReport): Problem {
   const details = { cause: lost };
   const summary = runner.summary === undefined ? '' : ` ${runner.summary}`;
   if (lost === 'not-begun') return { code: 'TOOL_FAILED', message: `The tool could not be started, so nothing was changed.${summary}`, details };
-  if (lost === 'timed-out') return { code: 'WAIT_TIMEOUT', message: `The tool timed out and was killed.${summary} ${limitAdvice(runner)} ${unknown}`, details };
-  return { code: 'TOOL_FAILED', message: `${lost === 'stopped' ? 'The tool was stopped' : 'The tool exited without a result'}.${summary} ${unknown}`, details };
+  if (lost === 'timed-out')
+    return { code: 'WAIT_TIMEOUT', message: `The tool timed out and was killed.${summary} ${limitAdvice(runner)} ${unknownOutcome}`, details };
+  return {
+    code: 'TOOL_FAILED',
+    message: `${lost === 'stopped' ? 'The tool was stopped' : 'The tool exited without a result'}.${summary} ${unknownOutcome}`,
+    details,
+  };
 }
 
-const unknown = 'It may have made some changes; the next run reads them from the state.';
+const unknownOutcome = 'It may have made some changes; the next run reads them from the state.';
 
-const before: ReadonlySet<ToolFailureCause> = new Set<ToolFailureCause>([
+const causesBeforeWrite: ReadonlySet<ToolFailureCause> = new Set<ToolFailureCause>([
   'busy',
   'tool-missing',
   'tool-too-old',
@@ -88,24 +93,24 @@ const before: ReadonlySet<ToolFailureCause> = new Set<ToolFailureCause>([
 /** Whether a failed job definitely wrote nothing. @param plansFirst the job was a combined plan and apply. */
 export function wroteNothing({ cause, done, planned }: ToolFailure, plansFirst: boolean): boolean {
   if ((done ?? []).length > 0) return false;
-  return before.has(cause) || (plansFirst && inEither.has(cause) && done === undefined && planned === undefined);
+  return causesBeforeWrite.has(cause) || (plansFirst && causesInPlanOrApply.has(cause) && done === undefined && planned === undefined);
 }
 
 /** Causes that can occur in either phase. A combined job includes its plan in the failure once the apply has started. */
-const inEither: ReadonlySet<ToolFailureCause> = new Set<ToolFailureCause>(['not-understood', 'output-too-large', 'timed-out', 'stopped']);
+const causesInPlanOrApply: ReadonlySet<ToolFailureCause> = new Set<ToolFailureCause>(['not-understood', 'output-too-large', 'timed-out', 'stopped']);
 
 /** Lists what an interrupted apply did and did not complete, according to the state. */
-export function brokenOffNotes({ done, notDone }: Pick<ToolFailure, 'done' | 'notDone'>): Readonly<Record<string, string>> {
+export function partialApplyNotes({ done, notDone }: Pick<ToolFailure, 'done' | 'notDone'>): Readonly<Record<string, string>> {
   return {
-    ...(done && done.length > 0 ? { done: listed(done) } : {}),
-    ...(notDone && notDone.length > 0 ? { 'not done': listed(notDone) } : {}),
+    ...(done && done.length > 0 ? { done: listAddresses(done) } : {}),
+    ...(notDone && notDone.length > 0 ? { 'not done': listAddresses(notDone) } : {}),
   };
 }
 
 /** Maximum addresses per note, and characters per address. */
 const [mostAddresses, mostOfOne] = [50, 300];
 
-export function listed(addresses: readonly string[]): string {
+export function listAddresses(addresses: readonly string[]): string {
   const named = addresses
     .slice(0, mostAddresses)
     .map((address) => (address.length > mostOfOne ? `${address.slice(0, mostOfOne)}…` : address))
@@ -113,4 +118,4 @@ export function listed(addresses: readonly string[]): string {
   return addresses.length > mostAddresses ? `${named} and ${addresses.length - mostAddresses} more` : named;
 }
 
-const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

@@ -4,33 +4,33 @@ import type { DriftFields } from '../drift/record.ts';
 import { identityHash } from '../ledger/identity.ts';
 import type { LineResult, NamedResource, StackResult } from '../run/items.ts';
 import type { DriftItem } from '../run/report.ts';
-import type { World } from '../run/world.ts';
-import { keepForPeople, wordsPrefix } from '../stacks/kept-object.ts';
-import type { SealedObject, ToolOutcome } from '../stacks/tool-work.ts';
+import type { WorkerPorts } from '../run/world.ts';
+import { storeUserReadableObject, toolOutputPrefix } from '../stacks/kept-object.ts';
+import type { EncryptedObjectRef, ToolOutcome } from '../stacks/tool-work.ts';
 import { inStack } from './stack-effects.ts';
-import { type StackInHand, stackLabel, whereToolsRun } from './stack-job.ts';
+import { type ResolvedStack, requireToolPorts, stackLabel } from './stack-job.ts';
 
 /** Stores the tool output and returns the fields common to all stack results. */
 export async function stackResult(
-  world: World,
+  ports: WorkerPorts,
   at: { readonly run: string; readonly line: string },
-  { identity }: Pick<StackInHand, 'identity'>,
+  { identity }: Pick<ResolvedStack, 'identity'>,
   outcome: ToolOutcome | undefined,
   more: Pick<StackResult, 'saved' | 'version'> = {},
 ): Promise<Pick<LineResult, 'stack'>> {
-  const words = outcome === undefined || outcome.words === '' ? undefined : await keepWords(world, at, outcome.words);
+  const words = outcome === undefined || outcome.words === '' ? undefined : await storeToolOutput(ports, at, outcome.words);
   const plan = outcome?.did === 'failed' ? outcome.planned : outcome?.plan;
-  const diff = plan?.diff ? await keepWords(world, at, plan.diff) : undefined;
-  const warnings = outcome?.warnings?.map(({ code, message }) => ({ code, message: world.redactor.mask(message) }));
+  const diff = plan?.diff ? await storeToolOutput(ports, at, plan.diff) : undefined;
+  const warnings = outcome?.warnings?.map(({ code, message }) => ({ code, message: ports.redactor.mask(message) }));
   return { stack: { key: identity.key, ...more, ...(warnings ? { warnings } : {}), ...(words ? { words } : {}), ...(diff ? { diff } : {}) } };
 }
 
 /** Tool output is stored masked and encrypted, for authorized users only. */
-const keepWords = (world: World, { run, line }: { readonly run: string; readonly line: string }, words: string): Promise<SealedObject> =>
-  keepForPeople(whereToolsRun(world), `${wordsPrefix}${run}/${line}/`, world.ids.fresh(), Buffer.from(world.redactor.mask(words)));
+const storeToolOutput = (ports: WorkerPorts, { run, line }: { readonly run: string; readonly line: string }, words: string): Promise<EncryptedObjectRef> =>
+  storeUserReadableObject(requireToolPorts(ports), `${toolOutputPrefix}${run}/${line}/`, ports.ids.fresh(), Buffer.from(ports.redactor.mask(words)));
 
 /** Names the stack, to detect conflicts between lines. */
-export const stackNames = ({ identity, stack }: StackInHand, writes: boolean, owns: boolean): readonly NamedResource[] => [
+export const stackNames = ({ identity, stack }: ResolvedStack, writes: boolean, owns: boolean): readonly NamedResource[] => [
   { identity: identityHash(identity), label: stackLabel(stack), ...(writes ? { writes: true } : {}), ...(owns ? { owns: true } : {}) },
 ];
 

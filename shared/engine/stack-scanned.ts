@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
 import { canonicalJson } from '../approvals/canonical-json.ts';
-import { type Effect, isWrite, withoutSaved } from '../approvals/effect.ts';
+import { type Effect, isWrite, withoutSavedPlan } from '../approvals/effect.ts';
 import type { Attribute, DriftFields } from '../drift/record.ts';
 import type { Identity } from '../ledger/identity.ts';
 import { type IgnoreRule, ignoredPaths } from '../scans/ignored.ts';
-import type { ScannedLine, ScannedResource, StackLook } from '../scans/scanned-line.ts';
+import type { ScannedLine, ScannedResource, StackScan } from '../scans/scanned-line.ts';
 import type { StackChange, StackPlan } from '../stacks/tool-work.ts';
 import type { ShownChange } from './op.ts';
-import { addressInStack, headOf, inStack, stackChanges, stackEffects } from './stack-effects.ts';
+import { addressInStack, inStack, stackChanges, stackEffects, stackHeadEffect } from './stack-effects.ts';
 import type { Side } from './value.ts';
 
 /**
@@ -16,11 +16,11 @@ import type { Side } from './value.ts';
  * @param plan created with drift checking. For Pulumi it includes reverting the drift, as a repair would.
  */
 export function scannedStack(identity: Identity, plan: StackPlan, rules: readonly IgnoreRule[]): ScannedLine {
-  const effects = new Map(stackEffects(identity, plan).effects.map((effect) => [effect.address, withoutSaved(effect)]));
+  const effects = new Map(stackEffects(identity, plan).effects.map((effect) => [effect.address, withoutSavedPlan(effect)]));
   const shown = new Map(stackChanges(identity.key, plan).map((change) => [change.key, change]));
   const changes = new Map(plan.changes.map((change) => [change.address, change]));
   const drifted = new Map(plan.drift.filter(hasDrifted).map((record) => [record.address, record]));
-  const seen = [...new Set([...drifted.keys(), ...changes.keys()])].map((address): Seen => {
+  const seen = [...new Set([...drifted.keys(), ...changes.keys()])].map((address): ScanInput => {
     const key = inStack(identity.key, address);
     return {
       key,
@@ -32,15 +32,15 @@ export function scannedStack(identity: Identity, plan: StackPlan, rules: readonl
       record: drifted.get(address),
     };
   });
-  const judged = seen.map((one) => judge(one, rules, drifted.size > 0));
-  const isAnythingTold = judged.some(({ told, pending }) => told || pending);
-  const resources = judged.flatMap((one) => resourceOf(one, isAnythingTold) ?? []);
-  const head = effects.get(headOf(identity).address);
-  return { looked: 'yes', resources, stack: { ...toldOf(plan.drift, plan.version), ...(head && isAnythingTold ? { head } : {}) } };
+  const classified = seen.map((one) => classify(one, rules, drifted.size > 0));
+  const hasFindings = classified.some(({ told, pending }) => told || pending);
+  const resources = classified.flatMap((one) => resourceOf(one, hasFindings) ?? []);
+  const head = effects.get(stackHeadEffect(identity).address);
+  return { looked: 'yes', resources, stack: { ...summarizeDriftRecords(plan.drift, plan.version), ...(head && hasFindings ? { head } : {}) } };
 }
 
 /** Reduces the tool's drift records to the fields that reports use. */
-export function toldOf(records: readonly DriftFields[], version?: string): StackLook {
+export function summarizeDriftRecords(records: readonly DriftFields[], version?: string): StackScan {
   const told = records.map(({ address, resourceType, status, unobserved, attributes, attributesUnobserved, ownership, fellBackFrom }) =>
     withoutUndefined({ address, resourceType, status, unobserved, attributes, attributesUnobserved, ownership, fellBackFrom }),
   );
@@ -50,13 +50,13 @@ export function toldOf(records: readonly DriftFields[], version?: string): Stack
   return {
     ...(first ? { engine: first.engine, read: first.read } : {}),
     ...(version === undefined ? {} : { version }),
-    records: [...others, ...plain.slice(0, mostPlain)],
-    ...(plain.length > mostPlain ? { more: plain.length - mostPlain } : {}),
+    records: [...others, ...plain.slice(0, maxPlainRecords)],
+    ...(plain.length > maxPlainRecords ? { more: plain.length - maxPlainRecords } : {}),
   };
 }
 
 /** Caps the in-sync and unchecked records so that the result fits in the line's item. */
-const mostPlain = 500;
+const maxPlainRecords = 500;
 const isPlain = (status: DriftFields['status']): boolean => status === 'in-sync' || status === 'recorded';
 
 const withoutUndefined = <T extends object>(fields: { readonly [K in keyof T]: T[K] | undefined }): T =>
@@ -65,7 +65,7 @@ const withoutUndefined = <T extends object>(fields: { readonly [K in keyof T]: T
 const hasDrifted = ({ status }: DriftFields): boolean => status === 'drifted' || status === 'missing';
 
 /** One resource's drift record and planned change. */
-interface Seen {
+interface ScanInput {
   readonly key: string;
   readonly address: string;
   readonly effectAddress: string;
@@ -75,7 +75,7 @@ interface Seen {
   readonly record: DriftFields | undefined;
 }
 
-interface JudgedResource extends Seen {
+interface ClassifiedResource extends ScanInput {
   readonly drifted: 'changed' | 'missing' | undefined;
   readonly told: boolean;
   readonly pending: boolean;
@@ -84,7 +84,7 @@ interface JudgedResource extends Seen {
   readonly fields: ShownChange['fields'];
 }
 
-function judge(seen: Seen, rules: readonly IgnoreRule[], isAnyDrifted: boolean): JudgedResource {
+function classify(seen: ScanInput, rules: readonly IgnoreRule[], isAnyDrifted: boolean): ClassifiedResource {
   const { key, address, record, effect, change } = seen;
   const drifted = record === undefined ? undefined : record.status === 'missing' ? 'missing' : 'changed';
   const fields = (record?.attributes ?? []).map(fieldOf);
@@ -97,11 +97,11 @@ function judge(seen: Seen, rules: readonly IgnoreRule[], isAnyDrifted: boolean):
   return { ...seen, drifted, told: !all, pending, ignored: reasons, fields: left };
 }
 
-function resourceOf(one: JudgedResource, isAnythingTold: boolean): ScannedResource | undefined {
+function resourceOf(one: ClassifiedResource, hasFindings: boolean): ScannedResource | undefined {
   const { key, address, effectAddress, effect, shown, drifted, told, ignored } = one;
-  const along = !told && !one.pending && isAnythingTold && effect !== undefined;
-  const pending = one.pending || (along && drifted !== undefined);
-  if (!told && !pending && !along && ignored.length === 0) return undefined;
+  const appliedWithOthers = !told && !one.pending && hasFindings && effect !== undefined;
+  const pending = one.pending || (appliedWithOthers && drifted !== undefined);
+  if (!told && !pending && !appliedWithOthers && ignored.length === 0) return undefined;
   const change = changeOf(one, pending);
   return {
     key,
@@ -111,11 +111,11 @@ function resourceOf(one: JudgedResource, isAnythingTold: boolean): ScannedResour
     ...(pending ? { pending: true as const } : {}),
     ...(ignored.length > 0 ? { ignored } : {}),
     ...(change ? { change } : {}),
-    ...(effect && (told || pending || along) ? { effect } : {}),
+    ...(effect && (told || pending || appliedWithOthers) ? { effect } : {}),
   };
 }
 
-function changeOf({ key, address, shown, drifted, told, fields }: JudgedResource, pending: boolean): ShownChange | undefined {
+function changeOf({ key, address, shown, drifted, told, fields }: ClassifiedResource, pending: boolean): ShownChange | undefined {
   if (pending || !told) return pending ? shown : undefined;
   const kind = shown?.kind ?? (drifted === 'missing' ? 'create' : 'update');
   return { ...(shown ?? { key, label: address }), kind, fields };
@@ -133,7 +133,7 @@ function sideOf(value: unknown): Side {
 }
 
 /** Identifies one instance of drift from live values only. Uses the whole resource's fingerprint if no attribute differs visibly, as with masked secrets. */
-function driftFingerprint({ effectAddress, drifted, record, change }: JudgedResource): string {
+function driftFingerprint({ effectAddress, drifted, record, change }: ClassifiedResource): string {
   const live = (record?.attributes ?? []).map(({ path, after, fingerprints }) => [path, fingerprints?.after ?? null, after ?? null]);
   const whole = live.length === 0 && drifted === 'changed' ? (change?.before?.mac ?? null) : null;
   return createHash('sha256')

@@ -3,12 +3,12 @@ import { isWrite } from '../approvals/effect.ts';
 import type { Entry } from '../ledger/entry.ts';
 import type { RunLine } from '../run/items.ts';
 import { readRunLine } from '../run/run-store.ts';
-import type { Inspecting } from './inspecting.ts';
+import type { InspectContext } from './inspecting.ts';
 
-type Linked = Pick<Inspecting, 'world' | 'run' | 'line'>;
+type Linked = Pick<InspectContext, 'world' | 'run' | 'line'>;
 
-async function upstreamOf({ world, run, line }: Linked): Promise<RunLine[]> {
-  const found = await Promise.all((line.spec.links?.upstream ?? []).map((id) => readRunLine(world.table, run.id, id)));
+async function upstreamOf({ world: ports, run, line }: Linked): Promise<RunLine[]> {
+  const found = await Promise.all((line.spec.links?.upstream ?? []).map((id) => readRunLine(ports.table, run.id, id)));
   return found.filter((one) => one !== undefined);
 }
 

@@ -6,7 +6,7 @@ import { openStackBench, type StackBench, stackLine, stacksPolicy } from '../../
 import { scopeOf } from '../../test/ports/workbench.ts';
 import { readLedgerLine } from '../ledger/ledger-line.ts';
 import type { Run } from '../run/items.ts';
-import { sealedObject } from '../stacks/sealed-object.ts';
+import { encryptObject } from '../stacks/sealed-object.ts';
 
 /** A person's run in production, planned and parked. */
 async function asked({ bench }: StackBench, changes: readonly object[], commit = 'one'): Promise<Run> {
@@ -62,7 +62,7 @@ test('a saved plan that is another one in the bucket is not run: the line fails 
   const self = openStackBench();
   const run = await asked(self, [stackLine('net', { a: '1' })]);
   const name = self.bench.bucket.keys().find((key) => key.startsWith('plans/saved/')) as string;
-  const other = sealedObject(name, Buffer.from('another plan'), randomBytes).body;
+  const other = encryptObject(name, Buffer.from('another plan'), randomBytes).body;
   self.bench.bucket.plant(name, other);
   const done = await answer(self.bench, run);
   expect(done.outcome).toBe('failed');

@@ -3,17 +3,17 @@ import { LockkeeperError } from '../errors/error.ts';
 import type { Entry, LedgerLine } from '../ledger/entry.ts';
 import { type Identity, identityHash } from '../ledger/identity.ts';
 import { readLedger, readLedgerLine } from '../ledger/ledger-line.ts';
-import { isUnused, type Ruling, readRuling } from '../rulings/ruling.ts';
+import { isUnused, type Override, readOverride } from '../rulings/ruling.ts';
 import type { LineResult } from '../run/items.ts';
 import type { DriftItem, ManualTodo } from '../run/report.ts';
 import { readRunLine } from '../run/run-store.ts';
-import type { World } from '../run/world.ts';
-import { compare, type Fingerprint, fingerprint } from '../secrets/fingerprint.ts';
-import type { Inspecting } from './inspecting.ts';
+import type { WorkerPorts } from '../run/world.ts';
+import { compareFingerprints, type Fingerprint, fingerprint } from '../secrets/fingerprint.ts';
+import type { InspectContext } from './inspecting.ts';
 import type { ManualOp, ResourceChange, Step } from './op.ts';
 import { confirmCommand } from './ways-on.ts';
 
-export interface JudgedStep {
+export interface StepEvaluation {
   readonly step: Step;
   readonly change: ResourceChange;
   readonly identity: Identity;
@@ -24,15 +24,15 @@ export interface JudgedStep {
   readonly shown: Fingerprint;
   readonly observable: boolean;
   /** The line's unused confirmation, which may be for different instructions. */
-  readonly confirmation?: Ruling;
+  readonly confirmation?: Override;
   readonly is: 'recorded' | 'confirmed' | 'verified' | 'todo';
   readonly drift?: DriftItem;
 }
 
 /** Includes the action, so doing and undoing a step need separate confirmations even with identical text. */
-export const fingerprintOfStep = (world: Pick<World, 'keys'>, action: 'do' | 'undo', title: string, text: string): Fingerprint =>
+export const fingerprintOfStep = (ports: Pick<WorkerPorts, 'keys'>, action: 'do' | 'undo', title: string, text: string): Fingerprint =>
   fingerprint(
-    world.keys.fingerprint,
+    ports.keys.fingerprint,
     createHash('sha256')
       .update(JSON.stringify([action, title, text]), 'utf8')
       .digest('hex'),
@@ -42,43 +42,44 @@ export const fingerprintOfStep = (world: Pick<World, 'keys'>, action: 'do' | 'un
  * Decides whether a manual step is done. A user's confirmation is final, even if the provider disagrees. A step verified only at the provider
  * is checked on every run. Changing the instructions resets the step.
  */
-export async function judgeStep(job: Inspecting, manual: ManualOp): Promise<JudgedStep> {
-  const { world, op, call, params, scope, line } = job;
+export async function evaluateStep(job: InspectContext, manual: ManualOp): Promise<StepEvaluation> {
+  const { world: ports, op, call, params, scope, line } = job;
   const step = manual.step(params);
-  refuseSecrets(world, step);
+  refuseSecrets(ports, step);
   const [change] = op.diff(params, { resources: [], outputs: {}, live: op.nothingLive }, call.context) as [ResourceChange];
   const identity: Identity = { adapter: op.adapter, account: call.identity, key: change.key };
-  const found = await findDeed(job, identity);
-  const shown = fingerprintOfStep(world, 'do', step.title, step.instructions);
-  const confirmation = await readConfirmation(world, scope, job.run.id, line.spec.id);
+  const found = await findOneTimeEntry(job, identity);
+  const shown = fingerprintOfStep(ports, 'do', step.title, step.instructions);
+  const confirmation = await readConfirmation(ports, scope, job.run.id, line.spec.id);
   const known = { step, change, identity, ...found, shown, observable: manual.seen !== undefined, ...(confirmation ? { confirmation } : {}) };
-  const recorded = isRecorded(world, found.entry, shown, confirmation) ? found.entry : undefined;
+  const recorded = isRecorded(ports, found.entry, shown, confirmation) ? found.entry : undefined;
   if (recorded?.manual?.how === 'confirmed') return { ...known, is: 'recorded' };
-  if (isAbout(confirmation, shown)) return { ...known, is: 'confirmed' };
+  if (confirmsText(confirmation, shown)) return { ...known, is: 'confirmed' };
   const seen = await manual.seen?.(params, call);
   const todo = { ...known, observable: seen !== undefined };
   // A verified step stays done if its check has been removed.
   if (seen || (seen === undefined && recorded)) return { ...todo, is: recorded ? 'recorded' : 'verified' };
-  return { ...todo, is: 'todo', ...(recorded ? { drift: missing(job, change) } : {}) };
+  return { ...todo, is: 'todo', ...(recorded ? { drift: undoneStepDrift(job, change) } : {}) };
 }
 
 /** Whether these exact instructions were completed and not undone. An abandoned removal can leave an undo confirmation behind. */
-function isRecorded(world: Pick<World, 'keys'>, entry: Entry | undefined, shown: Fingerprint, confirmation: Ruling | undefined): boolean {
-  if (!entry?.fingerprint || compare(entry.fingerprint, shown) === 'different') return false;
+function isRecorded(ports: Pick<WorkerPorts, 'keys'>, entry: Entry | undefined, shown: Fingerprint, confirmation: Override | undefined): boolean {
+  if (!entry?.fingerprint || compareFingerprints(entry.fingerprint, shown) === 'different') return false;
   const { title = '', undo } = entry.manual ?? {};
-  return undo === undefined || !isAbout(confirmation, fingerprintOfStep(world, 'undo', title, undo));
+  return undo === undefined || !confirmsText(confirmation, fingerprintOfStep(ports, 'undo', title, undo));
 }
 
 /** Reads a line's confirmation, unless another run has consumed it. */
-export async function readConfirmation({ table }: Pick<World, 'table'>, scope: string, run: string, line: string): Promise<Ruling | undefined> {
-  const word = await readRuling(table, scope, 'confirm', line);
-  return word && isUnused(word, run) ? word : undefined;
+export async function readConfirmation({ table }: Pick<WorkerPorts, 'table'>, scope: string, run: string, line: string): Promise<Override | undefined> {
+  const confirmation = await readOverride(table, scope, 'confirm', line);
+  return confirmation && isUnused(confirmation, run) ? confirmation : undefined;
 }
 
-export const isAbout = (word: Ruling | undefined, shown: Fingerprint): boolean => word?.shown !== undefined && compare(word.shown, shown) === 'same';
+export const confirmsText = (confirmation: Override | undefined, shown: Fingerprint): boolean =>
+  confirmation?.shown !== undefined && compareFingerprints(confirmation.shown, shown) === 'same';
 
 /** Instructions are visible to everyone who can read the pull request, so they must not contain secrets. */
-function refuseSecrets({ redactor }: Pick<World, 'redactor'>, { title, instructions, undo = '' }: Step): void {
+function refuseSecrets({ redactor }: Pick<WorkerPorts, 'redactor'>, { title, instructions, undo = '' }: Step): void {
   if (![title, instructions, undo].some((text) => redactor.contains(text))) return;
   throw new LockkeeperError({
     code: 'PARAM_INVALID',
@@ -90,28 +91,31 @@ function refuseSecrets({ redactor }: Pick<World, 'redactor'>, { title, instructi
  * Finds the entry of a manual step or one-time action in this line or, after a rename, in a removed line (P4). These entries have no claim. If
  * a crash left the entry in both lines, `from` is returned so that the caller finishes the move.
  */
-export async function findDeed({ world, run, scope, ledger }: Inspecting, identity: Identity): Promise<{ entry: Entry | undefined; from?: LedgerLine }> {
+export async function findOneTimeEntry(
+  { world: ports, run, scope, ledger }: InspectContext,
+  identity: Identity,
+): Promise<{ entry: Entry | undefined; from?: LedgerLine }> {
   const wanted = identityHash(identity);
   const entryOf = (line: LedgerLine | undefined) => line?.entries.find((entry) => identityHash(entry) === wanted);
-  const isLeft = async (from: LedgerLine) => entryOf(from) !== undefined && (await readRunLine(world.table, run.id, from.line))?.round !== run.round;
+  const isInRemovedLine = async (from: LedgerLine) => entryOf(from) !== undefined && (await readRunLine(ports.table, run.id, from.line))?.round !== run.round;
   const own = entryOf(ledger);
   if (own) {
-    const from = own.takenFrom === undefined ? undefined : await readLedgerLine(world.table, scope, own.takenFrom);
-    return from && (await isLeft(from)) ? { entry: own, from } : { entry: own };
+    const from = own.takenFrom === undefined ? undefined : await readLedgerLine(ports.table, scope, own.takenFrom);
+    return from && (await isInRemovedLine(from)) ? { entry: own, from } : { entry: own };
   }
-  for (const from of await readLedger(world.table, scope)) if (await isLeft(from)) return { entry: entryOf(from), from };
+  for (const from of await readLedger(ports.table, scope)) if (await isInRemovedLine(from)) return { entry: entryOf(from), from };
   return { entry: undefined };
 }
 
-function missing({ op, line }: Inspecting, { key, label }: ResourceChange): DriftItem {
+function undoneStepDrift({ op, line }: InspectContext, { key, label }: ResourceChange): DriftItem {
   const message = `${label} no longer passes its check and must be done again.`;
   return { kind: 'missing', adapter: op.adapter, op: op.name, line: line.spec.id, resource: { key, label }, message };
 }
 
 /** Line result fields for a pending manual step. */
 export function todoOf(
-  { run, line }: Pick<Inspecting, 'run' | 'line'>,
-  { step, shown, observable, drift }: JudgedStep,
+  { run, line }: Pick<InspectContext, 'run' | 'line'>,
+  { step, shown, observable, drift }: StepEvaluation,
 ): Required<Pick<LineResult, 'manual'>> & Pick<LineResult, 'drift'> {
   const { title, instructions } = step;
   const manual = { title, action: 'do' as const, instructions, observable, confirm: confirmCommand(line.spec.id, run), shown };

@@ -1,37 +1,37 @@
-import { addressesOf } from '../approvals/effect.ts';
+import { resolveAddresses } from '../approvals/effect.ts';
 import type { LineResult, Run, RunLine } from '../run/items.ts';
 import { addressOf, givenOutputs } from './effects.ts';
-import type { Inspecting, Judged } from './inspecting.ts';
-import { type Evidence, judge, type Verdict } from './judge.ts';
-import { isEdited } from './to-accept.ts';
+import type { EvaluatedResource, InspectContext } from './inspecting.ts';
+import { type Evidence, evaluateResource, type Verdict } from './judge.ts';
+import { isRefusedForDrift } from './to-accept.ts';
 
 /** Whether a dashboard request selected nothing in this line. Such a line is read only for its outputs. */
-export const isBeside = (run: Pick<Run, 'options'>, { spec }: Pick<RunLine, 'spec'>): boolean =>
+export const isUnselectedLine = (run: Pick<Run, 'options'>, { spec }: Pick<RunLine, 'spec'>): boolean =>
   run.options.ticked !== undefined && spec.approved?.length === 0;
 
 /** The neutral result for an unselected line, used even if it cannot be read. */
-export const leftBeside: LineResult = { status: 'unchanged', changes: [], outputs: {} };
+export const unselectedResult: LineResult = { status: 'unchanged', changes: [], outputs: {} };
 
 /**
  * Adjusts verdicts for a dashboard request: unselected resources are left unchanged, and selected drift is overwritten. The later comparison
  * of effects verifies that it is still the same drift (P7).
  */
-export function asTicked(job: Inspecting, judged: readonly Judged[], evidence: readonly Evidence[]): readonly Judged[] {
+export function restrictToSelection(job: InspectContext, resources: readonly EvaluatedResource[], evidence: readonly Evidence[]): readonly EvaluatedResource[] {
   const { run, line } = job;
-  if (run.options.ticked === undefined) return judged;
-  const ticked = addressesOf(line.spec.approved ?? [], givenOutputs(job));
-  const isTicked = ({ change }: Judged) => ticked.has(addressOf(job.op, job.call, change));
-  return judged.map((resource, at) => ({ ...resource, verdict: verdictAs(resource.verdict, isTicked(resource), evidence[at] as Evidence) }));
+  if (run.options.ticked === undefined) return resources;
+  const selected = resolveAddresses(line.spec.approved ?? [], givenOutputs(job));
+  const isSelected = ({ change }: EvaluatedResource) => selected.has(addressOf(job.op, job.call, change));
+  return resources.map((resource, at) => ({ ...resource, verdict: verdictAs(resource.verdict, isSelected(resource), evidence[at] as Evidence) }));
 }
 
-function verdictAs(verdict: Verdict, isTicked: boolean, evidence: Evidence): Verdict {
+function verdictAs(verdict: Verdict, isSelected: boolean, evidence: Evidence): Verdict {
   if (verdict.do === 'nothing' || verdict.do === 'rely' || verdict.do === 'leave') return verdict;
-  if (isTicked) return isEdited(verdict) ? judge({ ...evidence, reconcile: true }) : verdict;
+  if (isSelected) return isRefusedForDrift(verdict) ? evaluateResource({ ...evidence, reconcile: true }) : verdict;
   return { do: 'leave', ...('drift' in verdict && verdict.drift ? { drift: verdict.drift } : {}) };
 }
 
 /** Lists the changes that were not selected, so that the receipt does not just call the line unchanged. */
-export function leftNote({ run }: Pick<Inspecting, 'run'>, resources: readonly Judged[]): Readonly<Record<string, string>> {
+export function unselectedNote({ run }: Pick<InspectContext, 'run'>, resources: readonly EvaluatedResource[]): Readonly<Record<string, string>> {
   const left =
     run.options.ticked === undefined
       ? []

@@ -1,48 +1,48 @@
 import type { Problem } from '../errors/error.ts';
 import { type Identity, identityHash } from '../ledger/identity.ts';
-import { bindTo, type Edited, endAcceptance, isMadeToAccept } from '../rulings/acceptance.ts';
-import { type Found, keepFound } from '../rulings/found.ts';
+import { bindAcceptance, type DriftedResource, endAcceptance, isAcceptRun } from '../rulings/acceptance.ts';
+import { type ObservedResources, storeObserved } from '../rulings/found.ts';
 import { runLifetime } from '../run/run-log.ts';
 import { fingerprint } from '../secrets/fingerprint.ts';
-import type { Inspecting, Inspection, Judged } from './inspecting.ts';
+import type { EvaluatedResource, InspectContext, Inspection } from './inspecting.ts';
 import type { Evidence, Verdict } from './judge.ts';
 import type { LiveResource } from './op.ts';
-import { storable } from './secret-in-identity.ts';
+import { storableIdAndLabel } from './secret-in-identity.ts';
 
-export const isEdited = (verdict: Verdict): boolean => verdict.do === 'refuse' && verdict.problem.code === 'DRIFT_CHANGED';
+export const isRefusedForDrift = (verdict: Verdict): boolean => verdict.do === 'refuse' && verdict.problem.code === 'DRIFT_CHANGED';
 
 /** The identity and live fingerprint that an acceptance is bound to. */
-export const editedAs = ({ world, call }: Pick<Inspecting, 'world' | 'call'>, { op, change, live }: Evidence): Edited | undefined =>
-  live && asBound(world, { adapter: op.adapter, account: call.identity, key: change.key }, live);
+export const driftSnapshotOf = ({ world: ports, call }: Pick<InspectContext, 'world' | 'call'>, { op, change, live }: Evidence): DriftedResource | undefined =>
+  live && snapshotOf(ports, { adapter: op.adapter, account: call.identity, key: change.key }, live);
 
-function asBound(world: Inspecting['world'], identity: Identity, live: LiveResource): Edited {
-  const { id } = storable(world, live);
-  return { identity: identityHash(identity), held: fingerprint(world.keys.fingerprint, live.hash), ...(id === undefined ? {} : { id }) };
+function snapshotOf(ports: InspectContext['world'], identity: Identity, live: LiveResource): DriftedResource {
+  const { id } = storableIdAndLabel(ports, live);
+  return { identity: identityHash(identity), held: fingerprint(ports.keys.fingerprint, live.hash), ...(id === undefined ? {} : { id }) };
 }
 
-const foundIn = ({ world }: Inspecting, resources: readonly Judged[]): Found =>
-  resources.flatMap(({ identity, live }) => (live ? [asBound(world, identity, live)] : []));
+const foundIn = ({ world: ports }: InspectContext, resources: readonly EvaluatedResource[]): ObservedResources =>
+  resources.flatMap(({ identity, live }) => (live ? [snapshotOf(ports, identity, live)] : []));
 
 /**
  * Stores refused drift before it is shown, so that a later acceptance covers exactly that state. An acceptance given before anything was shown
  * is bound to what its run finds, or ended if there is no drift.
  */
-export async function keepEdited(job: Inspecting, { resources, refusal, accepted }: Inspection): Promise<void> {
-  const { world, scope, run, line } = job;
-  if (refusal?.code === 'NOTHING_TO_ACCEPT') return endAcceptance(world, scope, run.id, line.spec.id);
-  const refused = resources.filter(({ verdict }) => isEdited(verdict));
-  const until = Math.floor(world.clock.now() / 1000) + runLifetime;
-  if (refused.length > 0) await keepFound(world, scope, line.spec.id, 'accept', { run: run.id, resources: foundIn(job, refused), until });
+export async function recordShownDrift(job: InspectContext, { resources, refusal, accepted }: Inspection): Promise<void> {
+  const { world: ports, scope, run, line } = job;
+  if (refusal?.code === 'NOTHING_TO_ACCEPT') return endAcceptance(ports, scope, run.id, line.spec.id);
+  const refused = resources.filter(({ verdict }) => isRefusedForDrift(verdict));
+  const until = Math.floor(ports.clock.now() / 1000) + runLifetime;
+  if (refused.length > 0) await storeObserved(ports, scope, line.spec.id, 'accept', { run: run.id, resources: foundIn(job, refused), until });
   const left = resources.filter(({ verdict }) => verdict.do === 'leave' && verdict.drift?.accepted);
-  if (!refusal && accepted) await bindTo(world, scope, accepted, foundIn(job, left));
+  if (!refusal && accepted) await bindAcceptance(ports, scope, accepted, foundIn(job, left));
 }
 
 /**
  * Refuses to accept a line without drift, since that would cover future changes that no one has seen. Applies only to the first round; by
  * later rounds the drift may have been resolved.
  */
-export function nothingToAccept({ run, line }: Pick<Inspecting, 'run' | 'line'>): Problem | undefined {
-  if (!isMadeToAccept(run, line.spec.id) || run.round > 1) return undefined;
+export function nothingToAccept({ run, line }: Pick<InspectContext, 'run' | 'line'>): Problem | undefined {
+  if (!isAcceptRun(run, line.spec.id) || run.round > 1) return undefined;
   if (line.spec.stack)
     return {
       code: 'NOTHING_TO_ACCEPT',

@@ -1,14 +1,14 @@
 import type { Effect } from '../approvals/effect.ts';
 import type { Entry, LedgerLine } from '../ledger/entry.ts';
 import type { LineResult } from '../run/items.ts';
-import { undoKey } from './action.ts';
-import type { Holding } from './intents.ts';
-import { undoRequest } from './removal-effects.ts';
-import { fingerprintOfStep, isAbout, readConfirmation } from './step.ts';
+import { undoIdempotencyKey } from './action.ts';
+import type { LedgerContext } from './intents.ts';
+import { undoRequestEffect } from './removal-effects.ts';
+import { confirmsText, fingerprintOfStep, readConfirmation } from './step.ts';
 import { confirmCommand } from './ways-on.ts';
 
 /** Empty if there was nothing to undo. */
-export interface TakenBack {
+export interface OneTimeUndoResult {
   /** Display text for what was undone. */
   readonly undone?: string;
   readonly waitsFor?: NonNullable<LineResult['manual']>;
@@ -17,27 +17,33 @@ export interface TakenBack {
 }
 
 /** Undoes a manual step or one-time action that defines `undo`. A step waits for a user's confirmation; an action's undo request is sent at least once. */
-export async function takeBack(
-  holding: Holding & { readonly ledger: LedgerLine },
+export async function undoOneTime(
+  context: LedgerContext & { readonly ledger: LedgerLine },
   entry: Entry,
   mayWrite: (effect: Effect) => boolean = () => true,
-): Promise<TakenBack> {
-  if (entry.manual?.undo !== undefined) return undoStep(holding, entry, entry.manual.title, entry.manual.undo);
+): Promise<OneTimeUndoResult> {
+  if (entry.manual?.undo !== undefined) return undoStep(context, entry, entry.manual.title, entry.manual.undo);
   if (entry.action?.undo === undefined) return {};
-  if (!mayWrite(undoRequest(holding.world, entry))) return { moved: true };
-  const { op, call } = await holding.callOf(entry);
-  await op.action?.sendUndo(entry.action.undo, call, undoKey(holding.scope, entry));
+  if (!mayWrite(undoRequestEffect(context.world, entry))) return { moved: true };
+  const { op, call } = await context.callOf(entry);
+  await op.action?.sendUndo(entry.action.undo, call, undoIdempotencyKey(context.scope, entry));
   return { undone: entry.label };
 }
 
-async function undoStep({ world, scope, run, ledger }: Holding, entry: Entry, title: string, instructions: string): Promise<TakenBack> {
-  const todo = undoTodo(world, run, ledger.line, title, instructions);
-  const word = await readConfirmation(world, scope, run.id, ledger.line);
-  return word && isAbout(word, todo.shown) ? { undone: `${entry.label}, confirmed by ${word.by.name}` } : { waitsFor: todo };
+async function undoStep({ world: ports, scope, run, ledger }: LedgerContext, entry: Entry, title: string, instructions: string): Promise<OneTimeUndoResult> {
+  const todo = undoTodo(ports, run, ledger.line, title, instructions);
+  const confirmation = await readConfirmation(ports, scope, run.id, ledger.line);
+  return confirmation && confirmsText(confirmation, todo.shown) ? { undone: `${entry.label}, confirmed by ${confirmation.by.name}` } : { waitsFor: todo };
 }
 
 /** The undo instructions to show before a manual step is removed. */
-export function undoTodo(world: Holding['world'], run: Holding['run'], line: string, title: string, instructions: string): NonNullable<LineResult['manual']> {
-  const shown = fingerprintOfStep(world, 'undo', title, instructions);
+export function undoTodo(
+  ports: LedgerContext['world'],
+  run: LedgerContext['run'],
+  line: string,
+  title: string,
+  instructions: string,
+): NonNullable<LineResult['manual']> {
+  const shown = fingerprintOfStep(ports, 'undo', title, instructions);
   return { title, action: 'undo', instructions, observable: false, confirm: confirmCommand(line, run), shown };
 }

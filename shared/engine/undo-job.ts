@@ -1,4 +1,4 @@
-import { amongApproved, type Effect, type GivenOutputs } from '../approvals/effect.ts';
+import { areEffectsApproved, type Effect, type GivenOutputs } from '../approvals/effect.ts';
 import { isUnreadable, type Problem } from '../errors/error.ts';
 import { isStale, recordStale } from '../guard/stale.ts';
 import { enterLease } from '../lease/lease.ts';
@@ -6,74 +6,74 @@ import { lockHolder } from '../lease/parent-lock.ts';
 import type { Entry, LedgerLine } from '../ledger/entry.ts';
 import { readHead } from '../ledger/head.ts';
 import { readLedgerLine } from '../ledger/ledger-line.ts';
-import { madeBy } from '../ledger/made-by.ts';
+import { createdByRun } from '../ledger/made-by.ts';
 import { planRestore } from '../restore/evaluate.ts';
 import { spareLiveResources } from '../restore/promoted.ts';
-import { type Restored, type Restoring, restoreLine } from '../restore/restore-line.ts';
+import { type RestoreContext, type RestoreResult, restoreLine } from '../restore/restore-line.ts';
 import { type EntryFilter, restoredByRollback, restoredByUndo } from '../restore/selection.ts';
 import { endAcceptance } from '../rulings/acceptance.ts';
-import { readRuling, useUp } from '../rulings/ruling.ts';
+import { consumeOverride, readOverride } from '../rulings/ruling.ts';
 import { deadline } from '../run/deadline.ts';
-import type { JobAnswer, LineResult, Run, RunLine } from '../run/items.ts';
+import type { JobOutcome, LineResult, Run, RunLine } from '../run/items.ts';
 import { runScope } from '../run/run-scope.ts';
-import { prunes } from '../run/undo.ts';
-import type { World } from '../run/world.ts';
+import { pruneFilter } from '../run/undo.ts';
+import type { WorkerPorts } from '../run/world.ts';
 import { entryCalls } from './entry-call.ts';
-import { readNeeds } from './inputs.ts';
-import { removalOf } from './removal.ts';
+import { readDependencies } from './inputs.ts';
+import { previewRemoval } from './removal.ts';
 import type { RunSecrets } from './run-secrets.ts';
 import { hasBegunTool } from './stack-run.ts';
 import { isStackEntry, keptStacks, undoStacks } from './stack-undo.ts';
 import { pendingStep } from './step.ts';
-import { toldBefore, type Undone, undoLine } from './undo-line.ts';
+import { previousUndoOutcome, type UndoResult, undoLine } from './undo-line.ts';
 
-const nothing = { changes: [], outputs: {} } as const;
+const emptyResult = { changes: [], outputs: {} } as const;
 
 /** Destroys or rolls back one line using only the ledger. Continues even if the run is stopping (P1). */
-export async function undoPhaseLine(world: World, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobAnswer> {
+export async function runUndoJob(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {
   const rollingBack = run.phase === 'rolling-back';
   // mutation-point: undo.start
-  const begun = line.spec.stack !== undefined && !rollingBack && (await hasBegunTool(world, run, line));
-  if (!rollingBack && !begun && line.spec.approved && (await isStale(world, run))) return { result: { ...nothing, status: 'skipped', moved: true } };
-  const needs = await readNeeds(world, run, line, new Set(rollingBack ? ['rolled_back'] : ['destroyed']));
+  const begun = line.spec.stack !== undefined && !rollingBack && (await hasBegunTool(ports, run, line));
+  if (!rollingBack && !begun && line.spec.approved && (await isStale(ports, run))) return { result: { ...emptyResult, status: 'skipped', moved: true } };
+  const needs = await readDependencies(ports, run, line, new Set(rollingBack ? ['rolled_back'] : ['destroyed']));
   const blocked = needs.state === 'dead' ? needs.problem : undefined;
   // A dependant that stays blocks this line's deletions, but not its restores.
   const restoring = rollingBack ? run.rollback === 'restore' : run.options.restore === true && line.spec.stack === undefined;
-  if (blocked && !restoring) return { result: { ...nothing, status: rollingBack ? 'rollback_failed' : 'skipped', problem: blocked } };
-  if (needs.state === 'waiting') return { result: { ...nothing, status: 'waiting', waitingOn: needs.on, waitingFor: needs.event } };
+  if (blocked && !restoring) return { result: { ...emptyResult, status: rollingBack ? 'rollback_failed' : 'skipped', problem: blocked } };
+  if (needs.state === 'waiting') return { result: { ...emptyResult, status: 'waiting', waitingOn: needs.on, waitingFor: needs.event } };
   const scope = runScope(run);
-  const entry = await enterLease(world, scope, run.id);
+  const entry = await enterLease(ports, scope, run.id);
   if (!entry.ours)
     return {
       result: {
-        ...nothing,
+        ...emptyResult,
         status: 'skipped',
         problem: { code: 'LOCK_LOST', message: `Run ${entry.lease?.holder ?? 'unknown'} took over the lease on this scope.` },
       },
     };
-  const found = await readLedgerLine(world.table, scope, line.spec.id);
-  if (!found) return { result: { ...nothing, status: rollingBack ? 'rolled_back' : 'destroyed' } };
+  const found = await readLedgerLine(ports.table, scope, line.spec.id);
+  if (!found) return { result: { ...emptyResult, status: rollingBack ? 'rolled_back' : 'destroyed' } };
 
-  const guard = deadline(world.clock, line.until, entry.tenure.deadline);
-  const { removes, restores } = await selectEntries(world, run);
-  const { removes: taken, kept: spared } = await spareLiveResources(world, run, found, removes);
+  const guard = deadline(ports.clock, line.until, entry.tenure.deadline);
+  const { removes, restores } = await selectEntries(ports, run);
+  const { removes: taken, kept: spared } = await spareLiveResources(ports, run, found, removes);
   const only = (one: Entry): boolean => taken(one) && !isStackEntry(one);
   const attempt = { holder: lockHolder(run.id, line.spec.id, line.attempt), until: line.until };
-  const callOf = entryCalls(world, run, line.spec.id, secrets, guard);
-  const holding = { world, run, scope, tenure: entry.tenure, guard, ledger: found, callOf, attempt };
-  const stacks = rollingBack ? { ledger: found } : await undoStacks({ ...holding, line, secrets }, taken);
+  const callOf = entryCalls(ports, run, line.spec.id, secrets, guard);
+  const context = { world: ports, run, scope, tenure: entry.tenure, guard, ledger: found, callOf, attempt };
+  const stacks = rollingBack ? { ledger: found } : await undoStacks({ ...context, line, secrets }, taken);
   if (!('ledger' in stacks)) return stacks;
   const { ledger } = stacks;
-  const asked = rollingBack ? undefined : line.spec.approved;
-  const mayWrite = asked && ((...effects: Effect[]) => amongApproved(effects, asked, noOutputs));
+  const approved = rollingBack ? undefined : line.spec.approved;
+  const mayWrite = approved && ((...effects: Effect[]) => areEffectsApproved(effects, approved, noOutputs));
   // mutation-point: undo.check-line-effects
-  if (mayWrite && !mayWrite(...(await removalOf({ world, run, scope, ledger, callOf }, only)).effects)) return moved(world, run, line);
-  if (mayWrite?.(...(await planRestore({ ...holding, ledger }, restores)).effects) === false) return moved(world, run, line);
-  const undone = await restoreThenRemove({ ...holding, ledger, restores, removes: taken, mayWrite }, only, blocked);
-  if (undone.moved) return moved(world, run, line);
-  if (undone.ledger.entries.length === 0) await useUpWord(world, run, line.spec.id, ledger);
+  if (mayWrite && !mayWrite(...(await previewRemoval({ world: ports, run, scope, ledger, callOf }, only)).effects)) return markStale(ports, run, line);
+  if (mayWrite?.(...(await planRestore({ ...context, ledger }, restores)).effects) === false) return markStale(ports, run, line);
+  const undone = await restoreThenRemove({ ...context, ledger, restores, removes: taken, mayWrite }, only, blocked);
+  if (undone.moved) return markStale(ports, run, line);
+  if (undone.ledger.entries.length === 0) await consumeConfirmation(ports, run, line.spec.id, ledger);
   // The line has no resources left, so its drift acceptance ends.
-  if (undone.ledger.entries.length === 0 && !rollingBack) await endAcceptance(world, scope, run.id, line.spec.id);
+  if (undone.ledger.entries.length === 0 && !rollingBack) await endAcceptance(ports, scope, run.id, line.spec.id);
   const kept = [...undone.kept, ...spared];
   const notRestored = [...undone.notRestored, ...spared];
   return {
@@ -82,22 +82,22 @@ export async function undoPhaseLine(world: World, run: Run, line: RunLine, secre
 }
 
 /** A resource that the run both created and updated is removed, not restored. */
-async function selectEntries(world: World, run: Run): Promise<Pick<Restoring, 'removes' | 'restores'>> {
+async function selectEntries(ports: WorkerPorts, run: Run): Promise<Pick<RestoreContext, 'removes' | 'restores'>> {
   const rollingBack = run.phase === 'rolling-back';
-  const head = rollingBack ? await readHead(world.table, runScope(run)) : undefined;
-  const [removes, updated] = rollingBack ? [madeBy(run.id, head), restoredByRollback(run, head)] : [goesIn(run), restoredByUndo(run)];
+  const head = rollingBack ? await readHead(ports.table, runScope(run)) : undefined;
+  const [removes, updated] = rollingBack ? [createdByRun(run.id, head), restoredByRollback(run, head)] : [removalFilter(run), restoredByUndo(run)];
   return { removes, restores: (entry) => updated(entry) && !removes(entry) };
 }
 
-type Reverted = Undone & Restored;
+type Reverted = UndoResult & RestoreResult;
 
 /** @param blocked if set, the reason why the line's resources must not be deleted. */
-async function restoreThenRemove(job: Restoring, only: EntryFilter, blocked: Problem | undefined): Promise<Reverted> {
+async function restoreThenRemove(job: RestoreContext, only: EntryFilter, blocked: Problem | undefined): Promise<Reverted> {
   const restored = await restoreLine(job);
-  const holding = { ...job, ledger: restored.ledger };
-  const problem = restored.problem ?? (holding.ledger.entries.some(job.removes) ? blocked : undefined);
-  if (problem || restored.moved) return { ...toldBefore(holding), ...restored, ...(problem && { problem }) };
-  return { ...restored, ...(await undoLine(holding, only, job.mayWrite)) };
+  const context = { ...job, ledger: restored.ledger };
+  const problem = restored.problem ?? (context.ledger.entries.some(job.removes) ? blocked : undefined);
+  if (problem || restored.moved) return { ...previousUndoOutcome(context), ...restored, ...(problem && { problem }) };
+  return { ...restored, ...(await undoLine(context, only, job.mayWrite)) };
 }
 
 const restoreNotes = ({ restored, notRestored }: Pick<Reverted, 'restored' | 'notRestored'>): Record<string, string> => ({
@@ -106,26 +106,27 @@ const restoreNotes = ({ restored, notRestored }: Pick<Reverted, 'restored' | 'no
 });
 
 /** Selects the entries that a destroy or prune removes. */
-export const goesIn = ({ kind, options }: Pick<Run, 'kind' | 'options'>): ((entry: Entry) => boolean) => (kind === 'prune' ? prunes({ options }) : () => true);
+export const removalFilter = ({ kind, options }: Pick<Run, 'kind' | 'options'>): ((entry: Entry) => boolean) =>
+  kind === 'prune' ? pruneFilter({ options }) : () => true;
 
 /** Removals produce no outputs. */
 const noOutputs: GivenOutputs = new Map();
 
 /** Stops a removal that no longer matches the approval, and marks the run for replanning (P7). */
-async function moved(world: World, run: Run, line: RunLine): Promise<JobAnswer> {
-  await recordStale(world, run, line.spec.id, 'drift');
+async function markStale(ports: WorkerPorts, run: Run, line: RunLine): Promise<JobOutcome> {
+  await recordStale(ports, run, line.spec.id, 'drift');
   const message = `The removal of line ${line.spec.id} no longer matches what was approved.`;
-  return { result: { ...nothing, status: 'skipped', moved: true, problem: { code: 'PLAN_STALE', message } } };
+  return { result: { ...emptyResult, status: 'skipped', moved: true, problem: { code: 'PLAN_STALE', message } } };
 }
 
 /**
  * Consumes a removed step's confirmation, which would otherwise apply to a future scope with the same name. A retry after a crash finds the
  * line empty and repeats this.
  */
-async function useUpWord(world: World, run: Run, line: string, { adapter, op }: LedgerLine): Promise<void> {
-  if (!world.registry.find(adapter, op)?.manual) return;
-  const word = await readRuling(world.table, runScope(run), 'confirm', line);
-  if (word) await useUp(world, runScope(run), run.id, word);
+async function consumeConfirmation(ports: WorkerPorts, run: Run, line: string, { adapter, op }: LedgerLine): Promise<void> {
+  if (!ports.registry.find(adapter, op)?.manual) return;
+  const confirmation = await readOverride(ports.table, runScope(run), 'confirm', line);
+  if (confirmation) await consumeOverride(ports, runScope(run), run.id, confirmation);
 }
 
 function rolledBack({ problem, destroyed: removed, kept, changedOutside, ...values }: Reverted): LineResult {
@@ -134,9 +135,9 @@ function rolledBack({ problem, destroyed: removed, kept, changedOutside, ...valu
     ...(removed.length > 0 ? { undone: removed.join(', ') } : {}),
     ...(changedOutside.length > 0 ? { changedOutside: changedOutside.join(', ') } : {}),
   };
-  if (!problem) return { ...nothing, status: 'rolled_back', notes, kept };
+  if (!problem) return { ...emptyResult, status: 'rolled_back', notes, kept };
   const code = problem.code === 'DEPENDENCY_BLOCKED' ? problem.code : 'ROLLBACK_FAILED';
-  return { ...nothing, status: 'rollback_failed', notes, kept, problem: { ...problem, code } };
+  return { ...emptyResult, status: 'rollback_failed', notes, kept, problem: { ...problem, code } };
 }
 
 function destroyed({ problem, destroyed: removed, kept, changedOutside, waitsFor, ...values }: Reverted, line: string): LineResult {
@@ -147,10 +148,10 @@ function destroyed({ problem, destroyed: removed, kept, changedOutside, waitsFor
   };
   if (waitsFor) {
     const pending = pendingStep(line, waitsFor);
-    return { ...nothing, status: 'waiting', waitingFor: 'confirmation', notes, kept, manual: waitsFor, problem: pending };
+    return { ...emptyResult, status: 'waiting', waitingFor: 'confirmation', notes, kept, manual: waitsFor, problem: pending };
   }
-  if (!problem) return { ...nothing, status: 'destroyed', notes, kept };
-  if (problem.code === 'DEPENDENCY_BLOCKED') return { ...nothing, status: 'skipped', notes, kept, problem };
+  if (!problem) return { ...emptyResult, status: 'destroyed', notes, kept };
+  if (problem.code === 'DEPENDENCY_BLOCKED') return { ...emptyResult, status: 'skipped', notes, kept, problem };
   const code = problem.code === 'INTENT_UNRESOLVED' || isUnreadable(problem.code) ? problem.code : 'DESTROY_FAILED';
-  return { ...nothing, status: 'destroy_failed', notes, kept, problem: { ...problem, code } };
+  return { ...emptyResult, status: 'destroy_failed', notes, kept, problem: { ...problem, code } };
 }

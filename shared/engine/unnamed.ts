@@ -1,43 +1,43 @@
-import { type Effect, inOrder, markOf } from '../approvals/effect.ts';
-import { effectOf, type Planning } from './effects.ts';
+import { type Effect, outputPlaceholder, sortEffects } from '../approvals/effect.ts';
+import { type EffectContext, effectOf } from './effects.ts';
 import { hideSecrets } from './inspect.ts';
-import type { Inspecting } from './inspecting.ts';
+import type { InspectContext } from './inspecting.ts';
 import type { FieldChange, Op, ResourceChange } from './op.ts';
 import { leaves } from './resolve.ts';
 import { fieldHashes, hashOfValue, isValue, pendingIn, type Resolved, type ResolvedParams, sideOf, type Value } from './value.ts';
 
-type Unnamed = Planning & Pick<Inspecting, 'params'>;
+type PendingNameContext = EffectContext & Pick<InspectContext, 'params'>;
 
 /**
  * Plans a line whose resource names depend on pending outputs. The resources cannot be looked up, so this assumes that none exist and uses
  * placeholders in their names. If one does exist, its effect will differ and need a new approval.
  */
-export function unnamedChanges({ world, op, call, params }: Unnamed): ResourceChange[] {
+export function changesWithPendingNames({ world: ports, op, call, params }: PendingNameContext): ResourceChange[] {
   const names = leaves(params).flatMap(({ value }) => (value.kind === 'pending' ? [value] : []));
-  const changes = op.diff(withMarks(params, op.keyParams), { resources: [], outputs: {}, live: op.nothingLive }, call.context);
+  const changes = op.diff(withPlaceholders(params, op.keyParams), { resources: [], outputs: {}, live: op.nothingLive }, call.context);
   return changes.map(({ hash: _ofMarks, ...change }) => {
-    const fields = change.fields.map((field) => unmarked(field, names));
-    return hideSecrets(world, { ...change, fields });
+    const fields = change.fields.map((field) => restorePendingField(field, names));
+    return hideSecrets(ports, { ...change, fields });
   });
 }
 
-export function unnamedEffects(job: Unnamed, changes: readonly ResourceChange[]): Effect[] {
+export function effectsWithPendingNames(job: PendingNameContext, changes: readonly ResourceChange[]): Effect[] {
   const references = [...new Set(leaves(job.params).flatMap(({ value }) => pendingIn(value)))];
-  const inName = ({ key }: ResourceChange) => references.filter((reference) => key.includes(markOf(reference)));
-  return inOrder(changes.map((change) => effectOf(job, change, actionOf(job.op), undefined, inName(change))));
+  const inName = ({ key }: ResourceChange) => references.filter((reference) => key.includes(outputPlaceholder(reference)));
+  return sortEffects(changes.map((change) => effectOf(job, change, actionOf(job.op), undefined, inName(change))));
 }
 
 /** The action of a line's first apply. */
 export const actionOf = ({ manual, action }: Pick<Op, 'manual' | 'action'>): Effect['action'] => (manual ? 'todo' : action ? 'run' : 'create');
 
 /** Replaces pending outputs in key parameters with placeholders. Drops `keep` values, which need live state and are not changes. */
-function withMarks(params: ResolvedParams, keyParams: readonly string[]): ResolvedParams {
-  return membersOf(params, (node, name) => marked(node, keyParams.includes(name)));
+function withPlaceholders(params: ResolvedParams, keyParams: readonly string[]): ResolvedParams {
+  return membersOf(params, (node, name) => insertPlaceholders(node, keyParams.includes(name)));
 }
 
-function marked(node: Resolved, inName: boolean): Resolved | undefined {
-  if (Array.isArray(node)) return node.map((item: Resolved) => marked(item, inName)).filter((item) => item !== undefined);
-  if (!isValue(node)) return membersOf(node as ResolvedParams, (member) => marked(member, inName));
+function insertPlaceholders(node: Resolved, inName: boolean): Resolved | undefined {
+  if (Array.isArray(node)) return node.map((item: Resolved) => insertPlaceholders(item, inName)).filter((item) => item !== undefined);
+  if (!isValue(node)) return membersOf(node as ResolvedParams, (member) => insertPlaceholders(member, inName));
   if (node.kind === 'keep') return undefined;
   return inName && node.kind === 'pending' ? { kind: 'known', value: nameOf(node), sensitive: node.sensitive } : node;
 }
@@ -46,7 +46,9 @@ type Pending = Extract<Value, { readonly kind: 'pending' }>;
 
 /** Renders a pending value with a placeholder for each unknown output. */
 const nameOf = ({ ref, parts }: Pending): string =>
-  parts ? parts.map((part) => (typeof part === 'string' ? part : part.kind === 'known' ? String(part.value) : markOf(part.ref))).join('') : markOf(ref);
+  parts
+    ? parts.map((part) => (typeof part === 'string' ? part : part.kind === 'known' ? String(part.value) : outputPlaceholder(part.ref))).join('')
+    : outputPlaceholder(ref);
 
 function membersOf(params: ResolvedParams, change: (node: Resolved, name: string) => Resolved | undefined): ResolvedParams {
   const members = Object.entries(params).map(([name, node]) => [name, change(node, name)] as const);
@@ -54,7 +56,7 @@ function membersOf(params: ResolvedParams, change: (node: Resolved, name: string
 }
 
 /** Shows an attribute as pending again if its value is a name with placeholders. */
-function unmarked(field: FieldChange, names: readonly Pending[]): FieldChange {
+function restorePendingField(field: FieldChange, names: readonly Pending[]): FieldChange {
   const name = names.find((one) => field.hashAfter === hashOfValue(nameOf(one)));
   if (name === undefined) return field;
   const { hashAfter: _ofAMark, ...rest } = field;

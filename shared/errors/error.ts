@@ -34,7 +34,7 @@ export class LockkeeperError extends Error {
 }
 
 /** Whether the job should retry later instead of failing. */
-export const comesBack = (error: LockkeeperError): boolean => error.code === 'STORE_UNREACHABLE' || error.code === 'PROVIDER_AGAIN';
+export const isRetryableError = (error: LockkeeperError): boolean => error.code === 'STORE_UNREACHABLE' || error.code === 'PROVIDER_AGAIN';
 
 /** Whether retrying cannot help: AWS denied the request, or a wait has passed its deadline. The line or run fails at once. */
 export const isPermanent = (problem: Problem): boolean => problem.details?.['permanent'] === true;

@@ -1,24 +1,24 @@
 /** Longer words are skipped because edit distance takes quadratic time. */
-const LONGEST = 80;
+const MAX_WORD_LENGTH = 80;
 /** Bounds the work for files with very many ids. */
-const MOST_CANDIDATES = 2000;
+const MAX_CANDIDATES = 2000;
 
 /** The closest candidate by case-insensitive edit distance; the first wins ties. Allows edits to a third of the word, at least one and at most three. */
 export function nearest(word: string, candidates: Iterable<string>): string | undefined {
-  if (word.length > LONGEST) return undefined;
+  if (word.length > MAX_WORD_LENGTH) return undefined;
   const wanted = word.toLowerCase();
   let best: string | undefined;
   let allowed = Math.min(3, Math.max(1, Math.floor(word.length / 3)));
   let compared = 0;
   for (const candidate of candidates) {
     compared += 1;
-    if (compared > MOST_CANDIDATES) break;
+    if (compared > MAX_CANDIDATES) break;
     if (Math.abs(candidate.length - wanted.length) > allowed) continue;
-    const slips = slipsBetween(wanted, candidate.toLowerCase());
-    if (slips > allowed) continue;
-    if (slips === 0) return candidate;
+    const distance = editDistance(wanted, candidate.toLowerCase());
+    if (distance > allowed) continue;
+    if (distance === 0) return candidate;
     best = candidate;
-    allowed = slips - 1;
+    allowed = distance - 1;
   }
   return best;
 }
@@ -30,7 +30,7 @@ export function didYouMean(word: string, candidates: Iterable<string>): string {
 }
 
 /** Optimal string alignment distance: the number of single-letter edits, a swap of neighbours counting as one. */
-function slipsBetween(a: string, b: string): number {
+function editDistance(a: string, b: string): number {
   let beforeLast: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, column) => column);
   for (let row = 1; row <= a.length; row += 1) {

@@ -15,7 +15,7 @@ export function listed(names: readonly string[], conjunction: 'and' | 'or' = 'an
 }
 
 /** Names a YAML value's type for an error message. */
-export function kindOf(value: unknown): string {
+export function describeType(value: unknown): string {
   if (value === undefined || value === null) return 'nothing';
   if (Array.isArray(value)) return 'a list';
   if (typeof value === 'string') return 'text';

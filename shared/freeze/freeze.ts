@@ -2,14 +2,14 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../errors/error.ts';
 import type { Item, Table } from '../ports/table.ts';
-import { type Ruler, ruler } from '../rulings/ruling.ts';
-import { untilOf } from '../rulings/until.ts';
+import { type Actor, actorSchema } from '../rulings/ruling.ts';
+import { parseUntil } from '../rulings/until.ts';
 import { absent, type Condition, equal, present } from '../table/condition.ts';
 import { freezeKey } from '../table/keys.ts';
 import { type Writer, write } from '../table/write.ts';
 
 /** Longer freezes must be renewed, so that a forgotten one cannot block releases forever. */
-export const longestFreezeDays = 30;
+export const maxFreezeDays = 30;
 
 const format = 1;
 
@@ -18,7 +18,7 @@ const stored = z.object({
   reason: z.string().min(1),
   /** When the freeze ends (ISO 8601, UTC). */
   until: z.iso.datetime(),
-  by: ruler,
+  by: actorSchema,
   at: z.iso.datetime(),
   /** Set by `unfreeze`. */
   lifted: z.literal(true).optional(),
@@ -46,8 +46,8 @@ const noEnd = '9999-12-31T23:59:59.000Z';
 const unreadable = (environment: string, reason: string): Freeze => ({ environment, reason, until: noEnd, by: 'somebody', unreadable: true });
 
 /** Who issued a freeze or unfreeze command, and when. */
-export interface Word {
-  readonly by: Ruler;
+export interface FreezeOrigin {
+  readonly by: Actor;
   /** The command's id. */
   readonly start: string;
   /** ISO 8601. */
@@ -59,17 +59,24 @@ export interface Word {
  * @param until user input: a date, time or duration.
  * @throws LockkeeperError USAGE if the reason is empty or the end is invalid, past or too far ahead.
  */
-export async function freeze(writer: Writer, repository: string, environment: string, { by, start, at }: Word, until: string, reason: string): Promise<Freeze> {
+export async function freeze(
+  writer: Writer,
+  repository: string,
+  environment: string,
+  { by, start, at }: FreezeOrigin,
+  until: string,
+  reason: string,
+): Promise<Freeze> {
   const why = reason.trim();
   if (why === '') throw new LockkeeperError({ code: 'USAGE', message: `A reason is required to freeze ${environment}.`, hint: 'Give a reason with --reason.' });
-  const end = untilOf(until, Date.parse(at), longestFreezeDays);
-  await say(writer, repository, environment, { by, start, at }, () => ({ reason: why, until: end }));
+  const end = parseUntil(until, Date.parse(at), maxFreezeDays);
+  await writeFreeze(writer, repository, environment, { by, start, at }, () => ({ reason: why, until: end }));
   return { environment, reason: why, until: end, by: by.name };
 }
 
 /** Ends the freeze, regardless of who set it. Does nothing if there is none. */
-export async function unfreeze(writer: Writer, repository: string, environment: string, word: Word): Promise<void> {
-  await say(writer, repository, environment, word, (before) => before && before['lifted'] !== true && { ...endOf(before), lifted: true });
+export async function unfreeze(writer: Writer, repository: string, environment: string, origin: FreezeOrigin): Promise<void> {
+  await writeFreeze(writer, repository, environment, origin, (before) => before && before['lifted'] !== true && { ...endOf(before), lifted: true });
 }
 
 /** The fields that are kept when a freeze ends. */
@@ -80,33 +87,33 @@ const endOf = ({ reason, until }: Item) => ({ ...(typeof reason === 'string' && 
  * came in between.
  * @param content computes the new fields, or a falsy value to skip the write.
  */
-async function say(
+async function writeFreeze(
   writer: Writer,
   repository: string,
   environment: string,
-  { by, start, at }: Word,
+  { by, start, at }: FreezeOrigin,
   content: (before: Item | undefined) => object | undefined | false,
 ): Promise<void> {
   const key = freezeKey(repository, environment);
   for (;;) {
     const before = await writer.table.get(key);
     if (before && [before['start'], before['previous']].includes(start)) return;
-    const said = content(before);
-    if (!said) return;
-    const put = { environment, ...said, by, at, start, ...(typeof before?.['start'] === 'string' && { previous: before['start'] }), format };
-    const result = await write(writer, key, { put }, asFound(before));
+    const fields = content(before);
+    if (!fields) return;
+    const put = { environment, ...fields, by, at, start, ...(typeof before?.['start'] === 'string' && { previous: before['start'] }), format };
+    const result = await write(writer, key, { put }, unchangedSince(before));
     if (result.won) return;
   }
 }
 
 /** A corrupt item may have no `writeId` to compare. */
-function asFound(before: Item | undefined): Condition {
+function unchangedSince(before: Item | undefined): Condition {
   if (!before) return absent;
   return typeof before['writeId'] === 'string' ? equal('writeId', before['writeId']) : present;
 }
 
 /** Reads the active freeze with a consistent read. A corrupt or newer-format item counts as active. */
-export async function readFreeze({ table, clock }: FreezeWorld, repository: string, environment: string): Promise<Freeze | undefined> {
+export async function readFreeze({ table, clock }: FreezePorts, repository: string, environment: string): Promise<Freeze | undefined> {
   const item = await table.get(freezeKey(repository, environment));
   if (!item) return undefined;
   if (Number(item['format']) > format) return unreadable(environment, `it has format ${Number(item['format'])}, and this version reads ${format}`);
@@ -117,7 +124,7 @@ export async function readFreeze({ table, clock }: FreezeWorld, repository: stri
   return { environment: found.environment, reason: found.reason, until: found.until, by: found.by.name };
 }
 
-export interface FreezeWorld {
+export interface FreezePorts {
   readonly table: Pick<Table, 'get'>;
   readonly clock: { now(): number };
 }

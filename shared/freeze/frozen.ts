@@ -1,8 +1,8 @@
 import type { Problem } from '../errors/error.ts';
-import { utc } from '../surfaces/words.ts';
-import { type Freeze, type FreezeWorld, readFreeze } from './freeze.ts';
+import { formatUtc } from '../surfaces/words.ts';
+import { type Freeze, type FreezePorts, readFreeze } from './freeze.ts';
 
-export interface Writing {
+export interface FreezeTarget {
   readonly repository: { readonly id: string };
   readonly environment: string;
   /** The protected environments that the run changes. */
@@ -10,10 +10,10 @@ export interface Writing {
 }
 
 /** Returns the longest-lasting active freeze among the environments that a run changes. */
-export async function frozen(world: FreezeWorld, { repository, environment, protects = [] }: Writing): Promise<Freeze | undefined> {
+export async function findActiveFreeze(ports: FreezePorts, { repository, environment, protects = [] }: FreezeTarget): Promise<Freeze | undefined> {
   const found: Freeze[] = [];
   for (const one of new Set([environment, ...protects])) {
-    const freeze = await readFreeze(world, repository.id, one);
+    const freeze = await readFreeze(ports, repository.id, one);
     if (freeze) found.push(freeze);
   }
   return found.sort((a, b) => b.until.localeCompare(a.until))[0];
@@ -23,7 +23,7 @@ export async function frozen(world: FreezeWorld, { repository, environment, prot
 export const freezeText = ({ environment, until, by, reason, unreadable }: Freeze): string =>
   unreadable
     ? `${environment} is frozen because its freeze record cannot be read (${reason}). Freeze or unfreeze it to replace the record.`
-    : `${environment} is frozen until ${utc(until)} by ${by}: ${reason.replace(/\.+$/, '')}.`;
+    : `${environment} is frozen until ${formatUtc(until)} by ${by}: ${reason.replace(/\.+$/, '')}.`;
 
 /** Builds the FROZEN error. @param run pass this if the freeze ended the run, to add a retry hint. */
 export function frozenProblem(freeze: Freeze, run?: { readonly id: string }): Problem {

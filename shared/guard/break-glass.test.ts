@@ -3,7 +3,7 @@ import { answer, askedRun, knowPeople, throughAws, wake, writeAnswer } from '../
 import { openWorkbench, type Workbench } from '../../test/ports/workbench.ts';
 import type { Person } from '../approvals/decision.ts';
 import { LockkeeperError } from '../errors/error.ts';
-import { silence } from '../run/host-away.ts';
+import { breakGlassAfterMs } from '../run/host-away.ts';
 import type { Run } from '../run/items.ts';
 
 const changes = [{ id: 'a', things: { x: '1' } }];
@@ -44,7 +44,7 @@ describe('while the host is silent', () => {
     const over = await answered(bench, run);
     expect(over).toMatchObject({ outcome: 'complete', honoured: { head: 'unverified', decisions: [{ person: { name: 'ada' } }] } });
     expect(bench.provider.names()).toEqual(['x=1']);
-    expect(bench.clock.now() - since).toBeGreaterThanOrEqual(silence);
+    expect(bench.clock.now() - since).toBeGreaterThanOrEqual(breakGlassAfterMs);
     expect(await bench.report(run.id)).toMatchObject({ head: 'unverified', warnings: [{ code: 'HEAD_UNVERIFIED' }] });
     expect(broken(bench)).toMatchObject([{ level: 'error', fields: { run: run.id, environment: 'production' } }]);
   });

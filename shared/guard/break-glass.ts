@@ -1,12 +1,12 @@
-import { endSilence, isLong, nextLook, silenceOf, watchedHost } from '../run/host-away.ts';
+import { allowsBreakGlass, clearOutage, extendOutage, outageProbeSeconds, watchCodeHost } from '../run/host-away.ts';
 import type { Run } from '../run/items.ts';
 import { queueStep } from '../run/phase.ts';
 import { releaseAndWake } from '../run/release.ts';
-import { freedStep, readRun, saveOrAgain } from '../run/run-store.ts';
-import { hostAsSeen, keepPolicy } from '../run/seen.ts';
+import { freedStep, readRun, saveRunOrRetry } from '../run/run-store.ts';
+import { snapshotCodeHost, updateSnapshotPolicy } from '../run/seen.ts';
 import { limitHostWait, longestHostOutage } from '../run/wait-limits.ts';
-import type { ControlWorld } from '../run/world.ts';
-import { guard } from './guard.ts';
+import type { Ports } from '../run/world.ts';
+import { checkApproval } from './guard.ts';
 
 /**
  * Runs the approval check and handles GitHub outages. During an outage the run releases its lease and polls, so its message is not
@@ -14,36 +14,36 @@ import { guard } from './guard.ts';
  * approvers mapped to an AWS principal. The receipt then marks the branch head as unverified and an alarm fires.
  * Local runs read from git and report its errors directly.
  */
-export async function guardOrBreakGlass(world: ControlWorld, run: Run): Promise<void> {
-  if (world.stack === 'embedded') return guard(world, run);
-  const watched = watchedHost(world);
+export async function checkApprovalOrBreakGlass(ports: Ports, run: Run): Promise<void> {
+  if (ports.stack === 'embedded') return checkApproval(ports, run);
+  const watched = watchCodeHost(ports);
   try {
-    await guard(watched.world, run);
+    await checkApproval(watched.world, run);
   } catch (error) {
-    if (watched.away(error)) return whileAway(world, await keepPolicy(world, run, watched.policy()), error);
-    if (watched.hasAnswered()) await endSilence(world, run);
+    if (watched.isOutage(error)) return handleOutage(ports, await updateSnapshotPolicy(ports, run, watched.policy()), error);
+    if (watched.hasResponded()) await clearOutage(ports, run);
     throw error;
   }
-  if (watched.hasAnswered()) await endSilence(world, run);
+  if (watched.hasResponded()) await clearOutage(ports, run);
 }
 
-async function whileAway(world: ControlWorld, run: Run, error: unknown): Promise<void> {
-  const away = silenceOf(run, world.clock.now());
-  const asSeen = isLong(away) ? await hostAsSeen(world, run, error) : undefined;
-  if (asSeen && (await guardAsSeen(world, run, asSeen, error))) return;
-  const now = await readRun(world.table, run.id);
+async function handleOutage(ports: Ports, run: Run, error: unknown): Promise<void> {
+  const away = extendOutage(run, ports.clock.now());
+  const snapshot = allowsBreakGlass(away) ? await snapshotCodeHost(ports, run, error) : undefined;
+  if (snapshot && (await checkAgainstSnapshot(ports, run, snapshot, error))) return;
+  const now = await readRun(ports.table, run.id);
   // Another step changed the run and will continue it.
   if (now?.phase !== 'guarding' || now.version !== run.version) return;
-  limitHostWait(run.id, away.since + longestHostOutage, world.clock.now());
-  const waiting = await saveOrAgain(world, now, { away, step: freedStep(now), status: 'open', since: new Date(world.clock.now()).toISOString() });
-  await releaseAndWake(world, waiting);
-  await queueStep(world, waiting, nextLook);
+  limitHostWait(run.id, away.since + longestHostOutage, ports.clock.now());
+  const waiting = await saveRunOrRetry(ports, now, { away, step: freedStep(now), status: 'open', since: new Date(ports.clock.now()).toISOString() });
+  await releaseAndWake(ports, waiting);
+  await queueStep(ports, waiting, outageProbeSeconds);
 }
 
 /** Returns false if the snapshot lacks something the check needs; the run then waits for GitHub. */
-async function guardAsSeen(world: ControlWorld, run: Run, codeHost: ControlWorld['codeHost'], away: unknown): Promise<boolean> {
+async function checkAgainstSnapshot(ports: Ports, run: Run, codeHost: Ports['codeHost'], away: unknown): Promise<boolean> {
   try {
-    await guard({ ...world, codeHost }, run);
+    await checkApproval({ ...ports, codeHost }, run);
   } catch (error) {
     if (error === away) return false;
     throw error;

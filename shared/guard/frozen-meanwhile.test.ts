@@ -6,7 +6,7 @@ import { askedRun, atMachine, putPolicy, wake, writeAnswer } from '../../test/po
 import { deployedTo } from '../../test/ports/rounds.ts';
 import { openWorkbench, repository, type Workbench } from '../../test/ports/workbench.ts';
 import { freeze, unfreeze } from '../freeze/freeze.ts';
-import { withdrawAnswer } from '../run/withdraw-answer.ts';
+import { withdrawDecisionByDigest } from '../run/withdraw-answer.ts';
 import { outcomeOf } from '../surfaces/outcome.ts';
 
 const one = [{ id: 'a', things: { x: '1' } }];
@@ -78,7 +78,7 @@ describe.each([
       const { bench, id, began } = stood;
       if (began) continue;
       const run = await bench.run(id);
-      await withdrawAnswer({ ...bench.world(), table: bench.memory.table }, repository.id, run.question?.digest.slice(0, 12) ?? '', atMachine);
+      await withdrawDecisionByDigest({ ...bench.world(), table: bench.memory.table }, repository.id, run.question?.digest.slice(0, 12) ?? '', atMachine);
       await thaws(bench);
       await bench.sweep();
       expect([nth, (await bench.run(id)).phase, bench.provider.writes.length]).toEqual([nth, 'awaiting', 0]);

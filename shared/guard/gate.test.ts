@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { openWorkbench, type Workbench } from '../../test/ports/workbench.ts';
-import { decide } from '../approvals/decision.ts';
+import { recordDecision } from '../approvals/decision.ts';
 import type { Run } from '../run/items.ts';
 
 const changes = [
@@ -18,7 +18,7 @@ async function asked(bench: Workbench, more: object = {}): Promise<Run> {
 
 async function answer(bench: Workbench, run: Run, verdict: 'approve' | 'reject' = 'approve'): Promise<Run> {
   const { q, digest } = run.question as NonNullable<Run['question']>;
-  await decide(bench.world(), { q, digest, run: run.id }, { verdict, person: { name: 'kim', through: 'machine' }, at: '2026-01-01T00:00:00.000Z' });
+  await recordDecision(bench.world(), { q, digest, run: run.id }, { verdict, person: { name: 'kim', through: 'machine' }, at: '2026-01-01T00:00:00.000Z' });
   await bench.world().queues.control({ format: 1, run: run.id, group: run.repository.id });
   await bench.quiet();
   return bench.run(run.id);

@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import { written } from '../../test/ports/memory-table.ts';
 import { answer, askedRun, knowPeople, principalOf, putPolicy, throughAws, wake, writeAnswer } from '../../test/ports/people.ts';
 import { openWorkbench, repository, type Workbench } from '../../test/ports/workbench.ts';
-import { withdraw } from '../approvals/decision.ts';
+import { withdrawDecision } from '../approvals/decision.ts';
 import type { Run } from '../run/items.ts';
-import { openQuestions } from '../run/questions.ts';
+import { listPendingApprovals } from '../run/questions.ts';
 
 const changes = [{ id: 'a', things: { x: '1' } }];
 const takeBack = (bench: Workbench, { id, question }: Run, login: string) =>
-  withdraw(
+  withdrawDecision(
     { table: bench.memory.table, ids: bench.world().ids },
     { run: id, q: question?.q as number, digest: question?.digest as string },
     throughAws(login),
@@ -33,7 +33,7 @@ test('a guard that dies when it has closed the question, and the next one that f
   await answer(bench, run, 'approve', throughAws('ada'));
   await looked(bench);
   expect((await bench.run(run.id)).phase).toBe('awaiting');
-  expect(await openQuestions(bench.world(), repository.id)).toMatchObject([{ q: 1, digest: run.question?.digest }]);
+  expect(await listPendingApprovals(bench.world(), repository.id)).toMatchObject([{ q: 1, digest: run.question?.digest }]);
   expect(await takeBack(bench, run, 'ada')).toBe('withdrawn');
   expect((await answer(bench, run, 'approve', throughAws('bob'))).outcome).toBe('complete');
 });

@@ -1,11 +1,11 @@
-import { closeQuestion } from '../approvals/question.ts';
+import { closeApprovalRequest } from '../approvals/question.ts';
 import type { Run } from '../run/items.ts';
 import { queueStep } from '../run/phase.ts';
 import { releaseAndWake } from '../run/release.ts';
 import { logEvent } from '../run/run-log.ts';
-import { freedStep, saveOrAgain } from '../run/run-store.ts';
+import { freedStep, saveRunOrRetry } from '../run/run-store.ts';
 import { hasApplied } from '../run/settle-asked.ts';
-import type { ControlWorld } from '../run/world.ts';
+import type { Ports } from '../run/world.ts';
 
 /**
  * Starts a new round that plans again and requests a new approval, and releases the lease meanwhile. The round is incremented by
@@ -13,22 +13,22 @@ import type { ControlWorld } from '../run/world.ts';
  * The run keeps the Guard token, so the next step can complete it after a crash. Without a token, a new execution starts at Replan.
  */
 // mutation-point: replan.start
-export async function planAgain(world: ControlWorld, run: Run): Promise<void> {
+export async function replan(ports: Ports, run: Run): Promise<void> {
   const { question, guard } = run;
   // mutation-point: replan.close-request
-  if (question) await closeQuestion(world, { ...question, run: run.id });
-  const since = new Date(world.clock.now()).toISOString();
+  if (question) await closeApprovalRequest(ports, { ...question, run: run.id });
+  const since = new Date(ports.clock.now()).toISOString();
   const round = run.round + 1;
   const step = freedStep(run);
   // mutation-point: replan.execution-name
   const execution = guard === undefined ? `${run.id}-${round}` : run.execution;
-  const applied = run.phase === 'applying' && run.honoured && (await hasApplied(world, run)) ? { appliedUnder: run.honoured.fence } : {};
+  const applied = run.phase === 'applying' && run.honoured && (await hasApplied(ports, run)) ? { appliedUnder: run.honoured.fence } : {};
   const next = { phase: 'preparing' as const, round, status: 'open', since, step, ...applied, ...(execution === undefined ? {} : { execution }) };
   // mutation-point: replan.save
-  const raised = await saveOrAgain(world, run, next, ['honoured', 'cursor']);
-  await logEvent(world, raised, 'plan.stale', { detail: question?.digest ?? '' });
-  await releaseAndWake(world, raised);
-  const told = guard !== undefined && (await world.machine.succeed(guard.token, { next: 'replan' })) === 'done';
-  if (!told) await world.machine.start(raised.execution as string, { enter: 'replan', run: run.id, group: run.repository.id, expiresSeconds: 86_400 });
-  await queueStep(world, run);
+  const raised = await saveRunOrRetry(ports, run, next, ['honoured', 'cursor']);
+  await logEvent(ports, raised, 'plan.stale', { detail: question?.digest ?? '' });
+  await releaseAndWake(ports, raised);
+  const resumed = guard !== undefined && (await ports.machine.succeed(guard.token, { next: 'replan' })) === 'done';
+  if (!resumed) await ports.machine.start(raised.execution as string, { enter: 'replan', run: run.id, group: run.repository.id, expiresSeconds: 86_400 });
+  await queueStep(ports, run);
 }

@@ -10,7 +10,7 @@ import { LockkeeperError } from '../errors/error.ts';
 import { cancelRun } from '../run/cancel.ts';
 import type { Run } from '../run/items.ts';
 import { retryRun } from '../run/retry.ts';
-import { withdrawAnswer } from '../run/withdraw-answer.ts';
+import { withdrawDecisionByDigest } from '../run/withdraw-answer.ts';
 
 const one = [{ id: 'a', things: { x: '1' } }];
 const two = [
@@ -58,7 +58,7 @@ const cancel = async (run: Run): Promise<Run> => {
 };
 
 const takeBack = async (run: Run, by = atMachine): Promise<void> => {
-  await withdrawAnswer({ ...bench.world(), table: bench.memory.table }, repository.id, run.question?.digest.slice(0, 12) ?? '', by);
+  await withdrawDecisionByDigest({ ...bench.world(), table: bench.memory.table }, repository.id, run.question?.digest.slice(0, 12) ?? '', by);
 };
 
 describe('an approval', () => {

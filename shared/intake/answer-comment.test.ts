@@ -2,11 +2,11 @@ import { describe, expect, test } from 'vitest';
 import { askedRun, knowPeople, principalOf, throughAws, writeAnswer } from '../../test/ports/people.ts';
 import { openWorkbench, repository, type Workbench } from '../../test/ports/workbench.ts';
 import { readDecisions } from '../approvals/decision.ts';
-import { type Question, readQuestion } from '../approvals/question.ts';
+import { type ApprovalRequest, readApprovalRequest } from '../approvals/question.ts';
 import { cancelRun } from '../run/cancel.ts';
 import type { Run } from '../run/items.ts';
 import { retryRun } from '../run/retry.ts';
-import { withdrawAnswer } from '../run/withdraw-answer.ts';
+import { withdrawDecisionByDigest } from '../run/withdraw-answer.ts';
 
 const changes = [{ id: 'a', things: { x: '1' } }];
 
@@ -138,7 +138,7 @@ describe('a comment that was written before a question was asked', () => {
   test('is taken for such a one while the clocks may differ by more than lies between (I7, P7)', async () => {
     const { bench, run } = await askedAgain();
     const { skew } = bench.world().timing;
-    const { askedAt } = (await readQuestion(bench.memory.table, run.question?.digest ?? '', run.id, 1)) as Question;
+    const { askedAt } = (await readApprovalRequest(bench.memory.table, run.question?.digest ?? '', run.id, 1)) as ApprovalRequest;
     await comment(bench, 'ada', 'approve', digestOf(run), { login: 'ada', body: body(run), at: at(Date.parse(askedAt) + skew - 1) });
     expect(await bench.run(run.id)).toMatchObject({ phase: 'awaiting' });
     await comment(bench, 'ada', 'approve', digestOf(run), { login: 'ada', body: body(run), at: at(Date.parse(askedAt) + skew) });
@@ -150,7 +150,7 @@ describe('a comment that was written before a question was asked', () => {
     const before = bench.clock.now();
     await comment(bench, 'ada', 'approve', digestOf(run), { login: 'ada', body: body(run), at: at(before + 2000) });
     bench.clock.advance(60_000);
-    await withdrawAnswer(bench.world(), run.repository.id, digestOf(run), { name: 'ada', through: 'github' });
+    await withdrawDecisionByDigest(bench.world(), run.repository.id, digestOf(run), { name: 'ada', through: 'github' });
     await bench.quiet();
     bench.clock.advance(60_000);
     await comment(bench, 'ada', 'approve', digestOf(run), { login: 'ada', body: body(run), at: at(before + 3000) });
@@ -160,7 +160,7 @@ describe('a comment that was written before a question was asked', () => {
 
   test('answers the first question about a plan neither; in the second it was asked in, it does', async () => {
     const { bench, run } = await asked();
-    const { askedAt } = (await readQuestion(bench.memory.table, run.question?.digest ?? '', run.id, 1)) as Question;
+    const { askedAt } = (await readApprovalRequest(bench.memory.table, run.question?.digest ?? '', run.id, 1)) as ApprovalRequest;
     const second = Math.floor(Date.parse(askedAt) / 1000) * 1000;
     await comment(bench, 'ada', 'approve', digestOf(run), { login: 'ada', body: body(run), at: at(second - 1000) });
     expect(await bench.run(run.id)).toMatchObject({ phase: 'awaiting' });

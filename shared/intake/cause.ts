@@ -1,9 +1,9 @@
-import type { Intake } from '../../events/intake.ts';
+import type { InboundEvent } from '../../events/intake.ts';
 
 /** `start` is the idempotency key from which run ids are derived. `by` is the triggering user. */
-export interface Cause {
+export interface RunTrigger {
   readonly start: string;
   readonly by: string;
 }
 
-export const causeOf = ({ id, sender }: Intake): Cause => ({ start: id, by: sender.login });
+export const triggerOf = ({ id, sender }: InboundEvent): RunTrigger => ({ start: id, by: sender.login });

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it, test } from 'vitest';
-import type { CommandIntake } from '../../events/command-intake.ts';
+import type { CommandRecord } from '../../events/command-intake.ts';
 import { commitOf, openWorkbench, planOf, repository, type Workbench } from '../../test/ports/workbench.ts';
 import { knownRepository } from '../run/known-repository.ts';
 import { commandIdOf, commandKey } from '../table/keys.ts';
@@ -25,10 +25,10 @@ beforeEach(() => {
 });
 
 /** Records a command as the terminal does and queues it; `id` is new each time. */
-async function record(change: Partial<CommandIntake> = {}): Promise<string> {
+async function record(change: Partial<CommandRecord> = {}): Promise<string> {
   const world = bench.world();
   const now = new Date(bench.clock.now()).toISOString();
-  const command: CommandIntake = {
+  const command: CommandRecord = {
     format: 1,
     kind: 'command',
     id: commandIdOf(world.ids.fresh().padStart(26, '0')),
@@ -52,9 +52,9 @@ async function record(change: Partial<CommandIntake> = {}): Promise<string> {
   return command.id;
 }
 
-const answerOf = async (id: string) => (await bench.memory.table.get(commandKey(id))) as unknown as CommandIntake;
+const answerOf = async (id: string) => (await bench.memory.table.get(commandKey(id))) as unknown as CommandRecord;
 
-async function answered(change: Partial<CommandIntake> = {}): Promise<CommandIntake> {
+async function answered(change: Partial<CommandRecord> = {}): Promise<CommandRecord> {
   const id = await record(change);
   await bench.quiet();
   return answerOf(id);
@@ -115,7 +115,7 @@ describe('a command through the stack', () => {
 });
 
 describe('a command is answered with why there is no run, and nothing is done', () => {
-  it.each<[string, string, Partial<CommandIntake>]>([
+  it.each<[string, string, Partial<CommandRecord>]>([
     ['APPROVER_NOT_A_PERSON', 'the principal is mapped to nobody', { person: { principal: 'arn:aws:sts::111122223333:assumed-role/guests/eve', name: 'ada' } }],
     ['APPROVER_NOT_A_PERSON', 'the principal is somebody else', { person: { principal: ada, name: 'grace' } }],
     ['PLAN_MISSING', 'policy names no such plan', { path: 'other.plan.yaml' }],

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { WishIn } from '../../events/wish-in.ts';
+import type { RunComment } from '../../events/wish-in.ts';
 import { answer, askedRun, principalOf, putPolicy, throughAws } from '../../test/ports/people.ts';
 import { openWorkbench, repository, type Workbench } from '../../test/ports/workbench.ts';
-import { answerQuestion } from '../run/answer-question.ts';
+import { submitDecision } from '../run/answer-question.ts';
 import type { Run } from '../run/items.ts';
 import { givenBefore } from '../run/withdraw-answer.ts';
 
@@ -17,7 +17,7 @@ async function half(): Promise<{ bench: Workbench; run: Run; decision: () => Rec
   return { bench, run, decision: () => bench.memory.items().find(({ sk }) => sk.startsWith('DECISION#')) };
 }
 
-async function wish(bench: Workbench, wished: WishIn, written?: { login: string; body: string; at?: string }): Promise<void> {
+async function wish(bench: Workbench, wished: RunComment, written?: { login: string; body: string; at?: string }): Promise<void> {
   bench.code.written.set(1, written ?? { login: 'ada', body: `/lockkeeper ${wished.verb} ${wished.of}\nwhatever` });
   const sender = { login: 'ada', type: 'User' };
   await bench.happens({ format: 5, event: 'issue_comment', action: 'created', repository, sender, comment: { pullRequest: 7, id: 1, wished } });
@@ -25,7 +25,7 @@ async function wish(bench: Workbench, wished: WishIn, written?: { login: string;
 }
 
 describe.each(['withdraw', 'cancel'] as const)('%s in a comment (P6)', (verb) => {
-  const of = ({ id, question }: Run): WishIn => ({ verb, of: (verb === 'withdraw' ? question?.digest : id)?.slice(0, 12) as string });
+  const of = ({ id, question }: Run): RunComment => ({ verb, of: (verb === 'withdraw' ? question?.digest : id)?.slice(0, 12) as string });
   const stands = async (bench: Workbench, run: Run, decision: Record<string, unknown> | undefined) => [(await bench.run(run.id)).phase, decision];
 
   test('is done in the name of whoever wrote it', async () => {
@@ -50,7 +50,7 @@ describe.each(['withdraw', 'cancel'] as const)('%s in a comment (P6)', (verb) =>
 
 describe('a comment that takes an answer back, told late', () => {
   const seconds = (bench: Workbench, count: number) => new Date(Math.floor(bench.clock.now() / 1000 + count) * 1000).toISOString();
-  const withdraw = ({ question }: Run): WishIn => ({ verb: 'withdraw', of: question?.digest.slice(0, 12) as string });
+  const withdraw = ({ question }: Run): RunComment => ({ verb: 'withdraw', of: question?.digest.slice(0, 12) as string });
   const told = (bench: Workbench) => [...bench.code.comments].filter(([key]) => key.includes('answer to')).map(([, body]) => body);
 
   test('does not take back what its author has answered since, and says so (P7)', async () => {
@@ -76,7 +76,7 @@ describe('a comment that takes an answer back, told late', () => {
     await wish(bench, withdraw(run), { login: 'ada', body: `/lockkeeper withdraw ${withdraw(run).of}`, at: written });
     expect(decision()).toHaveProperty('withdrawn');
     const person = throughAws('ada');
-    await answerQuestion(bench.world(), run, run.question as NonNullable<Run['question']>, { verdict: 'approve', person, told: 'a message', at: given });
+    await submitDecision(bench.world(), run, run.question as NonNullable<Run['question']>, { verdict: 'approve', person, told: 'a message', at: given });
     expect(decision()).toMatchObject({ verdict: 'approve', at: given });
     expect(decision()).not.toHaveProperty('withdrawn');
   });

@@ -2,10 +2,10 @@ import { scopeName } from '../plan/scope.ts';
 import type { EventRun } from '../policy/policy.ts';
 import type { Repository } from '../ports/code-host.ts';
 import type { NewRun } from '../run/create-run.ts';
-import type { Cause } from './cause.ts';
+import type { RunTrigger } from './cause.ts';
 
 /** Builds a run in the default branch's scope, for its tip or a commit about to be merged. */
-export function runOfDefaultBranch({ by }: Cause, repository: Repository, { plan, path, environment }: EventRun, commit: string): NewRun {
+export function buildDefaultBranchRun({ by }: RunTrigger, repository: Repository, { plan, path, environment }: EventRun, commit: string): NewRun {
   const branch = repository.defaultBranch;
   return {
     intent: 'follow',

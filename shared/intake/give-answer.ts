@@ -1,12 +1,12 @@
 import { channelRefusal } from '../approvals/channel-rules.ts';
-import { accountOf, type Decision, isSameVoice, readDecisions } from '../approvals/decision.ts';
+import { accountOf, type Decision, isSameChannel, readDecisions } from '../approvals/decision.ts';
 import { type Problem, problemOf } from '../errors/error.ts';
-import { alreadyDecided, answerQuestion, takenBack } from '../run/answer-question.ts';
-import { standsForNothing } from '../run/decided.ts';
+import { alreadyDecided, alreadyWithdrawn, submitDecision } from '../run/answer-question.ts';
+import { markIfIgnored } from '../run/decided.ts';
 import type { Run } from '../run/items.ts';
 import { loadPolicy } from '../run/load-policy.ts';
-import type { OpenQuestion } from '../run/questions.ts';
-import type { ControlWorld } from '../run/world.ts';
+import type { PendingApproval } from '../run/questions.ts';
+import type { Ports } from '../run/world.ts';
 
 /**
  * Records a decision and wakes the run. If the user has a decision from another channel or principal, that one is validated first, because
@@ -14,31 +14,31 @@ import type { ControlWorld } from '../run/world.ts';
  * @returns the user's current decision, which may still not count, or the reason for refusal.
  */
 export async function giveAnswer(
-  world: ControlWorld,
+  ports: Ports,
   run: Run,
-  { digest, q }: Pick<OpenQuestion, 'digest' | 'q'>,
-  answer: Pick<Decision, 'verdict' | 'person' | 'told' | 'at'>,
+  { digest, q }: Pick<PendingApproval, 'digest' | 'q'>,
+  decision: Pick<Decision, 'verdict' | 'person' | 'told' | 'at'>,
 ): Promise<Decision | Problem> {
-  const refusal = await refusedReplacement(world, run, { digest, q }, answer);
+  const refusal = await refusedReplacement(ports, run, { digest, q }, decision);
   if (refusal !== undefined) return { code: 'NOT_AN_APPROVER', message: refusal, hint: 'Your earlier decision is unchanged.' };
-  const give = () => answerQuestion(world, run, { digest, q }, answer);
-  const first = await give();
-  const isAnothers = !isSameVoice(first.person, answer.person) && first.withdrawn === undefined;
-  const stands = isAnothers && (await standsForNothing(world, run, first)) ? await give() : first;
-  if (stands.withdrawn !== undefined) return problemOf(takenBack(stands));
-  return stands.verdict === answer.verdict ? stands : problemOf(alreadyDecided(stands, run));
+  const record = () => submitDecision(ports, run, { digest, q }, decision);
+  const first = await record();
+  const isFromOtherIdentity = !isSameChannel(first.person, decision.person) && first.withdrawn === undefined;
+  const current = isFromOtherIdentity && (await markIfIgnored(ports, run, first)) ? await record() : first;
+  if (current.withdrawn !== undefined) return problemOf(alreadyWithdrawn(current));
+  return current.verdict === decision.verdict ? current : problemOf(alreadyDecided(current, run));
 }
 
 /** A person has one decision item, so a decision from a refused channel must not replace one that came another way. */
 async function refusedReplacement(
-  world: ControlWorld,
+  ports: Ports,
   run: Run,
-  question: Pick<OpenQuestion, 'digest' | 'q'>,
+  request: Pick<PendingApproval, 'digest' | 'q'>,
   { person, verdict }: Pick<Decision, 'person' | 'verdict'>,
 ): Promise<string | undefined> {
-  const earlier = (await readDecisions(world.table, { ...question, run: run.id })).find((one) => accountOf(one.person) === accountOf(person));
-  if (!earlier || isSameVoice(earlier.person, person)) return undefined;
+  const earlier = (await readDecisions(ports.table, { ...request, run: run.id })).find((one) => accountOf(one.person) === accountOf(person));
+  if (!earlier || isSameChannel(earlier.person, person)) return undefined;
   // Without a readable policy the decision is recorded and evaluated later: a rejection must not wait for GitHub.
-  const policy = await loadPolicy(world, run.repository).catch(() => undefined);
+  const policy = await loadPolicy(ports, run.repository).catch(() => undefined);
   return policy && channelRefusal(policy, run.protects ?? [run.environment], person, verdict);
 }

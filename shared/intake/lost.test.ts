@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { commitOf, mona, openWorkbench, repository, type Workbench } from '../../test/ports/workbench.ts';
 import { LockkeeperError } from '../errors/error.ts';
 import type { Run } from '../run/items.ts';
-import { lookForLost } from './lost.ts';
+import { recoverMissedEvents } from './lost.ts';
 
 const lines = [{ id: 'a', things: { x: '1' } }];
 const minute = 60_000;
@@ -135,7 +135,7 @@ describe('an open pull request whose head has no run', () => {
     await look(bench);
     const other = await untold(20);
     const world = { ...other.world(), serves: () => false };
-    await lookForLost(world);
+    await recoverMissedEvents(world);
     await other.quiet();
     expect([runsOf(bench), runsOf(other)]).toEqual([[], []]);
   });

@@ -1,4 +1,4 @@
-import type { IntakeOf } from '../../events/intake.ts';
+import type { InboundEventOf } from '../../events/intake.ts';
 import { maskProblem } from '../engine/line-call.ts';
 import { problemOf } from '../errors/error.ts';
 import { planFileAt } from '../plan/plan-path.ts';
@@ -6,17 +6,17 @@ import { mergeRuns } from '../policy/after-merge.ts';
 import { policyOf, runsFor } from '../policy/policy.ts';
 import type { Repository } from '../ports/code-host.ts';
 import type { NewRun } from '../run/create-run.ts';
-import { readLines } from '../run/load-plan.ts';
-import type { ControlWorld } from '../run/world.ts';
+import { readPlanLines } from '../run/load-plan.ts';
+import type { Ports } from '../run/world.ts';
 import { afterMergeName } from '../surfaces/after-merge.ts';
-import { renderBrokenPolicy } from '../surfaces/broken-policy.ts';
+import { renderInvalidPolicy } from '../surfaces/broken-policy.ts';
 import { checkName } from '../surfaces/check.ts';
 import { type QueueCheck, renderInvalidInQueue, renderMissingInQueue, renderValidInQueue } from '../surfaces/merge-group.ts';
-import type { Cause } from './cause.ts';
-import { runOfDefaultBranch } from './default-branch.ts';
-import { passes } from './passes.ts';
+import type { RunTrigger } from './cause.ts';
+import { buildDefaultBranchRun } from './default-branch.ts';
+import { isTransientProblem } from './passes.ts';
 import { findPolicy } from './policy.ts';
-import { isForDefault, runFor } from './pull-request.ts';
+import { buildPullRequestRun, targetsDefaultBranch } from './pull-request.ts';
 import { showNothingToDo } from './still-managed.ts';
 
 const queueBranch = /^gh-readonly-queue\/.+\/pr-(\d+)-[0-9a-f]+$/;
@@ -29,41 +29,41 @@ export const isQueueBranch = (name: string): boolean => queueBranch.test(name);
  * only validates the merged plan files. It starts no run and reads no secret.
  */
 export async function checkMergeGroup(
-  world: ControlWorld,
-  cause: Cause,
+  ports: Ports,
+  trigger: RunTrigger,
   repository: Repository,
-  { branch, sha: commit }: IntakeOf<'merge_group'>['mergeGroup'],
+  { branch, sha: commit }: InboundEventOf<'merge_group'>['mergeGroup'],
 ): Promise<void> {
   const number = Number(queueBranch.exec(branch)?.[1]);
   // GitHub must confirm the commit: otherwise a forged event could pass the required check of any pull request.
-  const queued = number > 0 && (await world.codeHost.branchTip(repository, branch)) === commit;
-  const pull = queued ? await world.codeHost.pullRequest(repository, number) : undefined;
-  if (!pull) return world.log.info('ignored a merge group that is not in the queue', { repository: repository.id, commit });
+  const queued = number > 0 && (await ports.codeHost.branchTip(repository, branch)) === commit;
+  const pull = queued ? await ports.codeHost.pullRequest(repository, number) : undefined;
+  if (!pull) return ports.log.info('ignored a merge group that is not in the queue', { repository: repository.id, commit });
 
   // An invalid policy names no checks. Failing the default ones spares most queues a time-out.
-  const { policy = policyOf(), broken } = await findPolicy(world, repository);
+  const { policy = policyOf(), broken } = await findPolicy(ports, repository);
   const report = async (name: string, run: NewRun): Promise<void> => {
-    const check = broken ? renderBrokenPolicy(maskProblem(world, broken)) : await validate(world, run);
-    await world.codeHost.surfaces?.upsertCheck(repository, { ...check, name, commit, externalId: branch, status: 'completed' });
+    const check = broken ? renderInvalidPolicy(maskProblem(ports, broken)) : await validate(ports, run);
+    await ports.codeHost.surfaces?.upsertCheck(repository, { ...check, name, commit, externalId: branch, status: 'completed' });
   };
   const previews = runsFor(policy, { kind: 'pull_request' });
-  if (previews.length === 0) await showNothingToDo(world, repository, policy, commit);
+  if (previews.length === 0) await showNothingToDo(ports, repository, policy, commit);
   for (const each of previews)
-    await report(checkName(each.plan, each.environment), runFor(cause, repository, { number, commit, branch: pull.head.branch }, each));
-  if (!isForDefault(repository, pull)) return;
+    await report(checkName(each.plan, each.environment), buildPullRequestRun(trigger, repository, { number, commit, branch: pull.head.branch }, each));
+  if (!targetsDefaultBranch(repository, pull)) return;
   for (const each of mergeRuns(policy, repository.defaultBranch))
-    await report(afterMergeName(each.plan, each.environment), runOfDefaultBranch(cause, repository, each, commit));
+    await report(afterMergeName(each.plan, each.environment), buildDefaultBranchRun(trigger, repository, each, commit));
 }
 
-async function validate(world: ControlWorld, run: NewRun): Promise<QueueCheck> {
+async function validate(ports: Ports, run: NewRun): Promise<QueueCheck> {
   const { path } = run.plan;
-  if (!(await planFileAt(world.codeHost, run.repository, path, run.commit))) return renderMissingInQueue(path);
+  if (!(await planFileAt(ports.codeHost, run.repository, path, run.commit))) return renderMissingInQueue(path);
   try {
-    await readLines(world, run);
+    await readPlanLines(ports, run);
     return renderValidInQueue(path);
   } catch (error) {
     const problem = problemOf(error);
-    if (passes(problem)) throw error;
-    return renderInvalidInQueue(path, maskProblem(world, problem));
+    if (isTransientProblem(problem)) throw error;
+    return renderInvalidInQueue(path, maskProblem(ports, problem));
   }
 }

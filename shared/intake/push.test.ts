@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { disagreements } from '../../test/ports/agreement.ts';
 import { commitOf, mona, openWorkbench, planOf, planPath, scopeOf, type Workbench } from '../../test/ports/workbench.ts';
 import { readHead } from '../ledger/head.ts';
-import { answerQuestion } from '../run/answer-question.ts';
+import { submitDecision } from '../run/answer-question.ts';
 import type { Run } from '../run/items.ts';
 
 const lines = [{ id: 'a', things: { x: '1' } }];
@@ -21,7 +21,7 @@ async function pushed(bench: Workbench, commit: string, changes: readonly object
 
 async function answer(bench: Workbench, run: Run, verdict: 'approve' | 'reject' = 'approve'): Promise<Run> {
   const question = run.question as NonNullable<Run['question']>;
-  await answerQuestion(bench.world(), run, question, { verdict, person: { name: 'kim', through: 'machine' } });
+  await submitDecision(bench.world(), run, question, { verdict, person: { name: 'kim', through: 'machine' } });
   await bench.quiet();
   return bench.run(run.id);
 }

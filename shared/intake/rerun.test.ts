@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { commitOf, mona, openWorkbench, type Workbench } from '../../test/ports/workbench.ts';
-import { answerQuestion } from '../run/answer-question.ts';
+import { submitDecision } from '../run/answer-question.ts';
 import type { Run } from '../run/items.ts';
 
 const lines = [{ id: 'a', things: { x: '1' } }];
@@ -107,7 +107,7 @@ describe('"Re-run" on a check', () => {
     const id = await bench.push('one', lines);
     await bench.quiet();
     const asked = await bench.run(id);
-    await answerQuestion(bench.world(), asked, asked.question as NonNullable<Run['question']>, {
+    await submitDecision(bench.world(), asked, asked.question as NonNullable<Run['question']>, {
       verdict: 'approve',
       person: { name: 'kim', through: 'machine' },
     });

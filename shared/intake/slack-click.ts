@@ -1,65 +1,65 @@
 import { type SlackClick, slackClick } from '../../events/slack-click.ts';
 import { maskProblem } from '../engine/line-call.ts';
 import { type Problem, problemOf } from '../errors/error.ts';
-import { personInSlack } from '../policy/policy.ts';
+import { loginForSlackMember } from '../policy/policy.ts';
 import type { Chat } from '../ports/chat.ts';
-import { showFinal } from '../run/card.ts';
+import { refreshClickedCard } from '../run/card.ts';
 import { whyIgnored } from '../run/decided.ts';
 import type { Run } from '../run/items.ts';
 import { loadPolicy } from '../run/load-policy.ts';
 import { queueStep } from '../run/phase.ts';
-import { openOf } from '../run/questions.ts';
+import { openRequestOf } from '../run/questions.ts';
 import { readRun } from '../run/run-store.ts';
-import { becameInRun } from '../run/what-became.ts';
-import type { ControlWorld } from '../run/world.ts';
-import { refusalText, takenText } from '../surfaces/slack/sentences.ts';
-import { utc } from '../surfaces/words.ts';
+import { explainClosedRequestInRun } from '../run/what-became.ts';
+import type { Ports } from '../run/world.ts';
+import { decisionRecordedText, refusalText } from '../surfaces/slack/sentences.ts';
+import { formatUtc } from '../surfaces/words.ts';
 import { deliveryKey } from '../table/keys.ts';
 import { closeClick } from './close-click.ts';
 import { giveAnswer } from './give-answer.ts';
-import { passes } from './passes.ts';
+import { isTransientProblem } from './passes.ts';
 
 /**
  * Processes a Slack click (P6): identifies the user, records the decision and sends an ephemeral reply. The run updates the card itself.
  * Safe to repeat after a crash, although the reply may be sent twice. Transient errors retry the message, so the user lookup is never skipped.
  */
-export async function clickStep(world: ControlWorld, id: string): Promise<void> {
-  const item = await world.table.get(deliveryKey(id));
-  if (!item) return world.log.warn('the message refers to an unknown record', { run: id });
+export async function clickStep(ports: Ports, id: string): Promise<void> {
+  const item = await ports.table.get(deliveryKey(id));
+  if (!item) return ports.log.warn('the message refers to an unknown record', { run: id });
   const { pk: _pk, sk: _sk, ...attributes } = item;
   const click = slackClick.parse(attributes);
   if (click.status !== 'recorded') return;
   // Slack may have been disconnected since the click was stored.
-  if (world.chat) await handle(world, world.chat, click);
-  await closeClick(world, id, 'done');
+  if (ports.chat) await handle(ports, ports.chat, click);
+  await closeClick(ports, id, 'done');
 }
 
-async function handle(world: ControlWorld, chat: Chat, click: SlackClick): Promise<void> {
-  const run = await readRun(world.table, click.question.run);
-  const refusal = await refusalOf(world, chat, click, run);
-  if (refusal) world.log.info('refused a Slack click', { delivery: click.id, run: click.question.run, code: refusal.code });
-  const text = refusal ? refusalText(maskProblem(world, refusal).message) : takenText(click.verdict, click.question.digest);
+async function handle(ports: Ports, chat: Chat, click: SlackClick): Promise<void> {
+  const run = await readRun(ports.table, click.question.run);
+  const refusal = await decide(ports, chat, click, run);
+  if (refusal) ports.log.info('refused a Slack click', { delivery: click.id, run: click.question.run, code: refusal.code });
+  const text = refusal ? refusalText(maskProblem(ports, refusal).message) : decisionRecordedText(click.verdict, click.question.digest);
   try {
-    await chat.whisper(click.channel, click.user, text);
+    await chat.postEphemeral(click.channel, click.user, text);
   } catch (error) {
     // The reply is only feedback. The decision is valid without it.
-    world.log.warn('could not reply to a Slack click', { delivery: click.id, code: problemOf(error).code });
+    ports.log.warn('could not reply to a Slack click', { delivery: click.id, code: problemOf(error).code });
   }
 }
 
 /** Records the decision. Returns the reason if it is refused or does not count. */
-async function refusalOf(world: ControlWorld, chat: Chat, click: SlackClick, run: Run | undefined): Promise<Problem | undefined> {
+async function decide(ports: Ports, chat: Chat, click: SlackClick, run: Run | undefined): Promise<Problem | undefined> {
   const { q, digest } = click.question;
   if (run?.repository.id !== click.repository.id) return unknown('This approval request was not found.');
   if ((await chat.team()) !== click.team) return notAPerson('Your account is not in the Slack workspace connected to this installation.');
   // mutation-point: slack.open-request
-  const question = await openOf(world, run);
+  const question = await openRequestOf(ports, run);
   // mutation-point: slack.match-request
-  if (question?.q !== q || question.digest !== digest) return overNow(world, click, run);
-  if (question.expiresAt <= world.clock.now()) return ranOut(world, run, question.expiresAt);
-  const policy = await orProblem(() => loadPolicy(world, run.repository));
+  if (question?.q !== q || question.digest !== digest) return refuseStale(ports, click, run);
+  if (question.expiresAt <= ports.clock.now()) return refuseExpired(ports, run, question.expiresAt);
+  const policy = await orProblem(() => loadPolicy(ports, run.repository));
   if ('code' in policy) return policy;
-  const name = personInSlack(policy, click.user);
+  const name = loginForSlackMember(policy, click.user);
   if (name === undefined) {
     return notAPerson(
       `Your Slack account is not linked to an approver. Add \`slack: ${click.user}\` to your approver entry in lockkeeper.yaml on ${run.repository.defaultBranch}.`,
@@ -67,21 +67,21 @@ async function refusalOf(world: ControlWorld, chat: Chat, click: SlackClick, run
   }
   const person = { name, through: 'slack', principal: click.user } as const;
   // mutation-point: slack.record-decision
-  const stands = await giveAnswer(world, run, { digest, q }, { verdict: click.verdict, person, told: click.id, at: click.receivedAt });
-  return 'code' in stands ? stands : whyIgnored(world, run, stands);
+  const current = await giveAnswer(ports, run, { digest, q }, { verdict: click.verdict, person, told: click.id, at: click.receivedAt });
+  return 'code' in current ? current : whyIgnored(ports, run, current);
 }
 
 /** Also wakes the run, which may not have noticed the expiry yet. */
-async function ranOut(world: ControlWorld, run: Run, expiresAt: number): Promise<Problem> {
-  await queueStep(world, run);
-  return unknown(`This approval request expired at ${utc(new Date(expiresAt).toISOString())}. The plan will not be applied.`);
+async function refuseExpired(ports: Ports, run: Run, expiresAt: number): Promise<Problem> {
+  await queueStep(ports, run);
+  return unknown(`This approval request expired at ${formatUtc(new Date(expiresAt).toISOString())}. The plan will not be applied.`);
 }
 
 /** Also refreshes the stale card, in case its final update was lost. */
-async function overNow(world: ControlWorld, { channel, message, question }: SlackClick, run: Run): Promise<Problem> {
-  await showFinal(world, run, { channel, ts: message });
-  const became = await becameInRun(world, run, question.digest);
-  return unknown(became ?? 'This approval request is no longer pending. See the GitHub check for the current state.');
+async function refuseStale(ports: Ports, { channel, message, question }: SlackClick, run: Run): Promise<Problem> {
+  await refreshClickedCard(ports, run, { channel, ts: message });
+  const explanation = await explainClosedRequestInRun(ports, run, question.digest);
+  return unknown(explanation ?? 'This approval request is no longer pending. See the GitHub check for the current state.');
 }
 
 /** Returns policy errors and rethrows transient ones. */
@@ -90,7 +90,7 @@ async function orProblem<T extends object>(read: () => Promise<T>): Promise<T | 
     return await read();
   } catch (error) {
     const problem = problemOf(error);
-    if (passes(problem)) throw error;
+    if (isTransientProblem(problem)) throw error;
     return { ...problem, message: `Plans cannot be approved or rejected until lockkeeper.yaml is fixed. ${problem.message}` };
   }
 }

@@ -4,9 +4,9 @@ import type { Queued } from '../../test/ports/memory-queues.ts';
 import { askedRun } from '../../test/ports/people.ts';
 import { openWorkbench, repository, type Workbench } from '../../test/ports/workbench.ts';
 import { readDecisions } from '../approvals/decision.ts';
-import { questionTag } from '../approvals/question.ts';
+import { approvalRequestTag } from '../approvals/question.ts';
 import type { Run } from '../run/items.ts';
-import { withdrawAnswer } from '../run/withdraw-answer.ts';
+import { withdrawDecisionByDigest } from '../run/withdraw-answer.ts';
 
 /** A question that two people must answer, in Slack and beside its commit. */
 async function asked(): Promise<{ bench: Workbench; run: Run }> {
@@ -31,7 +31,7 @@ async function diesBeforeItsEnd(bench: Workbench, item: string): Promise<void> {
 
 async function takeBack(bench: Workbench, run: Run): Promise<void> {
   bench.clock.advance(1000);
-  await withdrawAnswer(bench.world(), repository.id, questionOf(run).digest, { name: 'alex', through: 'github' });
+  await withdrawDecisionByDigest(bench.world(), repository.id, questionOf(run).digest, { name: 'alex', through: 'github' });
 }
 
 async function rested(bench: Workbench): Promise<void> {
@@ -68,7 +68,7 @@ test('nor does a button of a check (P7, I7)', async () => {
     sha: run.commit,
     externalId: run.id,
     id: 1,
-    pressed: { verb: 'approve', digest, question: questionTag({ run: run.id, q: run.question?.q ?? 0 }) },
+    pressed: { verb: 'approve', digest, question: approvalRequestTag({ run: run.id, q: run.question?.q ?? 0 }) },
   } as const;
   await bench.happens({ format: 4, event: 'check_run', action: 'requested_action', repository, sender: { login: 'alex', type: 'User' }, check });
   await diesBeforeItsEnd(bench, 'RUN#');

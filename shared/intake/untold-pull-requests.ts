@@ -1,22 +1,22 @@
 import { createHash } from 'node:crypto';
-import type { IntakeOf } from '../../events/intake.ts';
+import type { InboundEventOf } from '../../events/intake.ts';
 import type { Code } from '../errors/codes.ts';
 import { problemOf } from '../errors/error.ts';
 import type { OpenPullRequest, Repository } from '../ports/code-host.ts';
 import type { Run } from '../run/items.ts';
 import { knownRepositories } from '../run/known-repository.ts';
-import type { ControlWorld } from '../run/world.ts';
+import type { Ports } from '../run/world.ts';
 import { absent } from '../table/condition.ts';
 import { runKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
 
 /** Older pull requests are ignored, so that a new installation does not apply all of them. */
-const oldest = 3 * 24 * 3_600_000;
+const maxAgeMs = 3 * 24 * 3_600_000;
 /** The webhook for a more recent change may still arrive. */
-const patience = 10 * 60_000;
+const minAgeMs = 10 * 60_000;
 /** Per poll: repositories checked, events recorded, and recent runs read per repository. */
-const most = { repositories: 50, intakes: 20, runs: 500 } as const;
-const interval = 15 * 60_000;
+const limits = { repositories: 50, intakes: 20, runs: 500 } as const;
+const pollIntervalMs = 15 * 60_000;
 const ninetyDays = 90 * 24 * 3600;
 
 /**
@@ -24,13 +24,13 @@ const ninetyDays = 90 * 24 * 3600;
  * @param deadline epoch ms.
  * @returns the number of events recorded.
  */
-export async function recordUntoldPullRequests(world: ControlWorld, until: number): Promise<number> {
-  if (!world.codeHost.deliveries) return 0;
+export async function recordMissedPullRequests(ports: Ports, deadline: number): Promise<number> {
+  if (!ports.codeHost.deliveries) return 0;
   let recorded = 0;
-  for (const repository of await turnOf(world)) {
-    if (world.clock.now() > until || recorded >= most.intakes) break;
-    for (const pull of await untoldOrNone(world, repository)) {
-      if (recorded < most.intakes && (await record(world, repository, pull))) recorded += 1;
+  for (const repository of await nextRepositories(ports)) {
+    if (ports.clock.now() > deadline || recorded >= limits.intakes) break;
+    for (const pull of await tryFindMissed(ports, repository)) {
+      if (recorded < limits.intakes && (await record(ports, repository, pull))) recorded += 1;
     }
   }
   return recorded;
@@ -40,47 +40,47 @@ export async function recordUntoldPullRequests(world: ControlWorld, until: numbe
  * Rotates through the repositories, one batch per poll. A renamed repository is listed under both names, and the old name resolves to a
  * different id or to nothing.
  */
-async function turnOf(world: ControlWorld): Promise<Repository[]> {
-  const all = (await knownRepositories(world.table)).filter(world.serves);
-  if (all.length <= most.repositories) return all;
-  const from = (Math.floor(world.clock.now() / interval) * most.repositories) % all.length;
-  return [...all.slice(from), ...all].slice(0, most.repositories);
+async function nextRepositories(ports: Ports): Promise<Repository[]> {
+  const all = (await knownRepositories(ports.table)).filter(ports.serves);
+  if (all.length <= limits.repositories) return all;
+  const from = (Math.floor(ports.clock.now() / pollIntervalMs) * limits.repositories) % all.length;
+  return [...all.slice(from), ...all].slice(0, limits.repositories);
 }
 
 /** Skips an inaccessible repository, such as one where the App was uninstalled. An outage aborts the poll. */
-async function untoldOrNone(world: ControlWorld, repository: Repository): Promise<OpenPullRequest[]> {
+async function tryFindMissed(ports: Ports, repository: Repository): Promise<OpenPullRequest[]> {
   try {
-    return await untold(world, repository);
+    return await findMissed(ports, repository);
   } catch (error) {
     const { code } = problemOf(error);
-    if (isAway(code)) throw error;
-    world.log.warn('cannot list the repository’s pull requests', { repository: repository.id, code });
+    if (isUnavailable(code)) throw error;
+    ports.log.warn('cannot list the repository’s pull requests', { repository: repository.id, code });
     return [];
   }
 }
 
-const isAway = (code: Code): boolean => ['PROVIDER_AGAIN', 'PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT', 'STORE_UNREACHABLE'].includes(code);
+const isUnavailable = (code: Code): boolean => ['PROVIDER_AGAIN', 'PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT', 'STORE_UNREACHABLE'].includes(code);
 
 /** Costs one GitHub request, plus one table query if a pull request changed recently. */
-async function untold(world: ControlWorld, repository: Repository): Promise<OpenPullRequest[]> {
-  const now = world.clock.now();
-  const changed = await world.codeHost.openPullRequests(repository, now - oldest);
-  const due = changed.filter(({ head, updatedAt }) => !head.fork && updatedAt <= now - patience);
+async function findMissed(ports: Ports, repository: Repository): Promise<OpenPullRequest[]> {
+  const now = ports.clock.now();
+  const changed = await ports.codeHost.openPullRequests(repository, now - maxAgeMs);
+  const due = changed.filter(({ head, updatedAt }) => !head.fork && updatedAt <= now - minAgeMs);
   if (due.length === 0) return [];
-  const listed = await world.table.list({ index: 'repo', partition: repository.id, prefix: 'run#', newestFirst: true, limit: most.runs });
-  const told = new Set((listed as unknown as Run[]).map(({ pullRequest, commit }) => `${pullRequest} ${commit}`));
-  return due.filter(({ number, head }) => !told.has(`${number} ${head.sha}`));
+  const listed = await ports.table.list({ index: 'repo', partition: repository.id, prefix: 'run#', newestFirst: true, limit: limits.runs });
+  const withRun = new Set((listed as unknown as Run[]).map(({ pullRequest, commit }) => `${pullRequest} ${commit}`));
+  return due.filter(({ number, head }) => !withRun.has(`${number} ${head.sha}`));
 }
 
 /**
  * The id is derived from the pull request and head commit, so the event is recorded once even if it starts no run. After a crash before
  * queuing, the sweep queues it.
  */
-async function record(world: ControlWorld, repository: Repository, pull: OpenPullRequest): Promise<boolean> {
+async function record(ports: Ports, repository: Repository, pull: OpenPullRequest): Promise<boolean> {
   const { number, head, author } = pull;
   const deliveryId = `untold:${repository.id}:${number}:${head.sha}`;
-  const receivedAt = new Date(world.clock.now()).toISOString();
-  const intake: Omit<IntakeOf<'pull_request'>, 'writeId'> = {
+  const receivedAt = new Date(ports.clock.now()).toISOString();
+  const event: Omit<InboundEventOf<'pull_request'>, 'writeId'> = {
     format: 1,
     kind: 'intake',
     id: createHash('sha256').update(deliveryId).digest('hex').slice(0, 32),
@@ -94,11 +94,11 @@ async function record(world: ControlWorld, repository: Repository, pull: OpenPul
     sender: { login: author, type: 'User' },
     status: 'recorded',
     since: receivedAt,
-    ttl: Math.floor(world.clock.now() / 1000) + ninetyDays,
+    ttl: Math.floor(ports.clock.now() / 1000) + ninetyDays,
   };
-  const { won } = await write(world, runKey(intake.id), { put: { ...intake } }, absent);
+  const { won } = await write(ports, runKey(event.id), { put: { ...event } }, absent);
   if (!won) return false;
-  world.log.warn('found a pull request with a missed webhook', { intake: intake.id, repository: repository.id, pullRequest: number });
-  await world.queues.control({ format: 1, run: intake.id, group: repository.id });
+  ports.log.warn('found a pull request with a missed webhook', { intake: event.id, repository: repository.id, pullRequest: number });
+  await ports.queues.control({ format: 1, run: event.id, group: repository.id });
   return true;
 }

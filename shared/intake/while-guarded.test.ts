@@ -3,11 +3,11 @@ import { deliverUntil } from '../../test/ports/deliver-until.ts';
 import { askInSlack, press } from '../../test/ports/in-slack.ts';
 import { askedRun } from '../../test/ports/people.ts';
 import { openWorkbench, repository, type Workbench } from '../../test/ports/workbench.ts';
-import { questionTag } from '../approvals/question.ts';
+import { approvalRequestTag } from '../approvals/question.ts';
 import { grantLease } from '../lease/lease.ts';
-import { answerQuestion } from '../run/answer-question.ts';
+import { submitDecision } from '../run/answer-question.ts';
 import type { Run } from '../run/items.ts';
-import { findQuestion, openQuestions } from '../run/questions.ts';
+import { findPendingApproval, listPendingApprovals } from '../run/questions.ts';
 import { releaseAndWake } from '../run/release.ts';
 import { runScope } from '../run/run-scope.ts';
 
@@ -18,7 +18,7 @@ async function guarded(): Promise<{ bench: Workbench; run: Run; goOn: () => Prom
   const run = await askedRun(bench, [{ id: 'a', things: { x: '1' } }], 'one', { options: { busy: 'wait' } });
   bench.code.merged.set(run.commit, 7);
   await grantLease(bench.world({ leaseTtl: 900_000 }), runScope(run), 'another');
-  await answerQuestion(bench.world(), run, digestAndQ(run), { verdict: 'approve', person: { name: 'robin', through: 'github' } });
+  await submitDecision(bench.world(), run, digestAndQ(run), { verdict: 'approve', person: { name: 'robin', through: 'github' } });
   await waits(bench, run);
   const goOn = async () => {
     await releaseAndWake(bench.world(), { ...run, id: 'another' });
@@ -38,7 +38,7 @@ const ways: readonly [string, (bench: Workbench, run: Run) => Promise<unknown>][
     'by a button of the check',
     (bench, run) => {
       const { digest, q } = digestAndQ(run);
-      const button = { verb: 'reject', digest: digest.slice(0, 12), question: questionTag({ run: run.id, q }) } as const;
+      const button = { verb: 'reject', digest: digest.slice(0, 12), question: approvalRequestTag({ run: run.id, q }) } as const;
       const check = { sha: run.commit, externalId: run.id, id: 1, pressed: button };
       return bench.happens({ format: 4, event: 'check_run', action: 'requested_action', repository, sender: alex, check });
     },
@@ -54,8 +54,8 @@ const ways: readonly [string, (bench: Workbench, run: Run) => Promise<unknown>][
   [
     'at a terminal',
     async (bench, run) => {
-      const question = await findQuestion(bench.world(), repository.id, digestAndQ(run).digest);
-      return answerQuestion(bench.world(), question.run, question, { verdict: 'reject', person: { name: 'alex', through: 'github' } });
+      const question = await findPendingApproval(bench.world(), repository.id, digestAndQ(run).digest);
+      return submitDecision(bench.world(), question.run, question, { verdict: 'reject', person: { name: 'alex', through: 'github' } });
     },
   ],
 ];
@@ -79,5 +79,5 @@ test.each(ways)('given %s when the lines are let go it counts for nothing and st
 test('nobody is asked meanwhile: the question is in no list of what waits for an answer', async () => {
   const { bench, run } = await guarded();
   expect((await bench.run(run.id)).phase).toBe('guarding');
-  expect(await openQuestions(bench.world(), repository.id)).toEqual([]);
+  expect(await listPendingApprovals(bench.world(), repository.id)).toEqual([]);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { CommandIntake } from '../../events/command-intake.ts';
+import type { CommandRecord } from '../../events/command-intake.ts';
 import type { Said } from '../../events/said.ts';
 import { answer, principalOf, throughAws } from '../../test/ports/people.ts';
 import { commitOf, openWorkbench, planOf, planPath, repository, type Workbench } from '../../test/ports/workbench.ts';
@@ -46,12 +46,12 @@ const words = {
   prune: { intent: 'prune' as const, format: 2 as const, confirmed: true as const },
 };
 
-async function say(bench: Workbench, change: Partial<CommandIntake>, login: string, environment: string): Promise<CommandIntake> {
+async function say(bench: Workbench, change: Partial<CommandRecord>, login: string, environment: string): Promise<CommandRecord> {
   const world = bench.world();
   const now = new Date(bench.clock.now()).toISOString();
   const person = login === 'nobody' ? { principal: stranger } : { principal: principalOf(login), name: login };
   const where = environment === 'production' ? { environment, branch: 'main' } : { environment, branch: 'feat-7', pullRequest: 7 };
-  const command: CommandIntake = {
+  const command: CommandRecord = {
     format: 1,
     kind: 'command',
     id: commandIdOf(world.ids.fresh().padStart(26, '0')),
@@ -72,7 +72,7 @@ async function say(bench: Workbench, change: Partial<CommandIntake>, login: stri
   await bench.memory.table.write(commandKey(command.id), { put: { ...command } }, { is: 'absent' });
   await world.queues.control({ format: 1, run: command.id, group: command.repository.id });
   await bench.quiet();
-  return (await bench.memory.table.get(commandKey(command.id))) as unknown as CommandIntake;
+  return (await bench.memory.table.get(commandKey(command.id))) as unknown as CommandRecord;
 }
 
 describe('cancel and undo: the same judgement of whoever says it (I7)', () => {

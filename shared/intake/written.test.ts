@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { pruneIn, saidIn } from '../../events/comment-in.ts';
-import type { IntakeOf } from '../../events/intake.ts';
+import { parseLineCommand, parsePruneComment } from '../../events/comment-in.ts';
+import type { InboundEventOf } from '../../events/intake.ts';
 import { mona, openWorkbench, type Workbench } from '../../test/ports/workbench.ts';
 import type { Run } from '../run/items.ts';
 
@@ -17,7 +17,7 @@ async function failed(): Promise<Workbench> {
 const runsIn = (bench: Workbench): Run[] => bench.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
 
 /** What the webhook told of a comment, and what the host has under that number. */
-async function told(bench: Workbench, what: Partial<IntakeOf<'issue_comment'>['comment']>, written?: { login: string; body: string }): Promise<void> {
+async function told(bench: Workbench, what: Partial<InboundEventOf<'issue_comment'>['comment']>, written?: { login: string; body: string }): Promise<void> {
   if (written) bench.code.written.set(3, written);
   const format = Object.keys(what).length === 0 ? 2 : 3;
   await bench.happens({ format, event: 'issue_comment', action: 'created', ...mona, comment: { pullRequest: 7, id: 3, ...what } });
@@ -26,8 +26,8 @@ async function told(bench: Workbench, what: Partial<IntakeOf<'issue_comment'>['c
 
 describe.each([
   ['/lockkeeper retry', {}],
-  ['/lockkeeper prune', { prune: pruneIn('/lockkeeper prune') ?? {} }],
-  ['/lockkeeper reconcile a', { said: saidIn('/lockkeeper reconcile a') as NonNullable<ReturnType<typeof saidIn>> }],
+  ['/lockkeeper prune', { prune: parsePruneComment('/lockkeeper prune') ?? {} }],
+  ['/lockkeeper reconcile a', { said: parseLineCommand('/lockkeeper reconcile a') as NonNullable<ReturnType<typeof parseLineCommand>> }],
 ] as const)('%s (P6)', (body, what) => {
   test('starts a run where its author wrote it', async () => {
     const bench = await failed();

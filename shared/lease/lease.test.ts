@@ -3,7 +3,7 @@ import { countingIds } from '../../test/ports/counting-ids.ts';
 import type { Effect } from '../../test/ports/faults.ts';
 import { manualClock } from '../../test/ports/manual-clock.ts';
 import { memoryTable, written } from '../../test/ports/memory-table.ts';
-import { createLedgerLine, LedgerMoved, readLedgerLine, saveLedgerLine } from '../ledger/ledger-line.ts';
+import { createLedgerLine, LedgerConflict, readLedgerLine, saveLedgerLine } from '../ledger/ledger-line.ts';
 import { headKey, leaseKey, ledgerKey } from '../table/keys.ts';
 import { enterLease, grantLease, isLive, type Lease, readLease, releaseLease, waitForLease } from './lease.ts';
 
@@ -155,7 +155,7 @@ describe('sealing (P3)', () => {
     b.clock.advance(ttl + 1);
     await b.grant('two');
     expect(await readLedgerLine(b.memory.table, scope, 'a')).toEqual({ ...before, fence: 2 });
-    await expect(saveLedgerLine(b.world, scope, late, 'one', before, { entries: [] })).rejects.toBeInstanceOf(LedgerMoved);
+    await expect(saveLedgerLine(b.world, scope, late, 'one', before, { entries: [] })).rejects.toBeInstanceOf(LedgerConflict);
   });
 
   test('comes before the mark, and the mark before the grant is answered', async () => {

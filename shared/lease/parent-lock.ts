@@ -14,7 +14,7 @@ export interface ParentLock {
   readonly fence: number;
 }
 
-export interface LockWorld extends Writer {
+export interface LockPorts extends Writer {
   readonly clock: Clock;
   readonly timing: { readonly skew: number };
 }
@@ -40,21 +40,21 @@ export const lockHolder = (run: string, line: string, attempt: number): string =
  * @param until when the holder's job claim ends; the lock lasts until then plus clock skew.
  * @throws ParentBusy
  */
-export async function takeParentLock(world: LockWorld, hash: string, holder: string, until: number): Promise<ParentLock> {
-  const now = world.clock.now();
-  const found = await world.table.get(parentLockKey(hash));
+export async function takeParentLock(ports: LockPorts, hash: string, holder: string, until: number): Promise<ParentLock> {
+  const now = ports.clock.now();
+  const found = await ports.table.get(parentLockKey(hash));
   if (found && isHeld(found, now) && found['holder'] !== holder) throw new ParentBusy(String(found['holder']));
   const fence = (typeof found?.['fence'] === 'number' ? found['fence'] : 0) + 1;
-  const next = { holder, fence, grantedAt: now, expiresAt: until + 2 * world.timing.skew };
+  const next = { holder, fence, grantedAt: now, expiresAt: until + 2 * ports.timing.skew };
   const free = found ? all(equal('fence', found['fence'] as number), any(has('released'), atMost('expiresAt', now), equal('holder', holder))) : absent;
-  const result = await write(world, parentLockKey(hash), found ? { set: next, remove: ['released'] } : { put: next }, free);
+  const result = await write(ports, parentLockKey(hash), found ? { set: next, remove: ['released'] } : { put: next }, free);
   if (result.won) return { holder, fence };
   throw new ParentBusy(String(result.found?.['holder'] ?? 'another line'));
 }
 
 /** If the release fails, the lock expires on its own. */
-export async function releaseParentLock(world: LockWorld, hash: string, { holder, fence }: ParentLock): Promise<void> {
-  await write(world, parentLockKey(hash), { set: { released: true } }, all(equal('holder', holder), equal('fence', fence)));
+export async function releaseParentLock(ports: LockPorts, hash: string, { holder, fence }: ParentLock): Promise<void> {
+  await write(ports, parentLockKey(hash), { set: { released: true } }, all(equal('holder', holder), equal('fence', fence)));
 }
 
 const isHeld = (item: Item, now: number): boolean => item['released'] !== true && now <= (item['expiresAt'] as number);

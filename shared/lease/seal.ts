@@ -1,7 +1,7 @@
 import { ledgerLineOf } from '../ledger/ledger-line.ts';
-import { AnswerLost, type Item } from '../ports/table.ts';
-import { type EndsJobs, endRecorded } from '../stacks/end-recorded.ts';
-import { isOpen, type ToolRecord } from '../stacks/tool-record.ts';
+import { type Item, ResponseLost } from '../ports/table.ts';
+import { type StopJobsPorts, stopRecordedJobs } from '../stacks/end-recorded.ts';
+import { isJobOpen, type ToolRecord } from '../stacks/tool-record.ts';
 import { all, atMost, present } from '../table/condition.ts';
 import { inBatches } from '../table/in-batches.ts';
 import { headKey, ledgerPrefix, scopePartition } from '../table/keys.ts';
@@ -11,35 +11,37 @@ import { headKey, ledgerPrefix, scopePartition } from '../table/keys.ts';
  * (P9). Idempotent; never creates an item or changes its `version`.
  * @throws RetryLater while a tool job is still stopping.
  */
-export async function sealScope(world: EndsJobs, scope: string, run: string, fence: number): Promise<void> {
-  const { table } = world;
+export async function fenceScope(ports: StopJobsPorts, scope: string, run: string, fence: number): Promise<void> {
+  const { table } = ports;
   const lines = await table.query(scopePartition(scope), ledgerPrefix);
   const head = await table.get(headKey(scope));
   // Use each item as of its fencing: no other run can change it afterwards.
-  const sealed = await inBatches([...lines, ...(head ? [head] : [])], async (item) => ((item['fence'] as number) < fence ? raise(world, item, fence) : item));
-  const atWork = sealed.filter((item) => item !== undefined && isOpenOfAnother(item['external'], run)) as Item[];
-  await endRecorded(world, scope, fence, atWork.map(ledgerLineOf));
+  const fenced = await inBatches([...lines, ...(head ? [head] : [])], async (item) =>
+    (item['fence'] as number) < fence ? raiseFence(ports, item, fence) : item,
+  );
+  const running = fenced.filter((item) => item !== undefined && isOtherRunsOpenJob(item['external'], run)) as Item[];
+  await stopRecordedJobs(ports, scope, fence, running.map(ledgerLineOf));
 }
 
-const isOpenOfAnother = (found: unknown, run: string): found is ToolRecord => {
+const isOtherRunsOpenJob = (found: unknown, run: string): found is ToolRecord => {
   const record = found as ToolRecord | undefined;
   // mutation-point: tool-job.stop-on-takeover
-  return isOpen(record) && record.run !== run;
+  return isJobOpen(record) && record.run !== run;
 };
 
 /** Returns the item as it was before the write, or undefined if it already has a newer fence. */
-async function raise({ table }: EndsJobs, item: Item, fence: number): Promise<Item | undefined> {
+async function raiseFence({ table }: StopJobsPorts, item: Item, fence: number): Promise<Item | undefined> {
   const key = { pk: item.pk, sk: item.sk };
   const change = { set: { fence } };
   const when = all(present, atMost('fence', fence));
   const send = async (): Promise<Item | undefined> => {
-    const answer = await table.write(key, change, when);
-    return answer.applied ? (answer.before ?? table.get(key)) : undefined;
+    const response = await table.write(key, change, when);
+    return response.applied ? (response.before ?? table.get(key)) : undefined;
   };
   try {
     return await send();
   } catch (error) {
-    if (!(error instanceof AnswerLost)) throw error;
+    if (!(error instanceof ResponseLost)) throw error;
     return send();
   }
 }

@@ -1,7 +1,7 @@
-import { isLive, type LeaseWorld, readLease } from '../lease/lease.ts';
+import { isLive, type LeasePorts, readLease } from '../lease/lease.ts';
 import type { Item } from '../ports/table.ts';
 import { absent, all, equal } from '../table/condition.ts';
-import { isText, refuseDamaged } from '../table/damaged.ts';
+import { assertReadableItem, isText } from '../table/damaged.ts';
 import { claimKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
 import { type Identity, identityHash } from './identity.ts';
@@ -14,13 +14,13 @@ export interface Claim {
   readonly writeId: string;
 }
 
-export type ClaimAnswer = { readonly ours: true; readonly writeId: string } | { readonly ours: false; readonly owner: Claim };
+export type ClaimResult = { readonly ours: true; readonly writeId: string } | { readonly ours: false; readonly owner: Claim };
 
 const sameOwner = (claim: Claim, scope: string, line: string): boolean => claim.scope === scope && claim.line === line;
 
 // mutation-point: claim.read
-export async function readClaim(world: LeaseWorld, identity: Identity): Promise<Claim | undefined> {
-  return claimOf(await world.table.get(claimKey(identityHash(identity))));
+export async function readClaim(ports: LeasePorts, identity: Identity): Promise<Claim | undefined> {
+  return claimOf(await ports.table.get(claimKey(identityHash(identity))));
 }
 
 /**
@@ -30,65 +30,65 @@ export async function readClaim(world: LeaseWorld, identity: Identity): Promise<
  * @param isIdle whether a line in our scope is absent from our run.
  */
 export async function takeClaim(
-  world: LeaseWorld,
+  ports: LeasePorts,
   identity: Identity,
   scope: string,
   line: string,
   isIdle: (line: string) => Promise<boolean> = async () => false,
-): Promise<ClaimAnswer> {
+): Promise<ClaimResult> {
   const key = claimKey(identityHash(identity));
   // mutation-point: claim.take
   const owner = { scope, line, identity: { ...identity } };
   for (;;) {
-    const claim = await readClaim(world, identity);
-    const mayTake = claim === undefined || sameOwner(claim, scope, line) || (await isLeft(world, claim, identity, scope, isIdle));
+    const claim = await readClaim(ports, identity);
+    const mayTake = claim === undefined || sameOwner(claim, scope, line) || (await isReclaimable(ports, claim, identity, scope, isIdle));
     // mutation-point: claim.refuse-other-owner
     if (!mayTake) return { ours: false, owner: claim };
-    const taken = await write(world, key, { put: owner }, claim ? equal('writeId', claim.writeId) : absent);
+    const taken = await write(ports, key, { put: owner }, claim ? equal('writeId', claim.writeId) : absent);
     if (taken.won) return { ours: true, writeId: taken.writeId };
   }
 }
 
 /** Within our own scope, the lease's fence stops late workers from adding an entry. */
-async function isLeft(world: LeaseWorld, claim: Claim, identity: Identity, scope: string, isIdle: (line: string) => Promise<boolean>): Promise<boolean> {
-  if (claim.scope !== scope) return isAbandoned(world, claim, identity);
-  return (await isIdle(claim.line)) && !(await hasEntry(world, claim, identity));
+async function isReclaimable(ports: LeasePorts, claim: Claim, identity: Identity, scope: string, isIdle: (line: string) => Promise<boolean>): Promise<boolean> {
+  if (claim.scope !== scope) return isAbandoned(ports, claim, identity);
+  return (await isIdle(claim.line)) && !(await hasEntry(ports, claim, identity));
 }
 
 /**
  * Order matters: read the claim, the lease, then the ledger line, all with strong consistency. Reading the ledger first could miss an entry
  * recorded just before the lease expires (P4).
  */
-export async function isAbandoned(world: LeaseWorld, claim: Claim, identity: Identity): Promise<boolean> {
+export async function isAbandoned(ports: LeasePorts, claim: Claim, identity: Identity): Promise<boolean> {
   // mutation-point: claim.check-lease
-  if (isLive(await readLease(world, claim.scope), world.clock.now())) return false;
+  if (isLive(await readLease(ports, claim.scope), ports.clock.now())) return false;
   // mutation-point: claim.check-entry
-  return !(await hasEntry(world, claim, identity));
+  return !(await hasEntry(ports, claim, identity));
 }
 
-async function hasEntry(world: LeaseWorld, claim: Claim, identity: Identity): Promise<boolean> {
-  const line = await readLedgerLine(world.table, claim.scope, claim.line);
+async function hasEntry(ports: LeasePorts, claim: Claim, identity: Identity): Promise<boolean> {
+  const line = await readLedgerLine(ports.table, claim.scope, claim.line);
   const wanted = identityHash(identity);
   // mutation-point: claim.intent-counts
   return line?.entries.some((entry) => identityHash(entry) === wanted) === true;
 }
 
 /** Moves a claim to another line or scope, if it has not changed since it was read. */
-export async function moveClaim(world: LeaseWorld, identity: Identity, seen: Claim, line: string, scope: string = seen.scope): Promise<boolean> {
+export async function moveClaim(ports: LeasePorts, identity: Identity, seen: Claim, line: string, scope: string = seen.scope): Promise<boolean> {
   const key = claimKey(identityHash(identity));
   const { adapter, account } = identity;
   const owner = { scope, line, identity: { adapter, account, key: identity.key } };
-  const result = await write(world, key, { put: owner }, equal('writeId', seen.writeId));
+  const result = await write(ports, key, { put: owner }, equal('writeId', seen.writeId));
   return result.won;
 }
 
 /** Deletes a claim if it still has the `writeId` read before its entry was removed. Matching on the owner could delete a later run's claim. */
-export async function dropClaim(world: LeaseWorld, identity: Identity, seen: Claim): Promise<void> {
+export async function dropClaim(ports: LeasePorts, identity: Identity, seen: Claim): Promise<void> {
   // mutation-point: claim.drop-condition
-  await write(world, claimKey(identityHash(identity)), { delete: true }, all(equal('writeId', seen.writeId)));
+  await write(ports, claimKey(identityHash(identity)), { delete: true }, all(equal('writeId', seen.writeId)));
 }
 
 function claimOf(item: Item | undefined): Claim | undefined {
-  if (item) refuseDamaged(item, `The claim ${item.pk}`, 1, ({ scope, line, writeId }) => isText(scope) && isText(line) && isText(writeId));
+  if (item) assertReadableItem(item, `The claim ${item.pk}`, 1, ({ scope, line, writeId }) => isText(scope) && isText(line) && isText(writeId));
   return item && { scope: item['scope'] as string, line: item['line'] as string, writeId: item['writeId'] as string };
 }

@@ -4,7 +4,7 @@ import type { Entry, LedgerLine } from './entry.ts';
 import { type Identity, identityHash } from './identity.ts';
 import { saveLedgerLine } from './ledger-line.ts';
 
-export interface Recording {
+export interface LedgerWriteContext {
   readonly writer: Writer;
   readonly scope: string;
   readonly tenure: Tenure;
@@ -16,17 +16,17 @@ export interface Recording {
  * the entry is removed from the old line second; `takenFrom` lets a retry finish the move after a crash.
  * @param from the line that held the entry before a rename.
  */
-export async function recordDeed(at: Recording, line: LedgerLine, deed: Entry, from?: LedgerLine): Promise<LedgerLine> {
+export async function recordOneTimeEntry(at: LedgerWriteContext, line: LedgerLine, updated: Entry, from?: LedgerLine): Promise<LedgerLine> {
   const saved = await saveLedgerLine(at.writer, at.scope, at.tenure, at.run, line, {
-    entries: withDeed(line.entries, from ? { ...deed, takenFrom: from.line } : deed),
+    entries: upsertEntry(line.entries, from ? { ...updated, takenFrom: from.line } : updated),
   });
-  if (from) await saveLedgerLine(at.writer, at.scope, at.tenure, at.run, from, { entries: from.entries.filter((entry) => !isSame(entry, deed)) });
+  if (from) await saveLedgerLine(at.writer, at.scope, at.tenure, at.run, from, { entries: from.entries.filter((entry) => !isSame(entry, updated)) });
   return saved;
 }
 
-function withDeed(entries: readonly Entry[], deed: Entry): Entry[] {
-  const known = entries.some((entry) => isSame(entry, deed));
-  return known ? entries.map((entry) => (isSame(entry, deed) ? deed : entry)) : [...entries, deed];
+function upsertEntry(entries: readonly Entry[], updated: Entry): Entry[] {
+  const known = entries.some((entry) => isSame(entry, updated));
+  return known ? entries.map((entry) => (isSame(entry, updated) ? updated : entry)) : [...entries, updated];
 }
 
 const isSame = (a: Identity, b: Identity): boolean => identityHash(a) === identityHash(b);

@@ -1,8 +1,8 @@
 import type { Recall } from '../engine/op.ts';
 import type { ProviderBlock } from '../plan/types.ts';
 import type { Fingerprint } from '../secrets/fingerprint.ts';
-import type { LeftJob, ToolRecord } from '../stacks/tool-record.ts';
-import type { StackRoot, StateMark, Tool } from '../stacks/tool-work.ts';
+import type { AbandonedJob, ToolRecord } from '../stacks/tool-record.ts';
+import type { StackRoot, StateVersion, Tool } from '../stacks/tool-work.ts';
 import type { PreviousValue, WrittenCopy } from './previous-value.ts';
 
 /** An action's undo request. Stored unencrypted, so it must not contain secrets. */
@@ -103,7 +103,7 @@ export interface Entry {
 }
 
 /** The inputs that a stack was applied with. A destroy uses the same ones. */
-export interface StackMade {
+export interface StackInputs {
   readonly tool: Tool;
   readonly version?: string;
   readonly root: StackRoot;
@@ -114,15 +114,15 @@ export interface StackMade {
 }
 
 /** The ledger's record of a stack. Individual resources are tracked in the tool's state. */
-export interface StackEntry extends StackMade {
+export interface StackEntry extends StackInputs {
   /** The state's lineage and serial, as last reported by an apply. */
-  readonly state?: StateMark;
+  readonly state?: StateVersion;
   /** SHA-256 of the last applied saved plan, so that a resumed run does not apply it twice. */
   readonly applied?: string;
   /** An apply has started and its outcome is not recorded yet. */
   readonly begun?: true;
   /** The inputs before that apply. Restored if it turns out to have written nothing. */
-  readonly before?: StackMade;
+  readonly before?: StackInputs;
   /** An apply started with no state, so Lockkeeper created everything in the stack. */
   readonly fresh?: true;
   /** Addresses fully or partly created by failed applies before the first successful one. */
@@ -140,7 +140,7 @@ export interface Original {
 }
 
 /** What a removal or rollback did, as lists of display labels. */
-export interface Told {
+export interface UndoOutcome {
   readonly destroyed: readonly string[];
   /** Dropped from the ledger but left in place, with the reason: adopted, or recreated or moved outside Lockkeeper. */
   readonly kept: readonly string[];
@@ -165,11 +165,11 @@ export interface LedgerLine {
   /** Whether policy protected any of those environments when the line was last prepared. A destroy falls back on this if the policy is unreadable. */
   readonly protected?: boolean;
   /** The outcome so far of a run's removal, saved with each entry change so that it survives a crash. The next run's write clears it. */
-  readonly told?: Told & { readonly run: string };
+  readonly told?: UndoOutcome & { readonly run: string };
   /** The tool job for the line's stack, recorded before it starts so that the next lease holder finds it while fencing (P9). */
   readonly external?: ToolRecord;
   /** The outcome of a tool job that outlived its run. The line's next job reports and clears it. */
-  readonly left?: LeftJob;
+  readonly left?: AbandonedJob;
   /** The `writeId` at creation, which distinguishes a line from a deleted predecessor with the same id. */
   readonly born?: string;
   /** The `writeId` of the last content write. Fencing does not change it. */
@@ -180,11 +180,11 @@ export interface LedgerLine {
 }
 
 /** All environments that the lines write or have written to, sorted and unique. */
-export const everWritten = (...lines: readonly Pick<LedgerLine, 'writes' | 'wrote'>[]): string[] =>
+export const writtenEnvironments = (...lines: readonly Pick<LedgerLine, 'writes' | 'wrote'>[]): string[] =>
   [...new Set(lines.flatMap(({ writes, wrote = [] }) => (writes === undefined ? wrote : [writes, ...wrote])))].sort();
 
 /** Whether the entry is a manual step or one-time action. These have no claim and cannot be looked up or rolled back. */
-export const isDeed = (entry: Entry): boolean => entry.manual !== undefined || entry.action !== undefined;
+export const isOneTimeEntry = (entry: Entry): boolean => entry.manual !== undefined || entry.action !== undefined;
 
 export const isIntent = (entry: Entry): boolean => entry.createdBy === 'intent';
 /** Whether the resource is still managed but no line declares it. */

@@ -4,7 +4,7 @@ import type { Effect } from '../../test/ports/faults.ts';
 import { memoryTable, written } from '../../test/ports/memory-table.ts';
 import { scopeKey } from '../table/keys.ts';
 import { addOpenRun, dropNotes, dropOpenRuns, ensureHead, type Head, noteEvent, readHead, saveHead, withCommit } from './head.ts';
-import { LedgerMoved } from './ledger-line.ts';
+import { LedgerConflict } from './ledger-line.ts';
 
 const address = { repository: '71', plan: 'main', environment: 'preview', scope: 'pr-7' };
 const scope = scopeKey(address);
@@ -60,8 +60,8 @@ test('a head is saved only as it was read and under a fence that is not below it
   const { writer, read } = await bench();
   const stale = await read();
   await saveHead(writer, scope, tenure(2), stale, { receipt: 'r' });
-  await expect(saveHead(writer, scope, tenure(2), stale, {})).rejects.toBeInstanceOf(LedgerMoved);
-  await expect(saveHead(writer, scope, tenure(1), await read(), {})).rejects.toBeInstanceOf(LedgerMoved);
+  await expect(saveHead(writer, scope, tenure(2), stale, {})).rejects.toBeInstanceOf(LedgerConflict);
+  await expect(saveHead(writer, scope, tenure(1), await read(), {})).rejects.toBeInstanceOf(LedgerConflict);
 });
 
 test('a tombstone stays until it is lifted by name', async () => {

@@ -1,13 +1,13 @@
 import type { Tenure } from '../lease/lease.ts';
 import type { Item, Table } from '../ports/table.ts';
 import { absent, all, atMost, equal, present } from '../table/condition.ts';
-import { isNumber, isText, refuseDamaged } from '../table/damaged.ts';
+import { assertReadableItem, isNumber, isText } from '../table/damaged.ts';
 import { headKey, type ScopeAddress, scopeKey, scopeText } from '../table/keys.ts';
 import { type Writer, write } from '../table/write.ts';
-import { LedgerMoved } from './ledger-line.ts';
+import { LedgerConflict } from './ledger-line.ts';
 
 /** Number of applied commits kept in a head. */
-const longestHistory = 50;
+const maxHistory = 50;
 
 /** A scope's metadata. Fenced and versioned like a ledger line (P5). */
 export interface Head {
@@ -16,9 +16,9 @@ export interface Head {
   /** Written before a destroy's first delete. Cleared only by an apply of a pull request or branch that currently exists. */
   readonly tombstone?: { readonly run: string; readonly at: string };
   /** The last finalized run and its fence. */
-  readonly settled?: Settled;
+  readonly settled?: FinalizedRun;
   /** The last finalized run other than `settled`. A run with several rounds must not roll back what that run reported. */
-  readonly settledBefore?: Settled;
+  readonly settledBefore?: FinalizedRun;
   /** The scope taking over this one's resources, and the run round that last moved some (P4). `told`: a receipt records the transfer. */
   readonly supersededBy?: { readonly scope: string; readonly run: string; readonly round: number; readonly at: string; readonly told?: true };
   /** Key of the latest receipt. Only a hint; the chain in the bucket is authoritative. */
@@ -31,13 +31,13 @@ export interface Head {
   readonly openRuns: readonly string[];
 }
 
-export interface Settled {
+export interface FinalizedRun {
   readonly run: string;
   readonly fence: number;
 }
 
 /** The head fields to store when `run` is finalized under `fence`. */
-export function settledBy(head: Head, run: string, fence: number): Pick<Head, 'settled' | 'settledBefore'> {
+export function finalizedBy(head: Head, run: string, fence: number): Pick<Head, 'settled' | 'settledBefore'> {
   const before = head.settled && head.settled.run !== run ? head.settled : head.settledBefore;
   return { settled: { run, fence }, ...(before ? { settledBefore: before } : {}) };
 }
@@ -68,10 +68,10 @@ export async function saveHead(
   remove: readonly 'tombstone'[] = [],
 ): Promise<Head> {
   // mutation-point: head.write-condition
-  const unmoved = all(equal('version', before.version), atMost('fence', tenure.fence));
+  const unchanged = all(equal('version', before.version), atMost('fence', tenure.fence));
   // mutation-point: head.write
-  const result = await write(writer, headKey(scope), (writeId) => ({ set: { ...next, fence: tenure.fence, version: writeId }, remove }), unmoved);
-  if (!result.won) throw new LedgerMoved('the scope head was changed concurrently');
+  const result = await write(writer, headKey(scope), (writeId) => ({ set: { ...next, fence: tenure.fence, version: writeId }, remove }), unchanged);
+  if (!result.won) throw new LedgerConflict('the scope head was changed concurrently');
   return { ...before, ...next, fence: tenure.fence, version: result.writeId };
 }
 
@@ -96,12 +96,17 @@ export async function dropOpenRuns(writer: Writer, scope: string, runs: readonly
 /** Appends a commit, dropping the oldest beyond the limit. */
 export function withCommit(history: Head['history'], sha: string, at: string): Head['history'] {
   if (history.at(-1)?.sha === sha) return history;
-  return [...history, { sha, at }].slice(-longestHistory);
+  return [...history, { sha, at }].slice(-maxHistory);
 }
 
 /** @throws LockkeeperError RECEIPT_VERSION, RECEIPT_CORRUPT. */
 export function headOf(item: Item): Head {
-  refuseDamaged(item, `The head of ${scopeText(item.pk)}`, 1, ({ version, fence, history }) => isText(version) && isNumber(fence) && Array.isArray(history));
+  assertReadableItem(
+    item,
+    `The head of ${scopeText(item.pk)}`,
+    1,
+    ({ version, fence, history }) => isText(version) && isNumber(fence) && Array.isArray(history),
+  );
   const { pk: _pk, sk: _sk, writeId: _writeId, format: _format, repo: _repo, order: _order, address: _address, notes, openRuns, ...head } = item;
   return { ...(head as unknown as Omit<Head, 'notes' | 'openRuns'>), notes: members(notes), openRuns: members(openRuns) };
 }

@@ -6,7 +6,7 @@ import { present } from '../table/condition.ts';
 import { ledgerKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
 import type { Entry, LedgerLine } from './entry.ts';
-import { createLedgerLine, LedgerMoved, readLedger, readLedgerLine, removeLedgerLine, saveLedgerLine } from './ledger-line.ts';
+import { createLedgerLine, LedgerConflict, readLedger, readLedgerLine, removeLedgerLine, saveLedgerLine } from './ledger-line.ts';
 
 const scope = 'repo#main#preview#pr-7';
 const tenure = (fence: number) => ({ fence, deadline: Number.MAX_SAFE_INTEGER });
@@ -55,7 +55,7 @@ test('a save over a version that has moved is refused, and changes nothing (P4)'
   const { writer, read } = await bench();
   const stale = await read();
   await saveLedgerLine(writer, scope, tenure(1), 'one', stale, { entries: [entryOf('k')] });
-  await expect(saveLedgerLine(writer, scope, tenure(1), 'one', stale, { entries: [] })).rejects.toBeInstanceOf(LedgerMoved);
+  await expect(saveLedgerLine(writer, scope, tenure(1), 'one', stale, { entries: [] })).rejects.toBeInstanceOf(LedgerConflict);
   expect((await read()).entries).toHaveLength(1);
 });
 
@@ -63,7 +63,7 @@ test('a save under a fence below the highest seen is refused, whoever sends it (
   const { memory, writer, read } = await bench();
   const before = await read();
   await memory.table.write(ledgerKey(scope, 'a'), { set: { fence: 2 } }, present);
-  await expect(saveLedgerLine(writer, scope, tenure(1), 'one', before, { entries: [entryOf('k')] })).rejects.toBeInstanceOf(LedgerMoved);
+  await expect(saveLedgerLine(writer, scope, tenure(1), 'one', before, { entries: [entryOf('k')] })).rejects.toBeInstanceOf(LedgerConflict);
   expect(await read()).toMatchObject({ entries: [], fence: 2 });
 });
 
@@ -72,7 +72,7 @@ test('what was removed and made again is not what was read: its version is anoth
   const before = await read();
   await removeLedgerLine(writer, scope, tenure(1), before);
   await make();
-  await expect(saveLedgerLine(writer, scope, tenure(1), 'one', before, { entries: [entryOf('k')] })).rejects.toBeInstanceOf(LedgerMoved);
+  await expect(saveLedgerLine(writer, scope, tenure(1), 'one', before, { entries: [entryOf('k')] })).rejects.toBeInstanceOf(LedgerConflict);
 });
 
 test('a line is removed only as it was read', async () => {

@@ -1,16 +1,16 @@
 import type { Tenure } from '../lease/lease.ts';
 import type { Item, Table } from '../ports/table.ts';
 import { absent, all, atMost, equal } from '../table/condition.ts';
-import { isNumber, isRecord, isText, refuseDamaged } from '../table/damaged.ts';
+import { assertReadableItem, isNumber, isRecord, isText } from '../table/damaged.ts';
 import { ledgerKey, ledgerPrefix, scopePartition, scopeText } from '../table/keys.ts';
 import { type Writer, write } from '../table/write.ts';
 import type { LedgerLine } from './entry.ts';
 
 /** Size limit for a ledger item, with headroom below DynamoDB's 400 KB. */
-export const largestLine = 350 * 1024;
+export const maxLineBytes = 350 * 1024;
 
 /** The item changed since it was read, or has a newer fence. The caller must read again and retry. */
-export class LedgerMoved extends Error {
+export class LedgerConflict extends Error {
   override readonly name = 'LedgerMoved';
 }
 
@@ -51,13 +51,13 @@ export async function saveLedgerLine(
   const { left, ...fields } = next;
   const content = { ...fields, ...(left ? { left } : {}), lastRun: run };
   // mutation-point: ledger.write-condition
-  const unmoved = all(equal('version', before.version), atMost('fence', tenure.fence));
+  const unchanged = all(equal('version', before.version), atMost('fence', tenure.fence));
   const { told } = before;
-  const isOver = told !== undefined && told.run !== run && next.told === undefined;
-  const remove = [...(isOver ? ['told'] : []), ...(left === null ? ['left'] : [])];
+  const isOutcomeStale = told !== undefined && told.run !== run && next.told === undefined;
+  const remove = [...(isOutcomeStale ? ['told'] : []), ...(left === null ? ['left'] : [])];
   const change = (version: string) => ({ set: { ...content, fence: tenure.fence, version }, ...(remove.length > 0 ? { remove } : {}) });
-  const result = await write(writer, ledgerKey(scope, before.line), change, unmoved);
-  if (!result.won) throw new LedgerMoved(`ledger line ${before.line} was changed concurrently`);
+  const result = await write(writer, ledgerKey(scope, before.line), change, unchanged);
+  if (!result.won) throw new LedgerConflict(`ledger line ${before.line} was changed concurrently`);
   const kept = Object.fromEntries(Object.entries(before).filter(([name]) => !remove.includes(name))) as unknown as LedgerLine;
   return { ...kept, ...content, fence: tenure.fence, version: result.writeId };
 }
@@ -69,13 +69,13 @@ export async function removeLedgerLine(writer: Writer, scope: string, tenure: Te
 
 /** @throws LockkeeperError RECEIPT_VERSION, RECEIPT_CORRUPT. */
 export function ledgerLineOf(item: Item): LedgerLine {
-  refuseDamaged(item, `Ledger item ${item.sk} of ${scopeText(item.pk)}`, 1, isWholeLine);
+  assertReadableItem(item, `Ledger item ${item.sk} of ${scopeText(item.pk)}`, 1, isValidLedgerLine);
   const { pk: _pk, sk: _sk, format: _format, writeId: _writeId, ...line } = item;
   return line as unknown as LedgerLine;
 }
 
 /** Checks the required fields of a line from the table or a receipt. */
-export const isWholeLine = ({ line, version, fence, needs, entries }: Readonly<Record<string, unknown>>): boolean =>
+export const isValidLedgerLine = ({ line, version, fence, needs, entries }: Readonly<Record<string, unknown>>): boolean =>
   isText(line) && isText(version) && isNumber(fence) && Array.isArray(needs) && Array.isArray(entries) && entries.every(isEntry);
 
 const isEntry = (entry: unknown): boolean =>

@@ -2,8 +2,8 @@ import type { Op, OpRegistry } from '../engine/op.ts';
 import { LockkeeperError, type Problem, problemOf } from '../errors/error.ts';
 import { didYouMean } from '../errors/nearest.ts';
 import { listed, quoted } from '../errors/quoted.ts';
-import { fillIn } from './fill-in.ts';
-import { circleText, orderLines } from './order.ts';
+import { interpolateText } from './fill-in.ts';
+import { formatCycle, orderLines } from './order.ts';
 import { mapTexts, needsOf, referencesIn, secretsIn } from './references.ts';
 import { shapeProblems } from './shape-problems.ts';
 import {
@@ -28,14 +28,14 @@ const unset: VariableOf = () => undefined;
  * ADAPTER_UNKNOWN and OP_UNKNOWN for an unchecked plan. With several errors, throws the first and lists all in `details.problems`.
  */
 export function activateLines(plan: Plan, context: ReleaseContext, registry: OpRegistry, variable: VariableOf = unset): readonly ActiveLine[] {
-  judgeEnvironment(plan, context.environment);
+  assertEnvironmentDeclared(plan, context.environment);
   const active = plan.lines.flatMap((line, index) => (runsIn(line, context.environment) ? [{ line, index }] : []));
   const needs = new Map(active.map(({ line }) => [line.id, needsOf(line)]));
   const filtered = active.flatMap(({ line, index }) => filteredNeeds(line, index, plan, needs, context.environment));
-  refuseAny(filtered);
+  throwIfAny(filtered);
 
   const { ids, circles } = orderLines(needs);
-  if (circles[0] !== undefined) throw new LockkeeperError({ code: 'REF_CYCLE', message: `dependency cycle between lines: ${circleText(circles[0])}` });
+  if (circles[0] !== undefined) throw new LockkeeperError({ code: 'REF_CYCLE', message: `dependency cycle between lines: ${formatCycle(circles[0])}` });
 
   const problems: Problem[] = [];
   const ready = new Map<string, ActiveLine>();
@@ -47,12 +47,12 @@ export function activateLines(plan: Plan, context: ReleaseContext, registry: OpR
       problems.push({ at: line.at, ...problemOf(error) });
     }
   }
-  refuseAny(problems);
+  throwIfAny(problems);
   return ids.flatMap((id) => ready.get(id) ?? []);
 }
 
 /** @throws LockkeeperError ENV_UNKNOWN */
-export function judgeEnvironment({ environments: known }: Pick<Plan, 'environments'>, environment: string): void {
+export function assertEnvironmentDeclared({ environments: known }: Pick<Plan, 'environments'>, environment: string): void {
   if (known.includes(environment)) return;
   const message = `the environment ${quoted(environment)} is not declared${didYouMean(environment, known)}: use ${listed(known, 'or')}`;
   throw new LockkeeperError({ code: 'ENV_UNKNOWN', message, details: { known } });
@@ -70,23 +70,23 @@ function filteredNeeds(line: PlanLine, index: number, plan: Plan, active: Readon
   return [...depended, ...referencesIn(line.params).flatMap((reference) => filtered(reference.line, reference.path))];
 }
 
-function refuseAny(problems: readonly Problem[]): void {
+function throwIfAny(problems: readonly Problem[]): void {
   const [first] = problems;
   if (first === undefined) return;
   throw new LockkeeperError(problems.length === 1 ? first : { ...first, details: { ...first.details, problems } });
 }
 
-interface Activating {
+interface ActivationInput {
   readonly context: ReleaseContext;
   readonly registry: OpRegistry;
   readonly variable: VariableOf;
 }
 
-function activeLine(line: PlanLine, index: number, needs: readonly string[], plan: Plan, { context, registry, variable }: Activating): ActiveLine {
+function activeLine(line: PlanLine, index: number, needs: readonly string[], plan: Plan, { context, registry, variable }: ActivationInput): ActiveLine {
   const op = registry.find(line.adapter, line.op);
   if (op === undefined)
     throw new LockkeeperError({ code: 'OP_UNKNOWN', message: `line ${quoted(line.id)}: there is no op ${quoted(`${line.adapter}.${line.op}`)}` });
-  const params = op.defaults(filledParams(line, index, op, plan, context), context);
+  const params = op.defaults(interpolateParams(line, index, op, plan, context), context);
   const block = (plan.providers[line.adapter] ?? {}) as ProviderBlock;
   const provider = op.providerFor?.(block, params, variable) ?? block;
   const credentials = op.credentialsFor?.(provider).map((credential) => credential.variable) ?? [];
@@ -99,13 +99,13 @@ function activeLine(line: PlanLine, index: number, needs: readonly string[], pla
  * Interpolates `${ctx.…}` and converts strings that reference outputs to `TextForm`. Interpolated values are then validated against the op's
  * schema. Strings that still need an output are validated as templates.
  */
-function filledParams(line: PlanLine, index: number, op: Op, plan: Plan, context: ReleaseContext): Params {
+function interpolateParams(line: PlanLine, index: number, op: Op, plan: Plan, context: ReleaseContext): Params {
   const problems: Problem[] = [];
   const opening = `line ${quoted(line.id)}: `;
   const filled = new Map<string, string | TextForm>();
   mapTexts(line.params, (text, path) => {
     if (!text.includes('${') || filled.has(text)) return text;
-    const value = fillIn(text, context);
+    const value = interpolateText(text, context);
     if (typeof value === 'string' || 'from' in value) filled.set(text, value);
     else {
       const message = `${opening}${quoted(`\${${value.missing}}`)} has no value in this run: limit the line's \`environments\` to those where it is set`;
@@ -113,9 +113,9 @@ function filledParams(line: PlanLine, index: number, op: Op, plan: Plan, context
     }
     return text;
   });
-  refuseAny(problems);
+  throwIfAny(problems);
   if (filled.size === 0) return line.params;
-  const judged = mapTexts(line.params, (text) => (isText(filled.get(text)) ? text : (filled.get(text) ?? text)));
-  refuseAny(shapeProblems({ code: 'PARAM_INVALID', schema: op.params, value: judged, path: ['changes', index], positionOf: plan.positionOf, opening }));
+  const toValidate = mapTexts(line.params, (text) => (isText(filled.get(text)) ? text : (filled.get(text) ?? text)));
+  throwIfAny(shapeProblems({ code: 'PARAM_INVALID', schema: op.params, value: toValidate, path: ['changes', index], positionOf: plan.positionOf, opening }));
   return mapTexts(line.params, (text) => filled.get(text) ?? text);
 }

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { registry } from '../adapters/registry.ts';
-import { blockHolds } from '../policy/block-holds.ts';
-import { inEnvironment } from '../policy/policy.ts';
+import { blockMatches } from '../policy/block-holds.ts';
+import { environmentPolicy } from '../policy/policy.ts';
 import { policyFrom, readPolicy } from '../policy/read.ts';
-import type { Parsed } from './parse.ts';
+import type { PlanParseResult } from './parse.ts';
 import { readPlan } from './read.ts';
 import { scopeName } from './scope.ts';
 import { slugOf } from './slug.ts';
@@ -17,10 +17,10 @@ providers:
     form: { base_url: "https://b.example", encoding: form }
 changes:
 `;
-const read = (text: string | Uint8Array): Parsed => readPlan(text, 'plan', registry);
+const read = (text: string | Uint8Array): PlanParseResult => readPlan(text, 'plan', registry);
 const withValues = (...rows: string[]): string =>
   `${head}  - id: a\n    adapter: vercel\n    op: env\n    values:\n${rows.map((row) => `      ${row}\n`).join('')}`;
-const withLine = (line: string): Parsed => read(`${head}  - { id: a, ${line} }\n`);
+const withLine = (line: string): PlanParseResult => read(`${head}  - { id: a, ${line} }\n`);
 const valuesOf = (text: string): unknown => read(text).plan?.lines[0]?.params['values'];
 
 describe('an unquoted value', () => {
@@ -29,7 +29,7 @@ describe('an unquoted value', () => {
     (typed) => {
       expect(valuesOf(withValues(`A: &a ${typed}`, 'B: *a'))).toEqual({ A: typed, B: typed });
       const policy = policyFrom(`version: 1\nenvironments: { production: { stacks: { env: { A: ${typed} } } } }`);
-      expect(inEnvironment(policy, 'production').stacks?.env).toEqual({ A: typed });
+      expect(environmentPolicy(policy, 'production').stacks?.env).toEqual({ A: typed });
     },
   );
 
@@ -43,7 +43,7 @@ describe('an unquoted value', () => {
       vercel: { project: '007' },
       http: { json: { headers: { 'X-Version': '2.10', 'X-Beta': 'true' } } },
     });
-    expect([blockHolds('7', 7), blockHolds('007', 7)]).toEqual([true, false]);
+    expect([blockMatches('7', 7), blockMatches('007', 7)]).toEqual([true, false]);
   });
 
   it.each([

@@ -3,10 +3,10 @@ import type { Op, OpRegistry } from '../engine/op.ts';
 import type { Problem } from '../errors/error.ts';
 import { didYouMean } from '../errors/nearest.ts';
 import { listed, quoted } from '../errors/quoted.ts';
-import { type Add, findings } from '../yaml/findings.ts';
+import { type AddProblem, collectProblems } from '../yaml/findings.ts';
 import type { PositionOf } from '../yaml/place.ts';
-import { isLaterAdapter, isLaterOp } from './later-ops.ts';
-import { circleText, orderLines } from './order.ts';
+import { isReservedAdapter, isReservedOp } from './later-ops.ts';
+import { formatCycle, orderLines } from './order.ts';
 import { needsOf, referencesIn } from './references.ts';
 import { lineKeys } from './schema.ts';
 import { shapeProblems } from './shape-problems.ts';
@@ -14,19 +14,19 @@ import type { Plan, PlanLine } from './types.ts';
 
 /** Validates a plan's ops, parameters, provider blocks, output references and dependencies against the registry. Returns all errors in file order. */
 export function checkPlan(plan: Plan, registry: OpRegistry): readonly Problem[] {
-  const { add, all } = findings();
+  const { add, all } = collectProblems();
   const ops = plan.lines.map((line, index) => opOf(line, index, plan, registry, add));
   for (const [index, line] of plan.lines.entries()) {
     const op = ops[index];
-    if (op !== undefined) judgeParams(line, index, op, plan, add);
+    if (op !== undefined) validateParams(line, index, op, plan, add);
   }
-  judgeBlocks(plan, ops, registry, add);
-  judgeOutputs(plan, ops, add);
-  judgeCircles(plan, add);
+  validateProviderBlocks(plan, ops, registry, add);
+  validateOutputs(plan, ops, add);
+  detectCycles(plan, add);
   return all();
 }
 
-function opOf(line: PlanLine, index: number, plan: Plan, registry: OpRegistry, add: Add): Op | undefined {
+function opOf(line: PlanLine, index: number, plan: Plan, registry: OpRegistry, add: AddProblem): Op | undefined {
   const op = registry.find(line.adapter, line.op);
   if (op !== undefined) return op;
   const isAdapter = registry.adapters().includes(line.adapter);
@@ -39,46 +39,46 @@ function opOf(line: PlanLine, index: number, plan: Plan, registry: OpRegistry, a
 function unknownOp(registry: OpRegistry, adapter: string, op: string): string {
   const known = registry.ops(adapter);
   const name = quoted(`${adapter}.${op}`);
-  const what = isLaterOp(adapter, op) ? `${name} is not available in this version yet` : `there is no op ${name}${didYouMean(op, known)}`;
+  const what = isReservedOp(adapter, op) ? `${name} is not available in this version yet` : `there is no op ${name}${didYouMean(op, known)}`;
   return `${what}: use ${listed(known, 'or')}`;
 }
 
 function unknownAdapter(registry: OpRegistry, adapter: string): string {
   const known = registry.adapters();
-  const what = isLaterAdapter(adapter)
+  const what = isReservedAdapter(adapter)
     ? `the adapter ${quoted(adapter)} is not available in this version yet`
     : `there is no adapter ${quoted(adapter)}${didYouMean(adapter, known)}`;
   return `${what}: use ${listed(known, 'or')}`;
 }
 
-function judgeParams(line: PlanLine, index: number, op: Op, plan: Plan, add: Add): void {
+function validateParams(line: PlanLine, index: number, op: Op, plan: Plan, add: AddProblem): void {
   const { positionOf } = plan;
-  const judged = { code: 'PARAM_INVALID', schema: op.params, value: line.params, path: ['changes', index], positionOf } as const;
-  for (const problem of shapeProblems({ ...judged, opening: `line ${quoted(line.id)}: `, extraKeys: lineKeys })) add(() => problem);
+  const input = { code: 'PARAM_INVALID', schema: op.params, value: line.params, path: ['changes', index], positionOf } as const;
+  for (const problem of shapeProblems({ ...input, opening: `line ${quoted(line.id)}: `, extraKeys: lineKeys })) add(() => problem);
 }
 
 /** Validates each provider block against the schema of every op that uses it. Unused blocks are validated too. */
-function judgeBlocks(plan: Plan, ops: readonly (Op | undefined)[], registry: OpRegistry, add: Add): void {
+function validateProviderBlocks(plan: Plan, ops: readonly (Op | undefined)[], registry: OpRegistry, add: AddProblem): void {
   const inUse = new Set(ops.filter((op) => op !== undefined));
   for (const adapter of Object.keys(plan.providers)) {
     if (!registry.adapters().includes(adapter)) {
       // A block for a reserved adapter is allowed. Only a line that uses it is an error.
       const at = () => plan.positionOf(['providers', adapter], 'key');
-      if (!isLaterAdapter(adapter)) add(() => ({ code: 'ADAPTER_UNKNOWN', message: `providers: ${unknownAdapter(registry, adapter)}`, at: at() }));
+      if (!isReservedAdapter(adapter)) add(() => ({ code: 'ADAPTER_UNKNOWN', message: `providers: ${unknownAdapter(registry, adapter)}`, at: at() }));
       continue;
     }
     const used = [...inUse].some((op) => op.adapter === adapter);
     const any = used ? undefined : registry.find(adapter, registry.ops(adapter)[0] ?? '');
     if (any !== undefined) inUse.add(any);
   }
-  const told = new Set<string>();
+  const reported = new Set<string>();
   for (const op of inUse) {
     const path = ['providers', op.adapter];
     const opening = `provider block ${quoted(op.adapter)}: `;
     const value = plan.providers[op.adapter] ?? {};
     for (const problem of shapeProblems({ code: 'PLAN_INVALID', schema: op.provider, value, path, positionOf: blockPositions(op.adapter, plan), opening })) {
-      if (!told.has(problem.message)) add(() => problem);
-      told.add(problem.message);
+      if (!reported.has(problem.message)) add(() => problem);
+      reported.add(problem.message);
     }
   }
 }
@@ -90,7 +90,7 @@ function blockPositions(adapter: string, plan: Plan): PositionOf {
   return () => plan.positionOf(['changes', index, 'adapter']);
 }
 
-function judgeOutputs(plan: Plan, ops: readonly (Op | undefined)[], add: Add): void {
+function validateOutputs(plan: Plan, ops: readonly (Op | undefined)[], add: AddProblem): void {
   const opOfLine = new Map(plan.lines.map((line, index) => [line.id, ops[index]]));
   const paramsOfLine = new Map(plan.lines.map((line) => [line.id, line.params]));
   for (const [index, line] of plan.lines.entries()) {
@@ -112,12 +112,12 @@ function unknownOutput(op: Op, valid: readonly string[], line: string, output: s
   return `${quoted(`${op.adapter}.${op.name}`)} has no output ${quoted(output)}${didYouMean(output, valid)}: ${use}`;
 }
 
-function judgeCircles(plan: Plan, add: Add): void {
+function detectCycles(plan: Plan, add: AddProblem): void {
   const { circles } = orderLines(new Map(plan.lines.map((line) => [line.id, needsOf(line)])));
   const lines = new Map(plan.lines.map((line) => [line.id, line]));
   for (const circle of circles) {
     const first = lines.get(circle[0] ?? '');
-    const message = `dependency cycle between lines: ${circleText(circle)}: remove one of these references`;
+    const message = `dependency cycle between lines: ${formatCycle(circle)}: remove one of these references`;
     add(() => ({ code: 'REF_CYCLE', message, ...(first && { at: first.at }), details: { circle: circle.slice(0, 100) } }));
   }
 }

@@ -6,7 +6,7 @@ import type { FromForm, ReleaseContext, TextForm } from './types.ts';
  * Substitutes variables and resolves escapes in a single pass. Returns a string, a `TextForm` if outputs are referenced, or the first variable
  * without a value.
  */
-export function fillIn(text: string, context: ReleaseContext): string | TextForm | { readonly missing: string } {
+export function interpolateText(text: string, context: ReleaseContext): string | TextForm | { readonly missing: string } {
   const parts: (string | FromForm)[] = [];
   const add = (piece: string): void => {
     const last = parts.at(-1);
@@ -24,8 +24,8 @@ export function fillIn(text: string, context: ReleaseContext): string | TextForm
     }
   }
   if (parts.every((part) => typeof part === 'string')) return parts.join('');
-  return { from: writtenOf(parts), parts };
+  return { from: toTemplate(parts), parts };
 }
 
 /** Serializes parts to a template that parses back to the same parts. Users see this text, and approvals are bound to it. */
-const writtenOf = (parts: TextForm['parts']): string => parts.map((part) => (typeof part === 'string' ? escapeText(part) : outputText(part.from))).join('');
+const toTemplate = (parts: TextForm['parts']): string => parts.map((part) => (typeof part === 'string' ? escapeText(part) : outputText(part.from))).join('');

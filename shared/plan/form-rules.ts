@@ -1,8 +1,8 @@
 /** Recognizes and validates the value forms `{ from }`, `{ secret }` and `{ keep: true }`. */
 import type { Code } from '../errors/codes.ts';
-import { kindOf, quoted } from '../errors/quoted.ts';
-import { brokenReference, parseReference } from '../secrets/reference.ts';
-import { type BrokenRule, brokenPlaceholders, type Place } from './placeholder-rules.ts';
+import { describeType, quoted } from '../errors/quoted.ts';
+import { describeInvalidReference, parseReference } from '../secrets/reference.ts';
+import { type ValueLocation, type Violation, validatePlaceholders } from './placeholder-rules.ts';
 import { isFrom, isKeep, isSecret, type PlanPath } from './types.ts';
 import { referencePattern, variablePattern } from './value-forms.ts';
 
@@ -27,34 +27,37 @@ function formOf(map: Readonly<Record<string, unknown>>): FormName | undefined {
   return content === null || typeof content !== 'object' ? (only as FormName) : undefined;
 }
 
-export const isBrokenForm = (map: Readonly<Record<string, unknown>>): boolean => isFormLike(map) && brokenForm(map, [], 'line').length > 0;
+export const isInvalidForm = (map: Readonly<Record<string, unknown>>): boolean => isFormLike(map) && validateForm(map, [], 'line').length > 0;
 
-export function brokenForm(form: Readonly<Record<string, unknown>>, path: PlanPath, place: Place): readonly BrokenRule[] {
+export function validateForm(form: Readonly<Record<string, unknown>>, path: PlanPath, place: ValueLocation): readonly Violation[] {
   const name = formOf(form) ?? 'from';
   const at = [...path, name];
-  const broken = (code: Code, message: string): BrokenRule[] => [{ code, message, path: at, of: 'value' }];
-  if (place === 'provider') return broken('PLAN_INVALID', `${examples[name]} is not supported in a provider block: use a literal value`);
+  const violation = (code: Code, message: string): Violation[] => [{ code, message, path: at, of: 'value' }];
+  if (place === 'provider') return violation('PLAN_INVALID', `${examples[name]} is not supported in a provider block: use a literal value`);
   const extra = Object.keys(form).filter((key) => key !== name);
-  const beside = extra.map((key): BrokenRule => {
+  const extraKeyErrors = extra.map((key): Violation => {
     const message = `${quoted(key)} cannot be combined with ${quoted(name)}: remove one of them`;
     return { code: 'PLAN_INVALID', message, path: [...path, key], of: 'key' };
   });
-  return [...beside, ...brokenContent(name, form[name], at, broken)];
+  return [...extraKeyErrors, ...validateContent(name, form[name], at, violation)];
 }
 
-function brokenContent(name: FormName, content: unknown, path: PlanPath, broken: (code: Code, message: string) => BrokenRule[]): readonly BrokenRule[] {
+function validateContent(name: FormName, content: unknown, path: PlanPath, violation: (code: Code, message: string) => Violation[]): readonly Violation[] {
   if (name === 'keep')
     return content === true
       ? []
-      : broken('PLAN_INVALID', `\`keep\` takes \`true\`, not ${content === false ? '`false`' : kindOf(content)}: write ${examples.keep}, or the value itself`);
-  if (typeof content !== 'string') return broken('PLAN_INVALID', `\`${name}\` takes text, not ${kindOf(content)}: write ${examples[name]}`);
+      : violation(
+          'PLAN_INVALID',
+          `\`keep\` takes \`true\`, not ${content === false ? '`false`' : describeType(content)}: write ${examples.keep}, or the value itself`,
+        );
+  if (typeof content !== 'string') return violation('PLAN_INVALID', `\`${name}\` takes text, not ${describeType(content)}: write ${examples[name]}`);
   if (name === 'secret') {
-    const placeholders = brokenPlaceholders(content, path, { outputs: 'in the address of a secret' });
+    const placeholders = validatePlaceholders(content, path, { outputs: 'in the address of a secret' });
     if (placeholders.length > 0) return placeholders;
     const address = content.replaceAll(new RegExp(variablePattern, 'g'), 'x');
-    return parseReference(address) === undefined ? broken('PLAN_INVALID', brokenReference(address)) : [];
+    return parseReference(address) === undefined ? violation('PLAN_INVALID', describeInvalidReference(address)) : [];
   }
-  const placeholders = brokenPlaceholders(content, path, { outputs: 'in a reference', variables: 'in a reference' });
+  const placeholders = validatePlaceholders(content, path, { outputs: 'in a reference', variables: 'in a reference' });
   if (placeholders.length > 0 || referencePattern.test(content)) return placeholders;
-  return broken('REF_UNKNOWN', `${quoted(content)} is not a valid output reference: write ${examples.from}, with the line's id before the dot`);
+  return violation('REF_UNKNOWN', `${quoted(content)} is not a valid output reference: write ${examples.from}, with the line's id before the dot`);
 }

@@ -1,5 +1,5 @@
 /** Adapters and ops that the plan format defines but this version does not implement. They are reported as unavailable rather than misspelled. */
-export const laterOps: Readonly<Record<string, readonly string[]>> = {
+export const reservedOps: Readonly<Record<string, readonly string[]>> = {
   cloudflare: ['pages_env'],
   launchdarkly: ['flag_target'],
   netlify: ['env'],
@@ -7,5 +7,5 @@ export const laterOps: Readonly<Record<string, readonly string[]>> = {
   supabase: ['branch', 'auth_redirect'],
 };
 
-export const isLaterAdapter = (adapter: string): boolean => Object.hasOwn(laterOps, adapter);
-export const isLaterOp = (adapter: string, op: string): boolean => isLaterAdapter(adapter) && (laterOps[adapter] ?? []).includes(op);
+export const isReservedAdapter = (adapter: string): boolean => Object.hasOwn(reservedOps, adapter);
+export const isReservedOp = (adapter: string, op: string): boolean => isReservedAdapter(adapter) && (reservedOps[adapter] ?? []).includes(op);

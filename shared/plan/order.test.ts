@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { circleText, orderLines } from './order.ts';
+import { formatCycle, orderLines } from './order.ts';
 
 const orderOf = (needs: Record<string, readonly string[]>) => orderLines(new Map(Object.entries(needs)));
 
@@ -51,7 +51,7 @@ describe('a circle of lines', () => {
   });
 
   it('is printed as a path back to its start, a long one with its middle counted', () => {
-    expect(circleText(['a', 'b'])).toBe('a → b → a');
-    expect(circleText(Array.from({ length: 100 }, (_, index) => `l${index}`))).toBe('l0 → l1 → l2 → l3 → l4 → l5 → l6 → l7 → … 90 more … → l98 → l99 → l0');
+    expect(formatCycle(['a', 'b'])).toBe('a → b → a');
+    expect(formatCycle(Array.from({ length: 100 }, (_, index) => `l${index}`))).toBe('l0 → l1 → l2 → l3 → l4 → l5 → l6 → l7 → … 90 more … → l98 → l99 → l0');
   });
 });

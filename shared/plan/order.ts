@@ -18,7 +18,7 @@ interface Visit {
 export function orderLines(needs: ReadonlyMap<string, readonly string[]>): Order {
   const done = new Set<string>();
   const circles: (readonly string[])[] = [];
-  const inCircle = new Set<string>();
+  const inCycle = new Set<string>();
   for (const start of needs.keys()) {
     if (done.has(start)) continue;
     const path: Visit[] = [{ id: start, needs: needs.get(start) ?? [], next: 0 }];
@@ -38,10 +38,10 @@ export function orderLines(needs: ReadonlyMap<string, readonly string[]>): Order
       if (at === undefined) {
         depth.set(id, path.length);
         path.push({ id, needs: inner, next: 0 });
-      } else if (!inCircle.has(id)) {
-        const circle = path.slice(at).map((on) => on.id);
-        for (const member of circle) inCircle.add(member);
-        circles.push(circle);
+      } else if (!inCycle.has(id)) {
+        const cycle = path.slice(at).map((on) => on.id);
+        for (const member of cycle) inCycle.add(member);
+        circles.push(cycle);
       }
     }
   }
@@ -49,8 +49,8 @@ export function orderLines(needs: ReadonlyMap<string, readonly string[]>): Order
 }
 
 /** Formats a cycle as `a → b → a`, omitting the middle of a long one. */
-export function circleText(circle: readonly string[]): string {
-  const round = [...circle, circle[0] ?? ''];
-  if (round.length <= 12) return round.join(' → ');
-  return [...round.slice(0, 8), `… ${round.length - 11} more …`, ...round.slice(-3)].join(' → ');
+export function formatCycle(cycle: readonly string[]): string {
+  const closed = [...cycle, cycle[0] ?? ''];
+  if (closed.length <= 12) return closed.join(' → ');
+  return [...closed.slice(0, 8), `… ${closed.length - 11} more …`, ...closed.slice(-3)].join(' → ');
 }

@@ -5,82 +5,82 @@
 import { z } from 'zod';
 import type { Problem } from '../errors/error.ts';
 import { didYouMean } from '../errors/nearest.ts';
-import { isPlainMap, kindOf, quoted } from '../errors/quoted.ts';
-import { type Add, byPlace, findings } from '../yaml/findings.ts';
+import { describeType, isPlainMap, quoted } from '../errors/quoted.ts';
+import { type AddProblem, byPosition, collectProblems } from '../yaml/findings.ts';
 import type { PositionOf } from '../yaml/place.ts';
 import { readYaml } from '../yaml/read.ts';
 import type { YamlTree } from '../yaml/tree.ts';
 import type { ChooseReading } from '../yaml/unquoted.ts';
 import { planFile } from './plan-file.ts';
-import { judgeEnvironments, judgeNeeds, planLines, uniqueLines } from './plan-lines.ts';
+import { parseLines, uniqueLines, validateDependencies, validateLineEnvironments } from './plan-lines.ts';
 import { fileSchema } from './schema.ts';
 import { shapeProblems } from './shape-problems.ts';
 import type { Params, Plan, PlanLine } from './types.ts';
-import { brokenInMap } from './value-rules.ts';
+import { validateValues } from './value-rules.ts';
 
 /** `plan` is set only if `problems` is empty. Both lists are in file order. */
-export interface Parsed {
+export interface PlanParseResult {
   readonly plan?: Plan;
   readonly problems: readonly Problem[];
   readonly warnings: readonly Problem[];
 }
 
 /** A partial plan without its malformed lines. Used to find further errors, and never run. */
-export interface Drafted {
+export interface PlanDraft {
   readonly draft?: Plan;
   readonly problems: readonly Problem[];
   readonly warnings: readonly Problem[];
 }
 
 /** `file` is the name used in messages. Never throws: invalid input is reported in `problems`. */
-export function parsePlan(bytes: Uint8Array | string, file: string): Parsed {
+export function parsePlan(bytes: Uint8Array | string, file: string): PlanParseResult {
   const { draft, problems, warnings } = draftPlan(bytes, file);
   return problems.length === 0 && draft !== undefined ? { plan: draft, problems, warnings } : { problems, warnings };
 }
 
-export function draftPlan(bytes: Uint8Array | string, file: string, choose?: ChooseReading): Drafted {
+export function draftPlan(bytes: Uint8Array | string, file: string, choose?: ChooseReading): PlanDraft {
   const read = readYaml(bytes, file, planFile, choose);
   if ('problems' in read) return { problems: read.problems, warnings: [] };
   const { tree, hash } = read;
   if (isPlainMap(tree.value)) return draftFrom(tree, tree.value, hash);
-  if (tree.problems.length > 0) return { problems: tree.problems.toSorted(byPlace), warnings: tree.warnings };
-  const what = tree.value === null ? 'the plan file is empty' : `a plan file must be a map, not ${kindOf(tree.value)}`;
+  if (tree.problems.length > 0) return { problems: tree.problems.toSorted(byPosition), warnings: tree.warnings };
+  const what = tree.value === null ? 'the plan file is empty' : `a plan file must be a map, not ${describeType(tree.value)}`;
   const message = `${what}: start it with \`version: 1\` and \`changes:\``;
   return { problems: [{ code: 'PLAN_INVALID', message, at: tree.positionOf([]) }], warnings: tree.warnings };
 }
 
 const shape = fileSchema(z.unknown(), z.record(z.string(), z.unknown()));
 
-function draftFrom(tree: YamlTree, root: Record<string, unknown>, hash: string): Drafted {
-  const { add, all } = findings(tree.problems);
+function draftFrom(tree: YamlTree, root: Record<string, unknown>, hash: string): PlanDraft {
+  const { add, all } = collectProblems(tree.problems);
   for (const problem of shapeProblems({ code: 'PLAN_INVALID', schema: shape, value: root, path: [], positionOf: tree.positionOf, opening: '' }))
     add(() => problem);
   const providers = providerBlocks(root['providers'], tree, add);
-  const declared = names(root['environments']);
+  const declared = declaredEnvironments(root['environments']);
   const changes: readonly unknown[] = Array.isArray(root['changes']) ? root['changes'] : [];
-  const placed = planLines(changes, tree, add);
+  const placed = parseLines(changes, tree, add);
   const unique = uniqueLines(placed, tree, add);
-  judgeEnvironments(placed, declared, tree, add);
-  judgeNeeds(placed, idsIn(changes), tree, add);
+  validateLineEnvironments(placed, declared, tree, add);
+  validateDependencies(placed, idsIn(changes), tree, add);
 
   const lines = unique.map(({ line }) => line);
-  const places = unique.map(({ index }) => index);
+  const indexes = unique.map(({ index }) => index);
   const environments = [...new Set(declared ?? ['preview', 'production', ...lines.flatMap((line: PlanLine) => line.environments ?? [])])];
   const rollback = root['rollback'] === 'restore' && ({ rollback: 'restore' } as const);
-  const draft: Plan = { version: 1, ...rollback, environments, providers, lines, hash, positionOf: countedAsLines(tree.positionOf, places) };
+  const draft: Plan = { version: 1, ...rollback, environments, providers, lines, hash, positionOf: remapLinePositions(tree.positionOf, indexes) };
   return {
     draft,
     problems: all(),
-    warnings: [...tree.warnings, ...receiptsWarning(root, tree), ...(declared ? [] : doubtfulEnvironments(placed, tree))].toSorted(byPlace),
+    warnings: [...tree.warnings, ...receiptsWarning(root, tree), ...(declared ? [] : environmentTypoWarnings(placed, tree))].toSorted(byPosition),
   };
 }
 
 /** Validates the values of each provider block. Skips blocks that are not maps. */
-function providerBlocks(blocks: unknown, { positionOf }: YamlTree, add: Add): Plan['providers'] {
+function providerBlocks(blocks: unknown, { positionOf }: YamlTree, add: AddProblem): Plan['providers'] {
   const maps = Object.entries(isPlainMap(blocks) ? blocks : {}).filter((entry): entry is [string, Params] => isPlainMap(entry[1]));
   for (const [adapter, block] of maps) {
     const opening = `provider block ${quoted(adapter)}: `;
-    for (const { code, message, path, of } of brokenInMap(block, ['providers', adapter], 'provider')) {
+    for (const { code, message, path, of } of validateValues(block, ['providers', adapter], 'provider')) {
       add(() => ({ code, message: `${opening}${message}`, at: positionOf(path, of) }));
     }
   }
@@ -88,7 +88,7 @@ function providerBlocks(blocks: unknown, { positionOf }: YamlTree, add: Add): Pl
 }
 
 /** Returns undefined if `environments` is missing or malformed. Lines are then not checked against it. */
-function names(declared: unknown): readonly string[] | undefined {
+function declaredEnvironments(declared: unknown): readonly string[] | undefined {
   return Array.isArray(declared) && declared.length > 0 && declared.every((name) => typeof name === 'string') ? declared : undefined;
 }
 
@@ -97,10 +97,10 @@ function idsIn(changes: readonly unknown[]): ReadonlySet<string> {
 }
 
 /** Translates indexes in `lines` to indexes in `changes`, because a draft may omit entries. */
-function countedAsLines(positionOf: PositionOf, places: readonly number[]): PositionOf {
+function remapLinePositions(positionOf: PositionOf, indexes: readonly number[]): PositionOf {
   return (path, of) => {
     const [first, index, ...rest] = path;
-    const place = first === 'changes' && typeof index === 'number' ? places[index] : undefined;
+    const place = first === 'changes' && typeof index === 'number' ? indexes[index] : undefined;
     return positionOf(place === undefined ? path : ['changes', place, ...rest], of);
   };
 }
@@ -109,7 +109,7 @@ function countedAsLines(positionOf: PositionOf, places: readonly number[]): Posi
  * Warns about an environment that only one line uses and that resembles another name. Without an `environments` list, a typo would define a
  * new environment and the line would never run.
  */
-function doubtfulEnvironments(placed: readonly { readonly line: PlanLine; readonly index: number }[], { positionOf }: YamlTree): Problem[] {
+function environmentTypoWarnings(placed: readonly { readonly line: PlanLine; readonly index: number }[], { positionOf }: YamlTree): Problem[] {
   const named = placed.flatMap(({ line, index }) => (line.environments ?? []).map((name, at) => ({ line, index, name, at })));
   return named.flatMap(({ line, index, name, at }) => {
     const others = ['preview', 'production', ...named.filter((one) => one.index !== index).map((one) => one.name)];

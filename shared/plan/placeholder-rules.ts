@@ -6,7 +6,7 @@ import { type TextPart, textParts } from './text-parts.ts';
 import type { PlanPath } from './types.ts';
 
 /** A validation error, with the path of the offending key or value. */
-export interface BrokenRule {
+export interface Violation {
   readonly code: Code;
   readonly message: string;
   readonly path: PlanPath;
@@ -14,10 +14,10 @@ export interface BrokenRule {
 }
 
 /** Lines support `${…}` and value forms. Provider blocks support neither. */
-export type Place = 'line' | 'provider';
+export type ValueLocation = 'line' | 'provider';
 
 /** Which placeholders are unsupported here. Each value completes the message "… is not supported". */
-export interface NotFilled {
+export interface InterpolationLimits {
   readonly outputs: string;
   /** Absent if variables are supported. */
   readonly variables?: string;
@@ -26,27 +26,27 @@ export interface NotFilled {
 const known = [...variableNames.map((variable) => `\${${variable}}`), '${lines.<id>.<output>}'];
 
 /** Reports each `${…}` that is unknown, unclosed or unsupported in this position. */
-export function brokenPlaceholders(text: string, path: PlanPath, notFilled?: NotFilled): readonly BrokenRule[] {
+export function validatePlaceholders(text: string, path: PlanPath, limits?: InterpolationLimits): readonly Violation[] {
   if (!text.includes('${')) return [];
-  const messages = textParts(text).flatMap((part) => brokenPart(part, notFilled));
-  const escaped = notFilled?.variables !== undefined && text.includes('$${') ? [`\`$\${\` is not supported ${notFilled.variables}: use a literal value`] : [];
+  const messages = textParts(text).flatMap((part) => validatePart(part, limits));
+  const escaped = limits?.variables !== undefined && text.includes('$${') ? [`\`$\${\` is not supported ${limits.variables}: use a literal value`] : [];
   return [...new Set([...messages, ...escaped])].map((message) => ({ code: 'CTX_NULL', message, path, of: 'value' }));
 }
 
-function brokenPart(part: TextPart, notFilled: NotFilled | undefined): string[] {
+function validatePart(part: TextPart, limits: InterpolationLimits | undefined): string[] {
   if (part.is === 'text') return [];
   if (part.is === 'unclosed') return [`\`\${\` has no closing brace: write ${listed(known, 'or')}, or escape it as \`$\${\``];
   if (part.name.startsWith('{')) {
-    return [`${quoted(`\${${part.name}}}`)} is GitHub Actions syntax, which is not evaluated here: ${remedy(part.name.slice(1).trim())}`];
+    return [`${quoted(`\${${part.name}}}`)} is GitHub Actions syntax, which is not evaluated here: ${suggestFix(part.name.slice(1).trim())}`];
   }
   const written = `\${${part.name}}`;
-  const where = part.is === 'output' ? notFilled?.outputs : isVariable(part.name) ? notFilled?.variables : undefined;
+  const where = part.is === 'output' ? limits?.outputs : isVariable(part.name) ? limits?.variables : undefined;
   if (where !== undefined) return [`${quoted(written)} is not supported ${where}: use a literal value`];
   if (part.is === 'output' || isVariable(part.name)) return [];
-  return [`unknown placeholder ${quoted(written)}${didYouMean(written, known)}: ${remedy(part.name)}`];
+  return [`unknown placeholder ${quoted(written)}${didYouMean(written, known)}: ${suggestFix(part.name)}`];
 }
 
-function remedy(name: string): string {
+function suggestFix(name: string): string {
   const variable = /^(?:env|secrets?)[.:](?:\/\/)?([A-Za-z_][A-Za-z0-9_]*)$/.exec(name)?.[1];
   if (variable !== undefined || name.includes('://')) {
     const address = name.includes('://') ? name.replace(/^secrets?:(?=[a-z-]+:\/\/)/, '') : `env://${variable}`;

@@ -1,33 +1,33 @@
 import { z } from 'zod';
 import { didYouMean } from '../errors/nearest.ts';
 import { isPlainMap, listed, quoted } from '../errors/quoted.ts';
-import type { Add } from '../yaml/findings.ts';
+import type { AddProblem } from '../yaml/findings.ts';
 import type { YamlTree } from '../yaml/tree.ts';
 import { referencesIn } from './references.ts';
 import { lineKeys, lineSchema } from './schema.ts';
 import { shapeProblems } from './shape-problems.ts';
 import type { Params, PlanLine, PlanPath } from './types.ts';
-import { brokenInMap } from './value-rules.ts';
+import { validateValues } from './value-rules.ts';
 
 /** A line and its index in `changes`. */
-export interface PlacedLine {
+export interface IndexedLine {
   readonly line: PlanLine;
   readonly index: number;
 }
 
 const schema = lineSchema(z.unknown());
 /** Accepts an invalid id, so that the line's other errors can still be reported. */
-const misnamed = schema.extend({ id: z.string().min(1) });
+const anyIdSchema = schema.extend({ id: z.string().min(1) });
 
 /** Returns the well-formed entries of `changes`, including those with an invalid id. Reports errors through `add`. */
-export function planLines(changes: readonly unknown[], tree: YamlTree, add: Add): readonly PlacedLine[] {
+export function parseLines(changes: readonly unknown[], tree: YamlTree, add: AddProblem): readonly IndexedLine[] {
   return changes.flatMap((entry, index) => {
-    const line = planLine(entry, index, tree, add);
+    const line = parseLine(entry, index, tree, add);
     return line === undefined ? [] : [{ line, index }];
   });
 }
 
-function planLine(entry: unknown, index: number, { positionOf }: YamlTree, add: Add): PlanLine | undefined {
+function parseLine(entry: unknown, index: number, { positionOf }: YamlTree, add: AddProblem): PlanLine | undefined {
   const path: PlanPath = ['changes', index];
   const opening = isPlainMap(entry) && typeof entry['id'] === 'string' ? `line ${quoted(entry['id'])}: ` : `entry ${index + 1} of \`changes\`: `;
   const shape = shapeProblems({ code: 'PLAN_INVALID', schema, value: entry, path, positionOf, opening });
@@ -35,16 +35,16 @@ function planLine(entry: unknown, index: number, { positionOf }: YamlTree, add: 
   if (!isPlainMap(entry)) return undefined;
 
   const params = Object.fromEntries(Object.entries(entry).filter(([name]) => !lineKeys.includes(name)));
-  for (const { code, message, path: at, of } of brokenInMap(params, path, 'line'))
+  for (const { code, message, path: at, of } of validateValues(params, path, 'line'))
     add(() => ({ code, message: `${opening}${message}`, at: positionOf(at, of) }));
-  if (shape.length > 0 && !misnamed.safeParse(entry).success) return undefined;
+  if (shape.length > 0 && !anyIdSchema.safeParse(entry).success) return undefined;
   const { id, adapter, op, environments, depends_on: dependsOn = [] } = entry as z.infer<typeof schema>;
   return { id, adapter, op, ...(environments && { environments }), dependsOn, params: params as Params, at: positionOf(path) };
 }
 
 /** Reports duplicate ids and keeps the first line for each. */
-export function uniqueLines(lines: readonly PlacedLine[], { positionOf }: YamlTree, add: Add): readonly PlacedLine[] {
-  const first = new Map<string, PlacedLine>();
+export function uniqueLines(lines: readonly IndexedLine[], { positionOf }: YamlTree, add: AddProblem): readonly IndexedLine[] {
+  const first = new Map<string, IndexedLine>();
   for (const placed of lines) {
     const { line, index } = placed;
     const same = first.get(line.id);
@@ -59,7 +59,12 @@ export function uniqueLines(lines: readonly PlacedLine[], { positionOf }: YamlTr
 }
 
 /** If the plan declares environments, lines may use only those. */
-export function judgeEnvironments(lines: readonly PlacedLine[], declared: readonly string[] | undefined, { positionOf }: YamlTree, add: Add): void {
+export function validateLineEnvironments(
+  lines: readonly IndexedLine[],
+  declared: readonly string[] | undefined,
+  { positionOf }: YamlTree,
+  add: AddProblem,
+): void {
   if (declared === undefined) return;
   const known = new Set(declared);
   for (const { line, index } of lines) {
@@ -75,7 +80,7 @@ export function judgeEnvironments(lines: readonly PlacedLine[], declared: readon
 }
 
 /** Checks that `from` and `depends_on` refer to existing lines. `ids` includes malformed lines, to avoid follow-on errors. */
-export function judgeNeeds(lines: readonly PlacedLine[], ids: ReadonlySet<string>, { positionOf }: YamlTree, add: Add): void {
+export function validateDependencies(lines: readonly IndexedLine[], ids: ReadonlySet<string>, { positionOf }: YamlTree, add: AddProblem): void {
   for (const { line, index } of lines) {
     const depended = line.dependsOn.map((id, item) => ({ line: id, path: ['depends_on', item] as PlanPath }));
     for (const { line: id, path } of [...depended, ...referencesIn(line.params)]) {

@@ -1,5 +1,5 @@
 /** Determines a run's scope. `defaultBranch` is undefined if the code host cannot be queried. */
-export interface Whereabouts {
+export interface ScopeSource {
   readonly pullRequest: number | undefined;
   readonly branch: string;
   readonly defaultBranch: string | undefined;
@@ -13,7 +13,7 @@ export const mainScope = 'main';
  * Branches must never share a scope, or they would share a ledger and lease. Each byte outside `[A-Za-z0-9._-]` is therefore escaped as `~`
  * and two hex digits (`feat/x` → `branch-feat~2Fx`). Git forbids `~` in branch names, and it is safe in URLs.
  */
-export function scopeName({ pullRequest, branch, defaultBranch }: Whereabouts): string {
+export function scopeName({ pullRequest, branch, defaultBranch }: ScopeSource): string {
   if (pullRequest !== undefined) return `pr-${pullRequest}`;
   if (branch === defaultBranch) return mainScope;
   return `branch-${branch.replace(/[^A-Za-z0-9._-]/gu, escapeCharacter)}`;

@@ -1,6 +1,6 @@
 import type { Problem } from '../errors/error.ts';
-import { type Judged, shapeProblems as problemsOfShape } from '../yaml/shape-problems.ts';
-import { isBrokenForm } from './form-rules.ts';
+import { shapeProblems as problemsOfShape, type SchemaCheck } from '../yaml/shape-problems.ts';
+import { isInvalidForm } from './form-rules.ts';
 
 /** Validates part of a plan against a schema. Skips invalid value forms, which `form-rules.ts` already reports. */
-export const shapeProblems = (judged: Omit<Judged, 'alreadyReported'>): Problem[] => problemsOfShape({ ...judged, alreadyReported: isBrokenForm });
+export const shapeProblems = (input: Omit<SchemaCheck, 'alreadyReported'>): Problem[] => problemsOfShape({ ...input, alreadyReported: isInvalidForm });

@@ -3,11 +3,11 @@
  * other `${` is an error.
  */
 
-const outputOpening = 'lines.';
+const outputPrefix = 'lines.';
 /** `<line id>.<output>`. The output name may contain dots. */
 const outputName = /^([a-z][a-z0-9_-]*)\.([^{}\s]+)$/;
 /** Matches an escaped `${` or a placeholder. An unclosed placeholder extends to the end of the string. */
-const opening = /\$\$\{|\$\{([^}]*)(\}?)/g;
+const placeholderPattern = /\$\$\{|\$\{([^}]*)(\}?)/g;
 
 /** `name` is the text between the braces. */
 export type TextPart =
@@ -25,7 +25,7 @@ export function textParts(text: string): readonly TextPart[] {
     if (plain !== '') parts.push({ is: 'text', text: plain });
     plain = '';
   };
-  for (const match of text.matchAll(opening)) {
+  for (const match of text.matchAll(placeholderPattern)) {
     plain += text.slice(end, match.index);
     end = match.index + match[0].length;
     const [whole, name, closing] = match;
@@ -41,7 +41,7 @@ export function textParts(text: string): readonly TextPart[] {
 }
 
 function placeholderPart(name: string): TextPart {
-  const from = name.startsWith(outputOpening) ? name.slice(outputOpening.length) : '';
+  const from = name.startsWith(outputPrefix) ? name.slice(outputPrefix.length) : '';
   return outputName.test(from) ? { is: 'output', name, from } : { is: 'placeholder', name };
 }
 
@@ -53,4 +53,4 @@ export const outputsInText = (text: string): readonly string[] =>
 export const escapeText = (text: string): string => text.replaceAll('${', () => '$${');
 
 /** Formats `line.output` as a template placeholder. */
-export const outputText = (from: string): string => `\${${outputOpening}${from}}`;
+export const outputText = (from: string): string => `\${${outputPrefix}${from}}`;

@@ -2,7 +2,7 @@ import type { Problem } from '../errors/error.ts';
 import { quoted } from '../errors/quoted.ts';
 import { hasUrlPassword } from '../redact/url-passwords.ts';
 import { parseReference } from '../secrets/reference.ts';
-import { MOST_WARNINGS } from '../yaml/tree.ts';
+import { MAX_WARNINGS } from '../yaml/tree.ts';
 import { variableValue } from './context-variables.ts';
 import { mapTexts } from './references.ts';
 import type { Plan, PlanLine, PlanPath, ReleaseContext } from './types.ts';
@@ -37,7 +37,7 @@ function warningsIn(plan: Plan, code: Problem['code'], check: (text: string, lin
   const warnings: Problem[] = [];
   for (const [index, line] of plan.lines.entries()) {
     mapTexts(line.params, (text, path) => {
-      const found = warnings.length < MOST_WARNINGS ? check(text, line, path) : undefined;
+      const found = warnings.length < MAX_WARNINGS ? check(text, line, path) : undefined;
       if (found)
         warnings.push({ code, message: `line ${quoted(line.id)}: ${quoted(path.join('.'))} ${found}`, at: plan.positionOf(['changes', index, ...path]) });
       return text;

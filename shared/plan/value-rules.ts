@@ -1,8 +1,8 @@
 /** Rules for all plan values: no nulls, unknown `${…}`, literal secrets, placeholders pasted from plan output, or malformed value forms. */
 
 import { isPlainMap, quoted } from '../errors/quoted.ts';
-import { brokenForm, isFormLike } from './form-rules.ts';
-import { type BrokenRule, brokenPlaceholders, type Place } from './placeholder-rules.ts';
+import { isFormLike, validateForm } from './form-rules.ts';
+import { type ValueLocation, type Violation, validatePlaceholders } from './placeholder-rules.ts';
 import type { PlanPath, Scalar } from './types.ts';
 
 const anyOf = (...words: string[]): string => `(${words.map(inAnyCase).join('|')})`;
@@ -29,47 +29,47 @@ function inAnyCase(ending: string): string {
 }
 
 /** Validates a map's keys and values recursively. `path` is the map's location in the file. */
-export function brokenInMap(map: Readonly<Record<string, unknown>>, path: PlanPath, place: Place): readonly BrokenRule[] {
+export function validateValues(map: Readonly<Record<string, unknown>>, path: PlanPath, place: ValueLocation): readonly Violation[] {
   return Object.entries(map).flatMap(([name, value]) => {
     const at = [...path, name];
-    const broken = brokenInValue(value, at, place);
-    if (!name.includes('${')) return broken;
-    return [{ code: 'CTX_NULL', message: '`${…}` is not supported in keys: use a literal key', path: at, of: 'key' } as const, ...broken];
+    const violations = validateValue(value, at, place);
+    if (!name.includes('${')) return violations;
+    return [{ code: 'CTX_NULL', message: '`${…}` is not supported in keys: use a literal key', path: at, of: 'key' } as const, ...violations];
   });
 }
 
-function brokenInValue(value: unknown, path: PlanPath, place: Place): readonly BrokenRule[] {
+function validateValue(value: unknown, path: PlanPath, place: ValueLocation): readonly Violation[] {
   if (value === null || value === undefined) {
     return [
       {
         code: 'PLAN_INVALID',
-        message: `${named(path)} has no value: give it one, or remove it (\`null\`, \`~\` and text that starts with \`#\` need quotes)`,
+        message: `${describePath(path)} has no value: give it one, or remove it (\`null\`, \`~\` and text that starts with \`#\` need quotes)`,
         path,
         of: 'value',
       },
     ];
   }
-  if (Array.isArray(value)) return value.flatMap((item, index) => brokenInValue(item, [...path, index], place));
-  if (!isPlainMap(value)) return brokenInLiteral(value as Scalar, path, place);
-  return isFormLike(value) ? brokenForm(value, path, place) : brokenInMap(value, path, place);
+  if (Array.isArray(value)) return value.flatMap((item, index) => validateValue(item, [...path, index], place));
+  if (!isPlainMap(value)) return validateLiteral(value as Scalar, path, place);
+  return isFormLike(value) ? validateForm(value, path, place) : validateValues(value, path, place);
 }
 
-function brokenInLiteral(value: Scalar, path: PlanPath, place: Place): readonly BrokenRule[] {
-  const broken = secretWrittenOut(value, path, place);
-  if (typeof value !== 'string') return broken;
+function validateLiteral(value: Scalar, path: PlanPath, place: ValueLocation): readonly Violation[] {
+  const violations = detectLiteralSecret(value, path, place);
+  if (typeof value !== 'string') return violations;
   const display = displayTextPattern.exec(value);
   const pasted = `text that starts with ${quoted(display?.[0].trim() ?? '')} is a placeholder copied from plan output`;
   return [
-    ...broken,
+    ...violations,
     ...(display === null
       ? []
       : [{ code: 'PLAN_INVALID', message: `${pasted}: write \`{ from: line.output }\` or \`{ secret: env://NAME }\``, path, of: 'value' } as const]),
-    ...brokenPlaceholders(value, path, place === 'line' ? undefined : { outputs: 'in a provider block', variables: 'in a provider block' }),
+    ...validatePlaceholders(value, path, place === 'line' ? undefined : { outputs: 'in a provider block', variables: 'in a provider block' }),
   ];
 }
 
 /** Uses the nearest key as the value's name, so list items inherit their list's name. */
-function secretWrittenOut(value: Scalar, path: PlanPath, place: Place): BrokenRule[] {
+function detectLiteralSecret(value: Scalar, path: PlanPath, place: ValueLocation): Violation[] {
   const name = lastKey(path);
   if (typeof value === 'boolean' || publishableValuePattern.test(String(value))) return [];
   if (!secretNamePattern.test(name) && !(secretValuePattern.test(String(value)) && publicNamePattern.test(name))) return [];
@@ -79,7 +79,7 @@ function secretWrittenOut(value: Scalar, path: PlanPath, place: Place): BrokenRu
 
 const lastKey = (path: PlanPath): string => String(path.findLast((step) => typeof step === 'string') ?? '');
 
-function named(path: PlanPath): string {
+function describePath(path: PlanPath): string {
   const last = path.at(-1);
   return typeof last === 'number' ? `item ${last + 1} of ${quoted(lastKey(path))}` : quoted(lastKey(path));
 }

@@ -1,7 +1,7 @@
 import type { ActiveLine } from './types.ts';
 
 /** Returns the requested lines and their transitive dependencies, in plan order. Unknown ids are ignored. */
-export function withNeeds(lines: readonly ActiveLine[], wanted: Iterable<string>): ActiveLine[] {
+export function withDependencies(lines: readonly ActiveLine[], wanted: Iterable<string>): ActiveLine[] {
   const known = new Map(lines.map((line) => [line.id, line]));
   const taken = new Set<string>();
   const take = (id: string): void => {

@@ -20,16 +20,16 @@ const sockets = { keepAlive: true, maxSockets: 128 };
 const requestHandler = { connectionTimeout: 2_000, socketTimeout: 20_000, httpAgent: sockets, httpsAgent: sockets };
 
 /** Clients are cached to reuse sockets and credentials. */
-const made = new Map<string, unknown>();
+const cache = new Map<string, unknown>();
 
 /** Returns the cached client for this endpoint, region and identity, creating it on first use. */
-function client<T>(kind: string, service: string, environment: Environment, make: (settings: ReturnType<typeof settingsOf>) => T): T {
+function client<T>(kind: string, service: string, environment: Environment, create: (settings: ReturnType<typeof settingsOf>) => T): T {
   const settings = settingsOf(service, environment);
   const key = JSON.stringify([kind, settings.endpoint, settings.region, environment['AWS_PROFILE'], environment['AWS_ACCESS_KEY_ID']]);
-  const known = made.get(key);
-  if (known !== undefined) return known as T; // the key includes `kind`, which determines the type
-  const fresh = make(settings);
-  made.set(key, fresh);
+  const cached = cache.get(key);
+  if (cached !== undefined) return cached as T; // the key includes `kind`, which determines the type
+  const fresh = create(settings);
+  cache.set(key, fresh);
   return fresh;
 }
 

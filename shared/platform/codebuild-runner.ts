@@ -3,7 +3,7 @@ import { LockkeeperError } from '../errors/error.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { ToolJobDetails, ToolJobState, ToolPurpose, ToolRunner } from '../ports/tool-runner.ts';
 import { tokenVariable } from '../stacks/job-environment.ts';
-import { exceptionOf, failureOf, unreachable } from './failure.ts';
+import { awsRequestError, classifyAwsFailure, exceptionName } from './failure.ts';
 
 export interface CodebuildRunnerOptions {
   /** Must have SDK retries disabled. The runner retries with the same idempotency token. */
@@ -13,7 +13,7 @@ export interface CodebuildRunnerOptions {
 }
 
 /** CodeBuild's limits on a build timeout. */
-const [leastMinutes, mostMinutes] = [5, 480];
+const [minMinutes, maxMinutes] = [5, 480];
 const attempts = 3;
 const pause = 500;
 const permanentRefusals: ReadonlySet<string> = new Set(['AccessDeniedException', 'ResourceNotFoundException', 'InvalidInputException']);
@@ -40,7 +40,7 @@ export function codebuildRunner({ client, projects, clock }: CodebuildRunnerOpti
       } catch (error) {
         const refusal = refusalOf(project, error);
         if (refusal) throw refusal;
-        if (failureOf(error) === 'refused' || attempt === attempts) throw unreachable(`starting a build of ${project}`, error);
+        if (classifyAwsFailure(error) === 'refused' || attempt === attempts) throw awsRequestError(`starting a build of ${project}`, error);
         await clock.sleep(pause * 2 ** (attempt - 1));
       }
     }
@@ -51,21 +51,21 @@ export function codebuildRunner({ client, projects, clock }: CodebuildRunnerOpti
       const { builds = [] } = await client.send(new BatchGetBuildsCommand({ ids: [job] }));
       return builds.find(({ id }) => id === job);
     } catch (error) {
-      if (exceptionOf(error) === 'InvalidInputException') return undefined;
-      throw unreachable(`reading the build ${job}`, error);
+      if (exceptionName(error) === 'InvalidInputException') return undefined;
+      throw awsRequestError(`reading the build ${job}`, error);
     }
   }
 
   return {
-    start: ({ token, purpose, timeoutMs }) => start(token, projects[purpose], Math.min(mostMinutes, Math.max(leastMinutes, Math.ceil(timeoutMs / 60_000)))),
+    start: ({ token, purpose, timeoutMs }) => start(token, projects[purpose], Math.min(maxMinutes, Math.max(minMinutes, Math.ceil(timeoutMs / 60_000)))),
     state: async (job) => stateOf(await find(job)),
     inspect: async (job) => detailsOf(await find(job)),
     async stop(job) {
       try {
         await client.send(new StopBuildCommand({ id: job }));
       } catch (error) {
-        if (['ResourceNotFoundException', 'InvalidInputException'].includes(exceptionOf(error))) return;
-        throw unreachable(`stopping the build ${job}`, error);
+        if (['ResourceNotFoundException', 'InvalidInputException'].includes(exceptionName(error))) return;
+        throw awsRequestError(`stopping the build ${job}`, error);
       }
     },
   };
@@ -111,7 +111,7 @@ function summaryOf(build: Build): string {
 }
 
 function refusalOf(project: string, cause: unknown): LockkeeperError | undefined {
-  const exception = exceptionOf(cause);
+  const exception = exceptionName(cause);
   const overQuota = exception === 'AccountLimitExceededException';
   if (!(cause instanceof Error) || !(overQuota || permanentRefusals.has(exception))) return undefined;
   // A quota of zero and a quota in use raise the same exception. Only the text tells them apart.

@@ -2,7 +2,7 @@ import type { Redactor } from '../redact/redactor.ts';
 import type { Scheme, SecretReference } from '../secrets/reference.ts';
 import type { Resolution, SecretSource } from '../secrets/source.ts';
 import type { Environment } from './clients.ts';
-import { type CommandEnd, runCommand } from './command.ts';
+import { type CommandOutcome, runCommand } from './command.ts';
 
 export interface CommandSourceOptions {
   readonly environment: Environment;
@@ -12,14 +12,14 @@ export interface CommandSourceOptions {
 }
 
 /** How to call a secret manager's CLI. `variables` is the prefix of extra environment variables to pass. */
-interface Asked {
+interface SecretCli {
   readonly program: string;
   readonly install: string;
   readonly variables: string;
   args(reference: SecretReference): readonly string[] | undefined;
 }
 
-const asked: Readonly<Partial<Record<Scheme, Asked>>> = {
+const secretClis: Readonly<Partial<Record<Scheme, SecretCli>>> = {
   doppler: {
     program: 'doppler',
     install: 'https://docs.doppler.com/docs/install-cli',
@@ -36,18 +36,19 @@ const asked: Readonly<Partial<Record<Scheme, Asked>>> = {
 };
 
 /** Variables that any CLI needs for its configuration and network access. Provider credentials are deliberately excluded. */
-const usual = /^(PATH|HOME|USER|LOGNAME|TMPDIR|LANG|LC_ALL|XDG_\w+|DBUS_SESSION_BUS_ADDRESS|DISPLAY|WAYLAND_DISPLAY|SSL_CERT_\w+|(https?|no|all)_proxy)$/i;
+const inheritedVariables =
+  /^(PATH|HOME|USER|LOGNAME|TMPDIR|LANG|LC_ALL|XDG_\w+|DBUS_SESSION_BUS_ADDRESS|DISPLAY|WAYLAND_DISPLAY|SSL_CERT_\w+|(https?|no|all)_proxy)$/i;
 
 /**
  * Resolves `doppler://` and `op://` with the locally installed CLIs, without a shell. After one timeout, later lookups fail immediately,
  * because the CLI is probably waiting for a sign-in.
  */
 export function commandSource(scheme: 'doppler' | 'op', options: CommandSourceOptions): SecretSource {
-  const { program, install, variables, args } = asked[scheme] as Asked;
-  const seen = Object.entries(options.environment).filter(([name]) => usual.test(name) || name.startsWith(variables));
+  const { program, install, variables, args } = secretClis[scheme] as SecretCli;
+  const childVariables = Object.entries(options.environment).filter(([name]) => inheritedVariables.test(name) || name.startsWith(variables));
   let hung = false;
 
-  function wordsOf(ended: CommandEnd): string {
+  function describeFailure(ended: CommandOutcome): string {
     switch (ended.end) {
       case 'missing':
         return `the command ${program} is not installed, or not on the PATH: ${install}`;
@@ -58,15 +59,15 @@ export function commandSource(scheme: 'doppler' | 'op', options: CommandSourceOp
       case 'too-large':
         return `the command ${program} printed more than 1 MiB and was stopped`;
       case 'failed':
-        return `the command ${program} failed (${ended.exit})${said(ended)}`;
+        return `the command ${program} failed (${ended.exit})${redactedStderr(ended)}`;
       case 'output':
         return `the command ${program} returned an empty value`;
     }
   }
 
   /** Treats stdout and the CLI's session variables as secrets before masking stderr. */
-  function said({ bytes, stderr }: Extract<CommandEnd, { end: 'failed' }>): string {
-    for (const [name, value] of seen) if (/^(OP|DOPPLER)_\w*(SESSION|TOKEN|SECRET|KEY|PASS)/.test(name)) options.redactor.register(value ?? '', name);
+  function redactedStderr({ bytes, stderr }: Extract<CommandOutcome, { end: 'failed' }>): string {
+    for (const [name, value] of childVariables) if (/^(OP|DOPPLER)_\w*(SESSION|TOKEN|SECRET|KEY|PASS)/.test(name)) options.redactor.register(value ?? '', name);
     options.redactor.register(bytes.toString('utf8').trim(), `output of ${program}`);
     const flat = options.redactor.mask(stderr).replace(/\s+/g, ' ').trim();
     return flat === '' ? '' : `: ${flat.slice(0, 300)}`;
@@ -75,13 +76,13 @@ export function commandSource(scheme: 'doppler' | 'op', options: CommandSourceOp
   async function resolve(_environment: string, reference: SecretReference): Promise<Resolution> {
     const given = args(reference);
     if (given === undefined) return { found: false, why: `${program} cannot resolve ${reference.scheme}:// references` };
-    if (hung) return { found: false, why: wordsOf({ end: 'timed-out' }) };
-    const ended = await runCommand({ program, args: given, environment: Object.fromEntries(seen), timeoutMs: options.timeoutMs });
+    if (hung) return { found: false, why: describeFailure({ end: 'timed-out' }) };
+    const ended = await runCommand({ program, args: given, environment: Object.fromEntries(childVariables), timeoutMs: options.timeoutMs });
     if (ended.end === 'timed-out') hung = true;
-    if (ended.end !== 'output') return { found: false, why: wordsOf(ended) };
+    if (ended.end !== 'output') return { found: false, why: describeFailure(ended) };
     const value = textOf(ended.bytes);
     if (value === undefined) return { found: false, why: `the output of ${program} is not UTF-8 text` };
-    return value === '' ? { found: false, why: wordsOf(ended) } : { found: true, value };
+    return value === '' ? { found: false, why: describeFailure(ended) } : { found: true, value };
   }
 
   return { resolve };

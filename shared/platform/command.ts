@@ -16,18 +16,18 @@ export interface Command {
 }
 
 /** `stderr` is truncated but not redacted. Mask it before displaying it. */
-export type CommandEnd =
+export type CommandOutcome =
   | { readonly end: 'output'; readonly bytes: Buffer }
   | { readonly end: 'failed'; readonly exit: string; readonly bytes: Buffer; readonly stderr: string }
   | { readonly end: 'missing' | 'not-executable' | 'timed-out' | 'too-large' };
 
-const secretBytes = 1024 * 1024;
-const mostStderr = 4096;
+const defaultMaxBytes = 1024 * 1024;
+const maxStderr = 4096;
 /** Time between SIGINT and SIGKILL. */
 const graceMs = 10_000;
 
 /** Runs a command without a shell or stdin. Kills it if it exceeds the time or output limit. */
-export function runCommand({ program, args, environment, timeoutMs, mostBytes = secretBytes, folder, signal }: Command): Promise<CommandEnd> {
+export function runCommand({ program, args, environment, timeoutMs, mostBytes = defaultMaxBytes, folder, signal }: Command): Promise<CommandOutcome> {
   return new Promise((resolve) => {
     const child = spawn(program, args, {
       shell: false,
@@ -39,10 +39,10 @@ export function runCommand({ program, args, environment, timeoutMs, mostBytes = 
     let size = 0;
     let stderr = '';
     let ended = false;
-    let limit: CommandEnd | undefined;
+    let limit: CommandOutcome | undefined;
 
     /** Also closes the pipes, which a grandchild process could otherwise hold open forever. */
-    function end(how: CommandEnd): void {
+    function end(outcome: CommandOutcome): void {
       if (ended) return;
       ended = true;
       clearTimeout(timer);
@@ -51,13 +51,13 @@ export function runCommand({ program, args, environment, timeoutMs, mostBytes = 
       child.kill('SIGKILL');
       child.stdout.destroy();
       child.stderr.destroy();
-      resolve(limit ?? how);
+      resolve(limit ?? outcome);
     }
 
-    function reachLimit(how: CommandEnd): void {
-      limit ??= how;
+    function reachLimit(outcome: CommandOutcome): void {
+      limit ??= outcome;
       if (signal) interrupt();
-      else end(how);
+      else end(outcome);
     }
 
     const timer = setTimeout(() => reachLimit({ end: 'timed-out' }), timeoutMs);
@@ -76,11 +76,11 @@ export function runCommand({ program, args, environment, timeoutMs, mostBytes = 
       else chunks.push(chunk);
     });
     child.stderr.on('data', (chunk: Buffer) => {
-      if (stderr.length < mostStderr) stderr += chunk.toString('utf8');
+      if (stderr.length < maxStderr) stderr += chunk.toString('utf8');
     });
     child.on('close', (code, signal) => {
       const bytes = Buffer.concat(chunks);
-      end(code === 0 ? { end: 'output', bytes } : { end: 'failed', exit: signal ?? `exit ${code}`, bytes, stderr: stderr.slice(0, mostStderr) });
+      end(code === 0 ? { end: 'output', bytes } : { end: 'failed', exit: signal ?? `exit ${code}`, bytes, stderr: stderr.slice(0, maxStderr) });
     });
   });
 }

@@ -59,7 +59,7 @@ function all(of: readonly Condition[], use: Placeholders): string | undefined {
 
 /** An empty list is always false. */
 function any(of: readonly Condition[], use: Placeholders): string | undefined {
-  if (of.some(holdsAlways)) return undefined;
+  if (of.some(isAlwaysTrue)) return undefined;
   if (of.length === 0) return `(attribute_exists(${use.name('pk')}) AND attribute_not_exists(${use.name('pk')}))`;
   return joined(
     of.map((part) => conditionExpression(part, use)).filter((part) => part !== undefined),
@@ -68,10 +68,10 @@ function any(of: readonly Condition[], use: Placeholders): string | undefined {
 }
 
 /** Checked before allocating placeholders, because DynamoDB rejects unused ones. */
-function holdsAlways(condition: Condition): boolean {
+function isAlwaysTrue(condition: Condition): boolean {
   if (condition.is === 'always') return true;
-  if (condition.is === 'all') return condition.of.every(holdsAlways);
-  return condition.is === 'any' && condition.of.some(holdsAlways);
+  if (condition.is === 'all') return condition.of.every(isAlwaysTrue);
+  return condition.is === 'any' && condition.of.some(isAlwaysTrue);
 }
 
 const joined = (parts: readonly string[], operator: 'AND' | 'OR') => (parts.length === 1 ? parts[0] : `(${parts.join(` ${operator} `)})`);
@@ -99,8 +99,8 @@ export function updateExpression(change: Exclude<Change, { put: unknown } | { de
 const clause = (verb: string, parts: readonly string[]) => (parts.length === 0 ? undefined : `${verb} ${parts.join(', ')}`);
 
 function members(sets: Readonly<Record<string, readonly string[]>> | undefined, use: Placeholders): string[] {
-  const filled = Object.entries(sets ?? {}).filter(([, names]) => names.length > 0);
-  return filled.map(([attribute, names]) => `${use.name(attribute)} ${use.value(new Set(names))}`);
+  const nonEmpty = Object.entries(sets ?? {}).filter(([, names]) => names.length > 0);
+  return nonEmpty.map(([attribute, names]) => `${use.name(attribute)} ${use.value(new Set(names))}`);
 }
 
 export const isEmptySet = (value: unknown): boolean => value instanceof Set && value.size === 0;

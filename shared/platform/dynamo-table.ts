@@ -1,11 +1,11 @@
 import { DeleteCommand, type DynamoDBDocumentClient, GetCommand, PutCommand, QueryCommand, type QueryCommandInput, UpdateCommand } from '@aws-sdk/lib-dynamodb';
 import type { Clock } from '../ports/clock.ts';
-import { AnswerLost, type Change, type IndexQuery, type Item, type Key, type Table, type WriteAnswer } from '../ports/table.ts';
+import { type Change, type IndexQuery, type Item, type Key, ResponseLost, type Table, type WriteResponse } from '../ports/table.ts';
 import type { Condition } from '../table/condition.ts';
 import { indexes } from '../table/indexes.ts';
 import { systemClock } from './clock.ts';
 import { conditionExpression, isEmptySet, placeholders, updateExpression } from './dynamo-expression.ts';
-import { exceptionOf, failureOf, unreachable } from './failure.ts';
+import { awsRequestError, classifyAwsFailure, exceptionName } from './failure.ts';
 import { retryThrottled } from './throttling.ts';
 
 export interface DynamoTableOptions {
@@ -32,15 +32,15 @@ export function dynamoTable({ name, writes, reads, writeTimeout, clock = systemC
     try {
       return await retryThrottled(request, retry);
     } catch (error) {
-      throw unreachable(what, error);
+      throw awsRequestError(what, error);
     }
   }
 
   async function get(key: Key): Promise<Item | undefined> {
-    const answer = await read(`reading ${key.pk} / ${key.sk}`, () =>
+    const response = await read(`reading ${key.pk} / ${key.sk}`, () =>
       reads.send(new GetCommand({ TableName, Key: { pk: key.pk, sk: key.sk }, ConsistentRead: true })),
     );
-    return answer.Item as Item | undefined;
+    return response.Item as Item | undefined;
   }
 
   function query(pk: string, prefix: string, limit?: number): Promise<Item[]> {
@@ -50,8 +50,8 @@ export function dynamoTable({ name, writes, reads, writeTimeout, clock = systemC
     return pages(`listing ${pk}`, { TableName, KeyConditionExpression: parts.join(' AND '), ...use.parts(), ConsistentRead: true }, limit);
   }
 
-  async function list(asked: IndexQuery): Promise<Item[]> {
-    const { index, partition, atMost, prefix = '', newestFirst = false, limit } = asked;
+  async function list(indexQuery: IndexQuery): Promise<Item[]> {
+    const { index, partition, atMost, prefix = '', newestFirst = false, limit } = indexQuery;
     const attributes = indexes[index];
     if (atMost !== undefined && prefix > atMost) return [];
     const use = placeholders();
@@ -69,22 +69,22 @@ export function dynamoTable({ name, writes, reads, writeTimeout, clock = systemC
     let from: QueryCommandInput['ExclusiveStartKey'];
     do {
       const page: QueryCommandInput = { ...input, ExclusiveStartKey: from, ...(Number.isFinite(limit) ? { Limit: limit } : {}) };
-      const answer = await read(what, () => reads.send(new QueryCommand(page)));
-      found.push(...((answer.Items ?? []) as Item[]).filter(fits));
-      from = answer.LastEvaluatedKey;
+      const response = await read(what, () => reads.send(new QueryCommand(page)));
+      found.push(...((response.Items ?? []) as Item[]).filter(fits));
+      from = response.LastEvaluatedKey;
     } while (from !== undefined && found.length < limit);
     return found.slice(0, limit);
   }
 
-  async function write(key: Key, change: Change, when: Condition): Promise<WriteAnswer> {
+  async function write(key: Key, change: Change, when: Condition): Promise<WriteResponse> {
     try {
       const timeout = AbortSignal.timeout(writeTimeout);
-      const answer = await retryThrottled(() => send({ pk: key.pk, sk: key.sk }, change, when, timeout), retry);
-      return answer.Attributes ? { applied: true, before: answer.Attributes as Item } : { applied: true };
+      const response = await retryThrottled(() => send({ pk: key.pk, sk: key.sk }, change, when, timeout), retry);
+      return response.Attributes ? { applied: true, before: response.Attributes as Item } : { applied: true };
     } catch (error) {
-      if (exceptionOf(error) === 'ConditionalCheckFailedException') return { applied: false };
-      if (failureOf(error) === 'unknown') throw new AnswerLost(`no response to the write of ${key.pk} / ${key.sk}`, { cause: error });
-      throw unreachable(`writing ${key.pk} / ${key.sk}`, error);
+      if (exceptionName(error) === 'ConditionalCheckFailedException') return { applied: false };
+      if (classifyAwsFailure(error) === 'unknown') throw new ResponseLost(`no response to the write of ${key.pk} / ${key.sk}`, { cause: error });
+      throw awsRequestError(`writing ${key.pk} / ${key.sk}`, error);
     }
   }
 

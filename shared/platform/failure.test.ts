@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { exceptionOf, failureOf, unreachable } from './failure.ts';
+import { awsRequestError, classifyAwsFailure, exceptionName } from './failure.ts';
 
 const answered = (name: string, httpStatusCode: number) => Object.assign(new Error('said so'), { name, $metadata: { httpStatusCode } });
 const broken = (code: string) => Object.assign(new Error(''), { code });
@@ -16,20 +16,20 @@ test.each([
   ['an unknown host', broken('ENOTFOUND'), 'unsent'],
   ['no credentials', Object.assign(new Error('none'), { name: 'CredentialsProviderError' }), 'unsent'],
 ])('%s', (_what, error, failure) => {
-  expect(failureOf(error)).toBe(failure);
+  expect(classifyAwsFailure(error)).toBe(failure);
 });
 
 test('names of exceptions are read without the prefixes of emulators', () => {
-  expect(exceptionOf(answered('com.amazonaws.sqs#QueueDoesNotExist', 400))).toBe('QueueDoesNotExist');
-  expect(exceptionOf(answered('AWS.SimpleQueueService.NonExistentQueue', 400))).toBe('NonExistentQueue');
+  expect(exceptionName(answered('com.amazonaws.sqs#QueueDoesNotExist', 400))).toBe('QueueDoesNotExist');
+  expect(exceptionName(answered('AWS.SimpleQueueService.NonExistentQueue', 400))).toBe('NonExistentQueue');
 });
 
 test('an unreachable store says what was asked, what was answered, and keeps the cause', () => {
   const cause = answered('AccessDeniedException', 403);
-  expect(unreachable('reading RUN#1', cause)).toMatchObject({
+  expect(awsRequestError('reading RUN#1', cause)).toMatchObject({
     code: 'STORE_UNREACHABLE',
     message: 'reading RUN#1 failed (AccessDeniedException, HTTP 403): said so',
     cause,
   });
-  expect(unreachable('reading', broken('ECONNREFUSED')).message).toBe('reading failed (Error): ECONNREFUSED');
+  expect(awsRequestError('reading', broken('ECONNREFUSED')).message).toBe('reading failed (Error): ECONNREFUSED');
 });

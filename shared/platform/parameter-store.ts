@@ -1,8 +1,8 @@
 import { GetParameterCommand, type SSMClient } from '@aws-sdk/client-ssm';
-import { standingOf } from '../secrets/own-names.ts';
+import { secretOwnership } from '../secrets/own-names.ts';
 import type { SecretSource } from '../secrets/source.ts';
-import { exceptionOf, unreachable } from './failure.ts';
-import { notOfThePlan } from './secrets-manager.ts';
+import { awsRequestError, exceptionName } from './failure.ts';
+import { forbiddenSecretReason } from './secrets-manager.ts';
 
 /** Messages for Parameter Store errors that leave a reference unresolved. */
 const reasons: Readonly<Record<string, string>> = {
@@ -19,15 +19,15 @@ export function parameterSource(client: SSMClient, prefix: string): SecretSource
     async resolve(environment, reference) {
       if (reference.scheme !== 'ssm') return { found: false, why: `${reference.scheme}:// is not a Parameter Store reference` };
       const { name } = reference;
-      if (standingOf(name, prefix, environment) === 'forbidden') return { found: false, why: notOfThePlan(name, prefix, environment) };
+      if (secretOwnership(name, prefix, environment) === 'forbidden') return { found: false, why: forbiddenSecretReason(name, prefix, environment) };
       try {
         const { Parameter } = await client.send(new GetParameterCommand({ Name: name, WithDecryption: true }));
         const value = Parameter?.Value;
         return value ? { found: true, value } : { found: false, why: `the parameter ${name} is empty` };
       } catch (error) {
-        const reason = reasons[exceptionOf(error)];
+        const reason = reasons[exceptionName(error)];
         if (reason !== undefined) return { found: false, why: `the parameter ${name} ${reason}` };
-        throw unreachable(`reading the parameter ${name}`, error);
+        throw awsRequestError(`reading the parameter ${name}`, error);
       }
     },
   };

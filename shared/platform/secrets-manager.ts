@@ -1,8 +1,8 @@
 import { GetSecretValueCommand, type SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { LockkeeperError } from '../errors/error.ts';
-import { standingOf } from '../secrets/own-names.ts';
+import { secretOwnership } from '../secrets/own-names.ts';
 import type { Resolution, SecretSource } from '../secrets/source.ts';
-import { exceptionOf, unreachable } from './failure.ts';
+import { awsRequestError, exceptionName } from './failure.ts';
 
 /** Resolves `env://NAME` from the secret `<prefix>/<environment>/<NAME>`. */
 export function secretsManagerSource(client: SecretsManagerClient, prefix: string): SecretSource {
@@ -22,14 +22,15 @@ export function anySecretSource(client: SecretsManagerClient, prefix: string): S
   return {
     async resolve(environment, reference) {
       if (reference.scheme !== 'aws-sm') return { found: false, why: `${reference.scheme}:// is not a Secrets Manager reference` };
-      if (standingOf(reference.id, prefix, environment) === 'forbidden') return { found: false, why: notOfThePlan(reference.id, prefix, environment) };
-      const answer = await secretText(client, reference.id);
-      return answer.found && reference.key !== undefined ? memberOf(answer.value, reference.id, reference.key) : answer;
+      if (secretOwnership(reference.id, prefix, environment) === 'forbidden')
+        return { found: false, why: forbiddenSecretReason(reference.id, prefix, environment) };
+      const result = await secretText(client, reference.id);
+      return result.found && reference.key !== undefined ? memberOf(result.value, reference.id, reference.key) : result;
     },
   };
 }
 
-export const notOfThePlan = (id: string, prefix: string, environment: string): string =>
+export const forbiddenSecretReason = (id: string, prefix: string, environment: string): string =>
   `${id} is not allowed: under ${prefix}/, this run can read only ${prefix}/${environment}/`;
 
 /** Extracts a scalar property. Parse errors are discarded because they could quote the secret. */
@@ -49,9 +50,9 @@ function memberOf(text: string, id: string, key: string): Resolution {
 
 /** Reads one of Lockkeeper's own secrets. @throws LockkeeperError SECRET_UNRESOLVED if it has no value; STORE_UNREACHABLE if the request fails. */
 export async function readSecret(client: SecretsManagerClient, id: string): Promise<string> {
-  const answer = await secretText(client, id);
-  if (!answer.found) throw new LockkeeperError({ code: 'SECRET_UNRESOLVED', message: `Lockkeeper cannot start: ${answer.why}.` });
-  return answer.value;
+  const result = await secretText(client, id);
+  if (!result.found) throw new LockkeeperError({ code: 'SECRET_UNRESOLVED', message: `Lockkeeper cannot start: ${result.why}.` });
+  return result.value;
 }
 
 /** Messages for Secrets Manager errors that leave a reference unresolved. */
@@ -72,8 +73,8 @@ export async function secretText(client: SecretsManagerClient, id: string): Prom
     if (SecretString === '') return { found: false, why: `the secret ${id} is empty` };
     return { found: true, value: SecretString };
   } catch (error) {
-    const reason = reasons[exceptionOf(error)];
+    const reason = reasons[exceptionName(error)];
     if (reason !== undefined) return { found: false, why: `the secret ${id} ${reason}` };
-    throw unreachable(`reading the secret ${id}`, error);
+    throw awsRequestError(`reading the secret ${id}`, error);
   }
 }

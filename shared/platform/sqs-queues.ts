@@ -7,7 +7,7 @@ import {
 } from '@aws-sdk/client-sqs';
 import type { Clock } from '../ports/clock.ts';
 import type { Queues } from '../ports/queue.ts';
-import { isThrottled, unreachable } from './failure.ts';
+import { awsRequestError, isThrottled } from './failure.ts';
 import { backoffMs } from './throttling.ts';
 
 export interface SqsQueuesOptions {
@@ -37,10 +37,10 @@ export function sqsQueues({ client, control, lines, clock }: SqsQueuesOptions): 
       ...delayed(delaySeconds),
     }));
     for (let attempt = 1; ; attempt++) {
-      const { Failed = [] } = await sent(() => client.send(new SendMessageBatchCommand({ QueueUrl: lines, Entries: left })));
+      const { Failed = [] } = await withAwsError(() => client.send(new SendMessageBatchCommand({ QueueUrl: lines, Entries: left })));
       if (Failed.length === 0) return;
       const refused = Failed.find((one) => one.SenderFault && !isThrottled(errorOf(one)));
-      if (refused || attempt === attempts) throw unreachable('queueing lines', errorOf(refused ?? Failed[0]));
+      if (refused || attempt === attempts) throw awsRequestError('queueing lines', errorOf(refused ?? Failed[0]));
       left = left.filter((entry) => Failed.some((failed) => failed.Id === entry.Id));
       await clock.sleep(backoffMs(attempt));
     }
@@ -49,7 +49,7 @@ export function sqsQueues({ client, control, lines, clock }: SqsQueuesOptions): 
   return {
     async control(message, delaySeconds = 0) {
       const body = { QueueUrl: control, MessageBody: JSON.stringify(message), MessageGroupId: message.group, ...delayed(delaySeconds) };
-      await sent(() => client.send(new SendMessageCommand(body)));
+      await withAwsError(() => client.send(new SendMessageCommand(body)));
     },
     async lines(messages, delaySeconds = 0) {
       const batches = chunks(messages, batchSize);
@@ -58,11 +58,11 @@ export function sqsQueues({ client, control, lines, clock }: SqsQueuesOptions): 
   };
 }
 
-async function sent<T>(request: () => Promise<T>): Promise<T> {
+async function withAwsError<T>(request: () => Promise<T>): Promise<T> {
   try {
     return await request();
   } catch (error) {
-    throw unreachable('queueing a message', error);
+    throw awsRequestError('queueing a message', error);
   }
 }
 

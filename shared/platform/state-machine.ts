@@ -1,6 +1,6 @@
 import { SendTaskSuccessCommand, type SFNClient, StartExecutionCommand } from '@aws-sdk/client-sfn';
 import type { StateMachine } from '../ports/state-machine.ts';
-import { exceptionOf, unreachable } from './failure.ts';
+import { awsRequestError, exceptionName } from './failure.ts';
 
 /** Errors that mean the task is no longer waiting. Which one occurs depends on the task's state and the endpoint. */
 const goneTokens = new Set(['InvalidToken', 'TaskTimedOut', 'TaskDoesNotExist']);
@@ -13,8 +13,8 @@ export function stepFunctions(client: SFNClient, stateMachineArn: string): State
         await client.send(new StartExecutionCommand({ stateMachineArn, name, input: JSON.stringify(input) }));
         return 'started';
       } catch (error) {
-        if (exceptionOf(error) === 'ExecutionAlreadyExists') return 'exists';
-        throw unreachable(`starting the execution ${name}`, error);
+        if (exceptionName(error) === 'ExecutionAlreadyExists') return 'exists';
+        throw awsRequestError(`starting the execution ${name}`, error);
       }
     },
     async succeed(taskToken, output) {
@@ -22,8 +22,8 @@ export function stepFunctions(client: SFNClient, stateMachineArn: string): State
         await client.send(new SendTaskSuccessCommand({ taskToken, output: JSON.stringify(output) }));
         return 'done';
       } catch (error) {
-        if (goneTokens.has(exceptionOf(error))) return 'gone';
-        throw unreachable('completing a task token', error);
+        if (goneTokens.has(exceptionName(error))) return 'gone';
+        throw awsRequestError('completing a task token', error);
       }
     },
   };

@@ -5,7 +5,7 @@ import { manualClock } from '../../test/ports/manual-clock.ts';
 import { isPermanent } from '../errors/error.ts';
 import { assumedRoles } from './assumed-roles.ts';
 import { codebuild } from './clients.ts';
-import { isThrottled, unreachable } from './failure.ts';
+import { awsRequestError, isThrottled } from './failure.ts';
 import { backoffMs, retryThrottled } from './throttling.ts';
 
 const answered = (name: string, httpStatusCode = 400): Error => Object.assign(new Error('reason'), { name, $metadata: { httpStatusCode } });
@@ -26,7 +26,7 @@ test.each([
   ['InternalServerError', 500, false, false],
 ])('%s (HTTP %i): throttled %s, permanent %s', (name, status, throttled, permanent) => {
   expect(isThrottled(answered(name, status))).toBe(throttled);
-  expect(isPermanent(unreachable('writing', answered(name, status)).problem)).toBe(permanent);
+  expect(isPermanent(awsRequestError('writing', answered(name, status)).problem)).toBe(permanent);
 });
 
 test('pauses are jittered', () => {

@@ -1,19 +1,19 @@
 import { ChangeMessageVisibilityCommand, type SQSClient } from '@aws-sdk/client-sqs';
-import { exceptionOf, unreachable } from './failure.ts';
+import { awsRequestError, exceptionName } from './failure.ts';
 
 /** SQS keeps a message invisible for twelve hours at most. */
-const longest = 43_200;
+const maxVisibilitySeconds = 43_200;
 
 /**
  * Redelivers a message after `seconds`, typically when another worker's claim expires (P1.1). Does nothing if it is already visible.
  * @throws LockkeeperError STORE_UNREACHABLE. The message then returns after its normal visibility timeout.
  */
-export async function handBack(client: SQSClient, queueUrl: string, receiptHandle: string, seconds: number): Promise<void> {
-  const VisibilityTimeout = Math.min(longest, Math.max(0, Math.ceil(seconds)));
+export async function deferMessage(client: SQSClient, queueUrl: string, receiptHandle: string, seconds: number): Promise<void> {
+  const VisibilityTimeout = Math.min(maxVisibilitySeconds, Math.max(0, Math.ceil(seconds)));
   try {
     await client.send(new ChangeMessageVisibilityCommand({ QueueUrl: queueUrl, ReceiptHandle: receiptHandle, VisibilityTimeout }));
   } catch (error) {
-    if (['MessageNotInflight', 'ReceiptHandleIsInvalid', 'InvalidParameterValue'].includes(exceptionOf(error))) return;
-    throw unreachable('deferring a message', error);
+    if (['MessageNotInflight', 'ReceiptHandleIsInvalid', 'InvalidParameterValue'].includes(exceptionName(error))) return;
+    throw awsRequestError('deferring a message', error);
   }
 }

@@ -1,11 +1,11 @@
 /** Limits what a pull request's unreviewed plan file may read in environments that are applied only after the merge. */
 import type { ActiveLine } from '../plan/types.ts';
-import { type EventRun, inEnvironment, runsFor } from './policy.ts';
+import { type EventRun, environmentPolicy, runsFor } from './policy.ts';
 import type { Policy } from './types.ts';
 
 /** Requires `read_credentials` or `plan_on_pull_request`. */
-export function isPlannedBefore(policy: Policy, environment: string): boolean {
-  const { readCredentials, planOnPullRequest } = inEnvironment(policy, environment);
+export function canPlanBeforeMerge(policy: Policy, environment: string): boolean {
+  const { readCredentials, planOnPullRequest } = environmentPolicy(policy, environment);
   return planOnPullRequest || Object.keys(readCredentials).length > 0;
 }
 
@@ -22,11 +22,11 @@ export function mergeRuns(policy: Policy, defaultBranch: string): readonly Event
  * @param variables the credential variables that the op uses.
  * @param isStack whether the op runs an infrastructure tool.
  */
-export function whyDeferred(policy: Policy, environment: string, line: ActiveLine, variables: readonly string[], isStack = false): string | undefined {
-  const { readCredentials, planOnPullRequest } = inEnvironment(policy, environment);
+export function deferralReason(policy: Policy, environment: string, line: ActiveLine, variables: readonly string[], isStack = false): string | undefined {
+  const { readCredentials, planOnPullRequest } = environmentPolicy(policy, environment);
   if (isStack && !planOnPullRequest) return 'planning it would run code from the pull request';
-  const reaches = line.adapter === 'http' || (line.adapter === 'manual' && line.params['verify'] !== undefined);
-  if (reaches && !planOnPullRequest) return 'it calls a URL chosen by the pull request';
+  const callsHttp = line.adapter === 'http' || (line.adapter === 'manual' && line.params['verify'] !== undefined);
+  if (callsHttp && !planOnPullRequest) return 'it calls a URL chosen by the pull request';
   if (line.secrets.length > 0) return 'it uses a secret';
   const missing = variables.find((variable) => !Object.hasOwn(readCredentials, variable));
   return missing === undefined ? undefined : `the policy has no read-only credential for ${missing}`;

@@ -1,10 +1,11 @@
 import { isPlainMap } from '../errors/quoted.ts';
 
 /** Deep partial match. Maps may have extra keys, lists must match item by item, and scalars must be equal. */
-export function blockHolds(value: unknown, asked: unknown): boolean {
-  if (Array.isArray(asked)) return Array.isArray(value) && value.length === asked.length && asked.every((item, index) => blockHolds(value[index], item));
+export function blockMatches(value: unknown, expected: unknown): boolean {
+  if (Array.isArray(expected))
+    return Array.isArray(value) && value.length === expected.length && expected.every((item, index) => blockMatches(value[index], item));
   // An unquoted `project: 123` is text in the plan, and a number here.
-  if (typeof asked === 'number' && typeof value === 'string') return value === String(asked);
-  if (!isPlainMap(asked)) return Object.is(value, asked);
-  return isPlainMap(value) && Object.entries(asked).every(([key, inside]) => Object.hasOwn(value, key) && blockHolds(value[key], inside));
+  if (typeof expected === 'number' && typeof value === 'string') return value === String(expected);
+  if (!isPlainMap(expected)) return Object.is(value, expected);
+  return isPlainMap(value) && Object.entries(expected).every(([key, inside]) => Object.hasOwn(value, key) && blockMatches(value[key], inside));
 }

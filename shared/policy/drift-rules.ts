@@ -1,13 +1,13 @@
-import { wayOf } from '../drift/readers/paths.ts';
-import { shownOf } from '../drift/readers/show.ts';
+import { parseAttributePath } from '../drift/readers/paths.ts';
+import { parseShowPattern } from '../drift/readers/show.ts';
 import type { Problem } from '../errors/error.ts';
 import { didYouMean, nearest } from '../errors/nearest.ts';
 import { isPlainMap, listed, quoted } from '../errors/quoted.ts';
-import type { Add } from '../yaml/findings.ts';
+import type { AddProblem } from '../yaml/findings.ts';
 import type { PositionOf } from '../yaml/place.ts';
-import { inEnvironment } from './policy.ts';
+import { environmentPolicy } from './policy.ts';
 import { policyPath } from './policy-file.ts';
-import { selected, selectedTexts } from './selected.ts';
+import { selectStrings, selectValues } from './selected.ts';
 import type { Policy } from './types.ts';
 
 type Root = Readonly<Record<string, unknown>>;
@@ -15,37 +15,37 @@ type Root = Readonly<Record<string, unknown>>;
 const rules = ['environments', '*', 'drift', 'ignore', '*'] as const;
 
 /** Rejects malformed attribute paths and ignore rules that match everything. */
-export function judgeDrift(root: Root, positionOf: PositionOf, add: Add): void {
+export function validateDriftRules(root: Root, positionOf: PositionOf, add: AddProblem): void {
   const refuse = (path: readonly (string | number)[], message: string) =>
     add(() => ({ code: 'POLICY_INVALID', message: `${quoted(path.join('.'))}: ${message}`, at: positionOf(path) }));
-  for (const { value, path } of selected(root, rules)) {
+  for (const { value, path } of selectValues(root, rules)) {
     if (isPlainMap(value) && ['line', 'resource', 'path'].every((key) => value[key] === undefined))
       refuse(path, 'this rule would ignore all drift: set `line`, `resource` or `path`');
   }
-  for (const { value, path } of selectedTexts(root, [...rules, 'path'])) judgePath(value, (message) => refuse(path, message));
-  for (const { value, path } of selectedTexts(root, ['environments', '*', 'drift', 'show', '*'])) {
+  for (const { value, path } of selectStrings(root, [...rules, 'path'])) validatePath(value, (message) => refuse(path, message));
+  for (const { value, path } of selectStrings(root, ['environments', '*', 'drift', 'show', '*'])) {
     const [, attribute] = value.split('#');
-    if (attribute !== undefined && shownOf(`*#${attribute}`) === undefined) judgePath(attribute, (message) => refuse(path, message));
+    if (attribute !== undefined && parseShowPattern(`*#${attribute}`) === undefined) validatePath(attribute, (message) => refuse(path, message));
   }
 }
 
 /** Keys are matched literally, so a bare `*` is rejected as a mistaken wildcard. */
-function judgePath(path: string, refuse: (message: string) => void): void {
-  const way = wayOf(path);
-  if (way === undefined) refuse(`${quoted(path)} is not a valid path: write keys as \`a.b\` or \`a["b.c"]\`, and list indexes as \`a[0]\``);
-  else if (way.includes('*') && !path.includes('"*"'))
+function validatePath(path: string, refuse: (message: string) => void): void {
+  const segments = parseAttributePath(path);
+  if (segments === undefined) refuse(`${quoted(path)} is not a valid path: write keys as \`a.b\` or \`a["b.c"]\`, and list indexes as \`a[0]\``);
+  else if (segments.includes('*') && !path.includes('"*"'))
     refuse(
-      `wildcards are not supported: a path already includes everything below it, so write ${way[0] === '*' ? 'the key' : quoted(path.slice(0, path.indexOf('*')).replace(/\.$/, ''))}`,
+      `wildcards are not supported: a path already includes everything below it, so write ${segments[0] === '*' ? 'the key' : quoted(path.slice(0, path.indexOf('*')).replace(/\.$/, ''))}`,
     );
 }
 
 /** Warns about `drift.show` types that look like a misspelled `<adapter>.<op>`. Other tools' resource types use a different syntax. */
-export function doubtfulShown(root: Root, positionOf: PositionOf, types: readonly string[]): readonly Problem[] {
+export function shownTypeWarnings(root: Root, positionOf: PositionOf, types: readonly string[]): readonly Problem[] {
   const adapters = new Set(types.map((type) => type.split('.')[0]));
-  return selectedTexts(root, ['environments', '*', 'drift', 'show', '*']).flatMap(({ value, path }): Problem[] => {
+  return selectStrings(root, ['environments', '*', 'drift', 'show', '*']).flatMap(({ value, path }): Problem[] => {
     const [type = ''] = value.split('#');
-    const isStrange = !types.includes(type) && type.includes('.') && (adapters.has(type.split('.')[0]) || nearest(type, types) !== undefined);
-    if (!isStrange) return [];
+    const isLikelyTypo = !types.includes(type) && type.includes('.') && (adapters.has(type.split('.')[0]) || nearest(type, types) !== undefined);
+    if (!isLikelyTypo) return [];
     const message = `unknown resource type ${quoted(type)}${didYouMean(type, types)}: use ${listed(types, 'or')}, or another tool’s resource type`;
     return [{ code: 'POLICY_DOUBTFUL', message, at: positionOf(path) }];
   });
@@ -55,15 +55,15 @@ export function doubtfulShown(root: Root, positionOf: PositionOf, types: readonl
  * Warns about drift rules that refer to lines missing from the plan. Checked during a run, when the plan is known. Skipped with several plans,
  * because the line may belong to another one.
  */
-export function unknownLines(policy: Policy, environment: string, lines: readonly string[]): Problem[] {
+export function unknownLineWarnings(policy: Policy, environment: string, lines: readonly string[]): Problem[] {
   if (policy.plans.length > 1) return [];
-  const { drift } = inEnvironment(policy, environment);
-  const asked = [
+  const { drift } = environmentPolicy(policy, environment);
+  const referenced = [
     ...(drift.lines ?? []).map((line) => ({ line, what: 'drift.lines', so: 'the entry has no effect' })),
     ...drift.ignore.flatMap(({ line }) => (line === undefined ? [] : [{ line, what: 'drift.ignore', so: 'the rule has no effect' }])),
   ];
-  const told = new Map(asked.filter(({ line }) => !lines.includes(line)).map((one) => [`${one.what} ${one.line}`, one]));
-  return [...told.values()].map(({ line, what, so }) => ({
+  const unknown = new Map(referenced.filter(({ line }) => !lines.includes(line)).map((one) => [`${one.what} ${one.line}`, one]));
+  return [...unknown.values()].map(({ line, what, so }) => ({
     code: 'POLICY_DOUBTFUL',
     message: `${policyPath}: ${quoted(what)} for ${environment} refers to ${quoted(line)}, which is not a line in that environment${didYouMean(line, lines)}: ${so}.`,
   }));

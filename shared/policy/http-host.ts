@@ -1,6 +1,6 @@
 import { isPlainMap } from '../errors/quoted.ts';
 import type { ActiveLine } from '../plan/types.ts';
-import { notPublicHost } from './public-address.ts';
+import { nonPublicHostKind } from './public-address.ts';
 
 /**
  * Returns the host called by an `http` line or a manual step's `verify`, in lower case and with any non-default port. Undefined if the plan
@@ -22,6 +22,6 @@ export function apiNameOf({ api, verify }: ActiveLine['params']): unknown {
 }
 
 /** Returns the address category, such as `loopback`, if the host is non-public without a DNS lookup. No policy can allow such a host. */
-export function neverReached(host: string): string | undefined {
-  return notPublicHost(new URL(`http://${host}`).hostname);
+export function blockedHostKind(host: string): string | undefined {
+  return nonPublicHostKind(new URL(`http://${host}`).hostname);
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ActiveLine } from '../plan/types.ts';
-import { judgeLines } from './judge-lines.ts';
+import { authorizeLines } from './judge-lines.ts';
 import { policyOf } from './policy.ts';
 import type { PolicyContent } from './schema.ts';
 
@@ -16,7 +16,7 @@ const line = (part: Partial<ActiveLine>): ActiveLine => ({
 });
 const inProduction = (block: NonNullable<PolicyContent['environments']>[string]) => policyOf({ version: 1, environments: { production: block } });
 const denied = (policy: ReturnType<typeof policyOf>, one: Partial<ActiveLine>, environment = 'production') =>
-  judgeLines(policy, environment, [line(one)]).map(({ message }) => message);
+  authorizeLines(policy, environment, [line(one)]).map(({ message }) => message);
 
 describe('secrets', () => {
   it('are allowed under any name of the environment, where nothing is said', () => {
@@ -67,7 +67,7 @@ describe('secrets', () => {
 
 describe('credentials', () => {
   const using = (policy: ReturnType<typeof policyOf>, variables: readonly string[], one: Partial<ActiveLine> = {}) =>
-    judgeLines(policy, 'production', [line(one)], () => variables).map(({ message }) => message);
+    authorizeLines(policy, 'production', [line(one)], () => variables).map(({ message }) => message);
 
   it('are those of every adapter where nothing is said', () => {
     expect(using(policyOf(), ['VERCEL_TOKEN'])).toEqual([]);
@@ -192,7 +192,7 @@ describe('hosts of http lines', () => {
 describe('the lines of a run', () => {
   it('are all judged: every refusal is POLICY_DENIED and names its line', () => {
     const policy = inProduction({ secrets: [], providers: { neon: [{ project: 'shop' }] } });
-    const problems = judgeLines(policy, 'production', [
+    const problems = authorizeLines(policy, 'production', [
       line({ id: 'db', adapter: 'neon', provider: { project: 'shop' } }),
       line({ id: 'web', secrets: ['env://A'] }),
       line({ id: 'hook', adapter: 'http' }),

@@ -1,19 +1,19 @@
 /** `*` matches zero or more characters. Runs in O(pattern length × name length). */
 export function matchesGlob(pattern: string, name: string): boolean {
-  let [at, here] = [0, 0];
+  let [at, nameIndex] = [0, 0];
   /** Backtracking point: the index of the last `*` and the end of its current match. */
   let star: { at: number; upTo: number } | undefined;
-  while (here < name.length) {
+  while (nameIndex < name.length) {
     if (pattern[at] === '*') {
-      star = { at, upTo: here };
+      star = { at, upTo: nameIndex };
       at += 1;
-    } else if (pattern[at] === name[here]) {
+    } else if (pattern[at] === name[nameIndex]) {
       at += 1;
-      here += 1;
+      nameIndex += 1;
     } else if (star !== undefined) {
       star.upTo += 1;
       at = star.at + 1;
-      here = star.upTo;
+      nameIndex = star.upTo;
     } else return false;
   }
   return /^\**$/.test(pattern.slice(at));

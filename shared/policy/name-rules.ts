@@ -2,22 +2,22 @@
 import type { Problem } from '../errors/error.ts';
 import { didYouMean, nearest } from '../errors/nearest.ts';
 import { isPlainMap, listed, quoted } from '../errors/quoted.ts';
-import type { Add } from '../yaml/findings.ts';
+import type { AddProblem } from '../yaml/findings.ts';
 import type { PositionOf } from '../yaml/place.ts';
-import { alwaysProtected, usualEnvironments } from './policy.ts';
+import { alwaysProtected, defaultEnvironments } from './policy.ts';
 import { policyPath } from './policy-file.ts';
-import { type SelectedText, selected, selectedTexts } from './selected.ts';
+import { type StringMatch, selectStrings, selectValues } from './selected.ts';
 
 type Root = Readonly<Record<string, unknown>>;
 
-export function judgeNames(root: Root, positionOf: PositionOf, add: Add): void {
-  const refuse = (at: SelectedText, message: string) =>
+export function validateNames(root: Root, positionOf: PositionOf, add: AddProblem): void {
+  const refuse = (at: StringMatch, message: string) =>
     add(() => ({ code: 'POLICY_INVALID', message: `${quoted(at.path.join('.'))}: ${message}`, at: positionOf(at.path) }));
-  const once = (texts: readonly SelectedText[], message: (first: string) => string, same = (text: string) => text) => {
-    const first = new Map<string, SelectedText>();
+  const requireUnique = (texts: readonly StringMatch[], message: (first: string) => string, normalize = (text: string) => text) => {
+    const first = new Map<string, StringMatch>();
     for (const text of texts) {
-      const earlier = first.get(same(text.value));
-      if (earlier === undefined) first.set(same(text.value), text);
+      const earlier = first.get(normalize(text.value));
+      if (earlier === undefined) first.set(normalize(text.value), text);
       else {
         const { line, column } = positionOf(earlier.path);
         refuse(text, message(`${line}:${column}`));
@@ -25,28 +25,28 @@ export function judgeNames(root: Root, positionOf: PositionOf, add: Add): void {
     }
   };
 
-  once(selectedTexts(root, ['plans', '*', 'name']), (first) => `the name is already used by the plan at ${first}: choose another`);
-  const paths = selectedTexts(root, ['plans', '*', 'path']);
-  once(paths, (first) => `the file is already used by the plan at ${first}, and both would manage the same resources: remove one`);
+  requireUnique(selectStrings(root, ['plans', '*', 'name']), (first) => `the name is already used by the plan at ${first}: choose another`);
+  const paths = selectStrings(root, ['plans', '*', 'path']);
+  requireUnique(paths, (first) => `the file is already used by the plan at ${first}, and both would manage the same resources: remove one`);
   for (const path of paths) if (path.value === policyPath) refuse(path, `${quoted(policyPath)} is the policy file: use the path of a plan file`);
-  for (const { path } of selected(root, ['environments', '*'])) {
-    const logins = selectedTexts(root, [...path, 'approvers', '*', 'github']);
-    once(
+  for (const { path } of selectValues(root, ['environments', '*'])) {
+    const logins = selectStrings(root, [...path, 'approvers', '*', 'github']);
+    requireUnique(
       logins,
       (first) => `this user is already listed at ${first}: remove one entry`,
       (login) => login.toLowerCase(),
     );
-    const teams = selectedTexts(root, [...path, 'approvers', '*', 'team']);
-    once(
+    const teams = selectStrings(root, [...path, 'approvers', '*', 'team']);
+    requireUnique(
       teams,
       (first) => `this team is already listed at ${first}: remove one entry`,
       (team) => team.toLowerCase(),
     );
   }
-  judgeReadCredentials(root, refuse);
+  validateReadCredentials(root, refuse);
   for (const list of eventLists(root)) {
-    once(list.names, (first) => `this environment is already listed at ${first}: remove one entry`);
-    judgeEnvironments(list, environmentsOf(root), refuse);
+    requireUnique(list.names, (first) => `this environment is already listed at ${first}: remove one entry`);
+    validateEventEnvironments(list, environmentsOf(root), refuse);
   }
 }
 
@@ -54,10 +54,10 @@ export function judgeNames(root: Root, positionOf: PositionOf, add: Add): void {
  * A secret named after a credential variable holds that provider's write credential. Using it as a read credential would expose it to
  * unreviewed pull requests.
  */
-function judgeReadCredentials(root: Root, refuse: (at: SelectedText, message: string) => void): void {
-  for (const { value, path } of selected(root, ['environments', '*', 'read_credentials'])) {
+function validateReadCredentials(root: Root, refuse: (at: StringMatch, message: string) => void): void {
+  for (const { value, path } of selectValues(root, ['environments', '*', 'read_credentials'])) {
     const variables = isPlainMap(value) ? Object.keys(value) : [];
-    for (const secret of selectedTexts(root, [...path, '*'])) {
+    for (const secret of selectStrings(root, [...path, '*'])) {
       if (variables.includes(secret.value))
         refuse(secret, `${quoted(secret.value)} is a write credential of this environment: use a separate, read-only secret`);
     }
@@ -66,16 +66,16 @@ function judgeReadCredentials(root: Root, refuse: (at: SelectedText, message: st
 
 interface EventList {
   readonly event: string;
-  readonly names: readonly SelectedText[];
+  readonly names: readonly StringMatch[];
 }
 
 function eventLists(root: Root): readonly EventList[] {
-  const maps = [...selected(root, ['events']), ...selected(root, ['plans', '*', 'events'])];
-  return maps.flatMap(({ path }) => ['pull_request', 'push'].map((event) => ({ event, names: selectedTexts(root, [...path, event, '*']) })));
+  const maps = [...selectValues(root, ['events']), ...selectValues(root, ['plans', '*', 'events'])];
+  return maps.flatMap(({ path }) => ['pull_request', 'push'].map((event) => ({ event, names: selectStrings(root, [...path, event, '*']) })));
 }
 
 /** Without this check, a misspelled environment would silently never run. */
-function judgeEnvironments({ event, names }: EventList, declared: readonly string[], refuse: (at: SelectedText, message: string) => void): void {
+function validateEventEnvironments({ event, names }: EventList, declared: readonly string[], refuse: (at: StringMatch, message: string) => void): void {
   for (const name of names) {
     if (event === 'pull_request' && name.value === alwaysProtected) {
       refuse(name, `pull requests cannot target ${quoted(alwaysProtected)}, because unreviewed code could read its secrets: list it under \`push\``);
@@ -87,42 +87,42 @@ function judgeEnvironments({ event, names }: EventList, declared: readonly strin
 }
 
 const environmentsOf = (root: Root): readonly string[] => [
-  ...new Set([...usualEnvironments, ...selected(root, ['environments', '*']).map(({ path }) => String(path.at(-1)))]),
+  ...new Set([...defaultEnvironments, ...selectValues(root, ['environments', '*']).map(({ path }) => String(path.at(-1)))]),
 ];
 
 /** Settings that apply only to protected environments. */
-const ofDecisions = ['approvers', 'required', 'approval_channels', 'allow_self', 'recheck', 'slack'] as const;
+const approvalKeys = ['approvers', 'required', 'approval_channels', 'allow_self', 'recheck', 'slack'] as const;
 
 /** Warns about valid settings that are probably mistakes. */
-export function doubtful(root: Root, positionOf: PositionOf): readonly Problem[] {
-  const doubts: Problem[] = [];
-  for (const { path } of selected(root, ['environments', '*'])) {
+export function environmentWarnings(root: Root, positionOf: PositionOf): readonly Problem[] {
+  const warnings: Problem[] = [];
+  for (const { path } of selectValues(root, ['environments', '*'])) {
     const name = String(path.at(-1));
-    const meant = usualEnvironments.includes(name) ? undefined : nearest(name, usualEnvironments);
+    const meant = defaultEnvironments.includes(name) ? undefined : nearest(name, defaultEnvironments);
     if (meant === undefined) continue;
     const message = `settings for the environment ${quoted(name)} do not apply to ${quoted(meant)}: check the spelling`;
-    doubts.push({ code: 'POLICY_DOUBTFUL', message, at: positionOf(path, 'key') });
+    warnings.push({ code: 'POLICY_DOUBTFUL', message, at: positionOf(path, 'key') });
   }
-  for (const { value, path } of selected(root, ['environments', alwaysProtected, 'protected'])) {
+  for (const { value, path } of selectValues(root, ['environments', alwaysProtected, 'protected'])) {
     if (value !== false) continue;
     const message = `${quoted(alwaysProtected)} is always protected: remove \`protected: false\``;
-    doubts.push({ code: 'POLICY_DOUBTFUL', message, at: positionOf(path) });
+    warnings.push({ code: 'POLICY_DOUBTFUL', message, at: positionOf(path) });
   }
-  for (const { path, value } of selected(root, ['environments', '*'])) {
+  for (const { path, value } of selectValues(root, ['environments', '*'])) {
     const name = String(path.at(-1));
-    const meant = !usualEnvironments.includes(name) && nearest(name, usualEnvironments) !== undefined;
+    const meant = !defaultEnvironments.includes(name) && nearest(name, defaultEnvironments) !== undefined;
     if (name === alwaysProtected || meant || !isPlainMap(value) || value['protected'] === true) continue;
-    const idle = ofDecisions.find((key) => value[key] !== undefined);
-    if (idle === undefined) continue;
-    const message = `${quoted(idle)} has no effect because ${quoted(name)} is not protected: add \`protected: true\``;
-    doubts.push({ code: 'POLICY_DOUBTFUL', message, at: positionOf([...path, idle], 'key') });
+    const unusedKey = approvalKeys.find((key) => value[key] !== undefined);
+    if (unusedKey === undefined) continue;
+    const message = `${quoted(unusedKey)} has no effect because ${quoted(name)} is not protected: add \`protected: true\``;
+    warnings.push({ code: 'POLICY_DOUBTFUL', message, at: positionOf([...path, unusedKey], 'key') });
   }
-  return doubts;
+  return warnings;
 }
 
 /** Provider rules for an unknown adapter match no line. */
-export function doubtfulAdapters(root: Root, positionOf: PositionOf, adapters: readonly string[]): readonly Problem[] {
-  return selected(root, ['environments', '*', 'providers', '*']).flatMap(({ path }): Problem[] => {
+export function unknownAdapterWarnings(root: Root, positionOf: PositionOf, adapters: readonly string[]): readonly Problem[] {
+  return selectValues(root, ['environments', '*', 'providers', '*']).flatMap(({ path }): Problem[] => {
     const name = String(path.at(-1));
     if (adapters.includes(name)) return [];
     const message = `there is no adapter ${quoted(name)}${didYouMean(name, adapters)}: use ${listed(adapters, 'or')}`;

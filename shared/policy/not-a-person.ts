@@ -1,7 +1,7 @@
 import { LockkeeperError } from '../errors/error.ts';
 import { principalPattern } from './principal.ts';
 
-export function notAPerson(principal: string): LockkeeperError {
+export function unmappedPrincipalError(principal: string): LockkeeperError {
   const message = `${principal} is not mapped to a user in lockkeeper.yaml on the default branch.`;
   const hint = principalPattern.test(principal)
     ? `Add an entry to \`environments.<name>.approvers\` with \`github: <login>\` and \`aws: ${principal}\`.`

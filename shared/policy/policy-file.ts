@@ -4,7 +4,7 @@ import type { FileKind } from '../yaml/file-kind.ts';
 export const policyPath = 'lockkeeper.yaml';
 
 /** A likely misspelling. It is reported as an error, because the policy would otherwise be silently ignored. */
-export const misspeltPolicyPath = policyPath.replace(/yaml$/, 'yml');
+export const misspelledPolicyPath = policyPath.replace(/yaml$/, 'yml');
 
 /** Any policy error stops the run, so all errors share one code. */
 export const policyFile: FileKind = {

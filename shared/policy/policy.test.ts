@@ -1,5 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { approversOf, expiresOf, inEnvironment, isProtected, personBehind, personInSlack, policyOf, recheckIn, runsFor, teamsOf } from './policy.ts';
+import {
+  approversOf,
+  environmentPolicy,
+  expiresOf,
+  isProtected,
+  loginForPrincipal,
+  loginForSlackMember,
+  policyOf,
+  requiresRecheck,
+  runsFor,
+  teamsOf,
+} from './policy.ts';
 import { readPolicy } from './read.ts';
 import type { Policy } from './types.ts';
 
@@ -32,7 +43,7 @@ describe('without a file', () => {
   });
 
   it('no host may be reached, secrets and provider blocks are free, and no stack is named', () => {
-    expect(inEnvironment(policy, 'preview')).toEqual({
+    expect(environmentPolicy(policy, 'preview')).toEqual({
       protected: false,
       required: 1,
       allowSelf: false,
@@ -148,14 +159,14 @@ environments:
   });
 
   it('names how many, whether one’s own counts, where it is asked and how long a lease stands', () => {
-    expect(inEnvironment(policy, 'production')).toMatchObject({
+    expect(environmentPolicy(policy, 'production')).toMatchObject({
       required: 2,
       allowSelf: true,
       ciOnly: true,
       leaseTtlMs: hour / 2,
       slack: { channel: 'C024BE91L', mention: 'S0614TZR7' },
     });
-    expect(inEnvironment(policy, 'staging').drift).toEqual({
+    expect(environmentPolicy(policy, 'staging').drift).toEqual({
       enabled: true,
       scheduleMs: 6 * hour,
       notify: true,
@@ -166,8 +177,8 @@ environments:
   });
 
   it('knows a person by their Slack member id, and nobody by another', () => {
-    expect(personInSlack(policy, 'U024BE7LH')).toBe('ada');
-    expect([personInSlack(policy, 'U024BE7L'), personInSlack(policyOf(), 'U024BE7LH')]).toEqual([undefined, undefined]);
+    expect(loginForSlackMember(policy, 'U024BE7LH')).toBe('ada');
+    expect([loginForSlackMember(policy, 'U024BE7L'), loginForSlackMember(policyOf(), 'U024BE7LH')]).toEqual([undefined, undefined]);
   });
 
   it('gets a warning for what it says of decisions where nobody is asked', () => {
@@ -191,14 +202,14 @@ describe('looking again after the decision (R4.16)', () => {
     ['recheck: true, ci_only: true', true],
     ['recheck: false, ci_only: true', false],
   ])('with { %s }: %s', (said, wanted) => {
-    expect(recheckIn(policyFrom(`environments: { production: { ${said} } }`), ['production'])).toBe(wanted);
+    expect(requiresRecheck(policyFrom(`environments: { production: { ${said} } }`), ['production'])).toBe(wanted);
   });
 
   it('is done for a run of several environments when one of them asks for it', () => {
     const policy = policyFrom('environments: { production: { recheck: false }, staging: { protected: true, recheck: true } }');
 
-    expect(recheckIn(policy, ['production', 'staging'])).toBe(true);
-    expect(recheckIn(policy, ['production'])).toBe(false);
+    expect(requiresRecheck(policy, ['production', 'staging'])).toBe(true);
+    expect(requiresRecheck(policy, ['production'])).toBe(false);
   });
 });
 
@@ -212,8 +223,8 @@ environments:
 `);
 
   it('is whom any environment maps it to', () => {
-    expect(personBehind(policy, 'arn:aws:iam::111122223333:user/bob')).toBe('bob');
-    expect(personBehind(policy, 'arn:aws:sts::111122223333:assumed-role/Ada/ada@example.com')).toBe('ada');
+    expect(loginForPrincipal(policy, 'arn:aws:iam::111122223333:user/bob')).toBe('bob');
+    expect(loginForPrincipal(policy, 'arn:aws:sts::111122223333:assumed-role/Ada/ada@example.com')).toBe('ada');
   });
 
   it('is nobody for a principal that is not mapped, in whatever way it looks like one', () => {
@@ -227,7 +238,7 @@ environments:
       'arn:aws:iam::111122223333:root',
       '',
     ];
-    expect(strangers.map((caller) => personBehind(policy, caller))).toEqual(strangers.map(() => undefined));
-    expect(personBehind(policyOf(), 'arn:aws:iam::111122223333:user/bob')).toBeUndefined();
+    expect(strangers.map((caller) => loginForPrincipal(policy, caller))).toEqual(strangers.map(() => undefined));
+    expect(loginForPrincipal(policyOf(), 'arn:aws:iam::111122223333:user/bob')).toBeUndefined();
   });
 });

@@ -1,28 +1,28 @@
 /** Policy defaults and queries. */
 import { durationMs } from './duration.ts';
-import { isPrincipal } from './principal.ts';
-import { type PolicyContent, usualExpires, usualLabel, usualScan, usualTimeLimit, usualTitle } from './schema.ts';
-import type { ApprovalChannel, Approver, DashboardPolicy, DriftPolicy, EnvironmentPolicy, PlanEvents, Policy, SlackPlace, StacksPolicy } from './types.ts';
+import { matchesPrincipal } from './principal.ts';
+import { defaultExpires, defaultLabel, defaultScanInterval, defaultTimeLimit, defaultTitle, type PolicyContent } from './schema.ts';
+import type { ApprovalChannel, Approver, DashboardPolicy, DriftPolicy, EnvironmentPolicy, PlanEvents, Policy, SlackTarget, StacksPolicy } from './types.ts';
 
 /** These environments exist without being declared. */
-export const usualEnvironments: readonly string[] = ['preview', 'production'];
+export const defaultEnvironments: readonly string[] = ['preview', 'production'];
 export const alwaysProtected = 'production';
 
 /** The default environments plus those declared in the policy. */
-export const environmentsIn = (policy: Policy): readonly string[] => [...new Set([...usualEnvironments, ...Object.keys(policy.environments)])];
+export const environmentsIn = (policy: Policy): readonly string[] => [...new Set([...defaultEnvironments, ...Object.keys(policy.environments)])];
 
-const usualPlan: NonNullable<PolicyContent['plans']>[number] = { name: 'main', path: 'release.plan.yaml' };
-const usualEnvironment: EnvironmentPolicy = environmentOf({});
+const defaultPlan: NonNullable<PolicyContent['plans']>[number] = { name: 'main', path: 'release.plan.yaml' };
+const defaultEnvironment: EnvironmentPolicy = environmentOf({});
 
 /** Applies defaults to a validated policy file. Without an argument, returns the default policy. */
 export function policyOf(content: PolicyContent = { version: 1 }): Policy {
-  const everywhere = eventsOf(content.events, { pullRequest: ['preview'], push: ['production'] });
+  const defaultEvents = eventsOf(content.events, { pullRequest: ['preview'], push: ['production'] });
   return {
     ...(content.stack !== undefined && { stack: content.stack }),
-    plans: (content.plans ?? [usualPlan]).map((plan) => ({
+    plans: (content.plans ?? [defaultPlan]).map((plan) => ({
       name: plan.name,
       path: plan.path,
-      events: eventsOf(plan.events, everywhere),
+      events: eventsOf(plan.events, defaultEvents),
     })),
     ...(content.checks !== undefined && { checks: content.checks }),
     ...(content.exclude_bots !== undefined && { excludeBots: content.exclude_bots }),
@@ -31,37 +31,37 @@ export function policyOf(content: PolicyContent = { version: 1 }): Policy {
   };
 }
 
-function eventsOf(said: PolicyContent['events'], otherwise: PlanEvents): PlanEvents {
-  return { pullRequest: said?.pull_request ?? otherwise.pullRequest, push: said?.push ?? otherwise.push };
+function eventsOf(settings: PolicyContent['events'], fallback: PlanEvents): PlanEvents {
+  return { pullRequest: settings?.pull_request ?? fallback.pullRequest, push: settings?.push ?? fallback.push };
 }
 
 type EnvironmentContent = NonNullable<PolicyContent['environments']>[string];
 type ApproverContent = NonNullable<EnvironmentContent['approvers']>[number];
 
-function environmentOf({ approvers, secrets, credentials, providers, recheck, slack, lease_ttl, stacks, ...said }: EnvironmentContent): EnvironmentPolicy {
+function environmentOf({ approvers, secrets, credentials, providers, recheck, slack, lease_ttl, stacks, ...settings }: EnvironmentContent): EnvironmentPolicy {
   return {
-    protected: said.protected ?? false,
-    ...(approvers && listedIn(approvers)),
-    ...(said.approval_channels && { approvalChannels: [...new Set(said.approval_channels)] }),
-    required: said.required ?? 1,
-    allowSelf: said.allow_self ?? false,
+    protected: settings.protected ?? false,
+    ...(approvers && splitApprovers(approvers)),
+    ...(settings.approval_channels && { approvalChannels: [...new Set(settings.approval_channels)] }),
+    required: settings.required ?? 1,
+    allowSelf: settings.allow_self ?? false,
     ...(recheck !== undefined && { recheck }),
-    ciOnly: said.ci_only ?? false,
-    expiresMs: durationMs(said.expires ?? usualExpires),
+    ciOnly: settings.ci_only ?? false,
+    expiresMs: durationMs(settings.expires ?? defaultExpires),
     ...(secrets && { secrets }),
     ...(credentials && { credentials }),
-    readCredentials: said.read_credentials ?? {},
+    readCredentials: settings.read_credentials ?? {},
     ...(providers && { providers: providers as NonNullable<EnvironmentPolicy['providers']> }),
-    httpHosts: said.http_hosts ?? [],
+    httpHosts: settings.http_hosts ?? [],
     ...(slack && { slack: { channel: slack.channel, ...(slack.mention !== undefined && { mention: slack.mention }) } }),
     ...(lease_ttl !== undefined && { leaseTtlMs: durationMs(lease_ttl) }),
-    drift: driftOf(said.drift),
-    planOnPullRequest: said.plan_on_pull_request ?? false,
+    drift: driftOf(settings.drift),
+    planOnPullRequest: settings.plan_on_pull_request ?? false,
     ...(stacks && { stacks: stacksOf(stacks) }),
   };
 }
 
-function stacksOf({ plan_role, apply_role, env = {}, secrets = {}, time_limit = usualTimeLimit }: NonNullable<EnvironmentContent['stacks']>): StacksPolicy {
+function stacksOf({ plan_role, apply_role, env = {}, secrets = {}, time_limit = defaultTimeLimit }: NonNullable<EnvironmentContent['stacks']>): StacksPolicy {
   return {
     ...(plan_role !== undefined && { planRole: plan_role }),
     ...(apply_role !== undefined && { applyRole: apply_role }),
@@ -72,7 +72,7 @@ function stacksOf({ plan_role, apply_role, env = {}, secrets = {}, time_limit = 
 }
 
 /** A list with only teams yields an empty `approvers`, which disables the fallback to repository maintainers. */
-function listedIn(approvers: readonly ApproverContent[]): Pick<EnvironmentPolicy, 'approvers' | 'teams'> {
+function splitApprovers(approvers: readonly ApproverContent[]): Pick<EnvironmentPolicy, 'approvers' | 'teams'> {
   const people = approvers.flatMap((one) => ('github' in one ? [one] : []));
   const teams = approvers.flatMap((one) => ('team' in one ? [one.team] : []));
   return {
@@ -89,19 +89,19 @@ function listedIn(approvers: readonly ApproverContent[]): Pick<EnvironmentPolicy
 function driftOf({
   enabled = false,
   notify = true,
-  schedule = usualScan,
+  schedule = defaultScanInterval,
   lines,
   ignore = [],
   show,
 }: NonNullable<EnvironmentContent['drift']> = {}): DriftPolicy {
-  const ignored = ignore.map(({ reason, ...of }) => ({ ...given(of), reason }));
+  const ignored = ignore.map(({ reason, ...of }) => ({ ...omitUndefined(of), reason }));
   return { enabled, scheduleMs: durationMs(schedule), ...(lines && { lines }), notify, ignore: ignored, ...(show && { show }) };
 }
 
-const given = <T extends object>(of: T): { [K in keyof T]?: NonNullable<T[K]> } =>
+const omitUndefined = <T extends object>(of: T): { [K in keyof T]?: NonNullable<T[K]> } =>
   Object.fromEntries(Object.entries(of).filter(([, value]) => value !== undefined)) as { [K in keyof T]?: NonNullable<T[K]> };
 
-function dashboardOf({ enabled, label = usualLabel, title = usualTitle, pictures }: NonNullable<PolicyContent['dashboard']> = {}): DashboardPolicy {
+function dashboardOf({ enabled, label = defaultLabel, title = defaultTitle, pictures }: NonNullable<PolicyContent['dashboard']> = {}): DashboardPolicy {
   return { ...(enabled !== undefined && { enabled }), label, title, ...(pictures !== undefined && { pictures: pictures.replace(/\/$/, '') }) };
 }
 
@@ -110,14 +110,15 @@ export const hasDashboard = ({ dashboard, environments }: Policy): boolean =>
   dashboard.enabled ?? Object.values(environments).some(({ drift }) => drift.enabled);
 
 /** Returns an environment's settings, or the defaults. `Object.hasOwn` handles names such as `constructor`. */
-export const inEnvironment = (policy: Policy, environment: string): EnvironmentPolicy =>
-  (Object.hasOwn(policy.environments, environment) ? policy.environments[environment] : undefined) ?? usualEnvironment;
+export const environmentPolicy = (policy: Policy, environment: string): EnvironmentPolicy =>
+  (Object.hasOwn(policy.environments, environment) ? policy.environments[environment] : undefined) ?? defaultEnvironment;
 
 /** Whether changes to the environment require approval. */
-export const isProtected = (policy: Policy, environment: string): boolean => environment === alwaysProtected || inEnvironment(policy, environment).protected;
+export const isProtected = (policy: Policy, environment: string): boolean =>
+  environment === alwaysProtected || environmentPolicy(policy, environment).protected;
 
 /** Undefined means that anyone who currently has `maintain` or `admin` on the repository may approve. */
-export const approversOf = (policy: Policy, environment: string): readonly Approver[] | undefined => inEnvironment(policy, environment).approvers;
+export const approversOf = (policy: Policy, environment: string): readonly Approver[] | undefined => environmentPolicy(policy, environment).approvers;
 
 /**
  * For display: the logins and teams (`team acme/releases`) that may approve in all these environments, without resolving team membership.
@@ -130,53 +131,53 @@ export function approversOfAll(policy: Policy, environments: readonly string[]):
     return people ? [{ names: [...people, ...teams], teams: teams.length > 0 }] : [];
   });
   const named = [...new Map(lists.flatMap(({ names }) => names.map((name) => [name.toLowerCase(), name]))).values()];
-  const may = (name: string) =>
+  const isEligible = (name: string) =>
     lists.every(({ names, teams }) => teams || name.startsWith('team ') || names.some((one) => one.toLowerCase() === name.toLowerCase()));
-  return lists.length === 0 ? undefined : named.filter(may);
+  return lists.length === 0 ? undefined : named.filter(isEligible);
 }
 
 /** For display: the strictest `required` and `allow_self` among these environments. */
 export const quorumOf = (policy: Policy, environments: readonly string[]): { readonly required: number; readonly allowSelf: boolean } => ({
-  required: Math.max(1, ...environments.map((environment) => inEnvironment(policy, environment).required)),
-  allowSelf: environments.every((environment) => inEnvironment(policy, environment).allowSelf),
+  required: Math.max(1, ...environments.map((environment) => environmentPolicy(policy, environment).required)),
+  allowSelf: environments.every((environment) => environmentPolicy(policy, environment).allowSelf),
 });
 
 /** The approval channels that all of these environments allow. Undefined if none of them sets a limit. */
 export function channelsOf(policy: Policy, environments: readonly string[]): readonly ApprovalChannel[] | undefined {
-  const limits = environments.map((environment) => inEnvironment(policy, environment).approvalChannels).filter((limit) => limit !== undefined);
+  const limits = environments.map((environment) => environmentPolicy(policy, environment).approvalChannels).filter((limit) => limit !== undefined);
   return limits[0]?.filter((channel) => limits.every((limit) => limit.includes(channel)));
 }
 
 /** Teams whose active members may approve or reject. */
-export const teamsOf = (policy: Policy, environment: string): readonly string[] => inEnvironment(policy, environment).teams ?? [];
+export const teamsOf = (policy: Policy, environment: string): readonly string[] => environmentPolicy(policy, environment).teams ?? [];
 
 /** Whether live state is checked again after approval. `recheck` defaults to the value of `ci_only`. One environment that requires it is enough. */
-export const recheckIn = (policy: Policy, environments: readonly string[]): boolean =>
+export const requiresRecheck = (policy: Policy, environments: readonly string[]): boolean =>
   environments.some((environment) => {
-    const { recheck, ciOnly } = inEnvironment(policy, environment);
+    const { recheck, ciOnly } = environmentPolicy(policy, environment);
     return resolveRecheck(recheck, ciOnly);
   });
 
 export const resolveRecheck = (explicit: boolean | undefined, ciOnly: boolean): boolean => explicit ?? ciOnly;
 
 /** Lifetime of an approval request, in milliseconds. */
-export const expiresOf = (policy: Policy, environment: string): number => inEnvironment(policy, environment).expiresMs;
+export const expiresOf = (policy: Policy, environment: string): number => environmentPolicy(policy, environment).expiresMs;
 
 /** Maps a caller's ARN, as `sts:GetCallerIdentity` reports it, to a GitHub login. The mapping applies to all environments and does not authorize the user. */
-export function personBehind(policy: Policy, caller: string): string | undefined {
+export function loginForPrincipal(policy: Policy, caller: string): string | undefined {
   const approvers = Object.values(policy.environments).flatMap((environment) => environment.approvers ?? []);
-  return approvers.find(({ aws }) => aws !== undefined && isPrincipal(aws, caller))?.github;
+  return approvers.find(({ aws }) => aws !== undefined && matchesPrincipal(aws, caller))?.github;
 }
 
 /** Maps a Slack member id to a GitHub login. The mapping applies to all environments and does not authorize the user. */
-export function personInSlack(policy: Policy, member: string): string | undefined {
+export function loginForSlackMember(policy: Policy, member: string): string | undefined {
   const approvers = Object.values(policy.environments).flatMap((environment) => environment.approvers ?? []);
   return approvers.find(({ slack }) => slack === member)?.github;
 }
 
 /** A run has one Slack card, so the first environment with Slack settings determines the channel. */
-export const slackOf = (policy: Policy, environments: readonly string[]): SlackPlace | undefined =>
-  environments.map((environment) => inEnvironment(policy, environment).slack).find((place) => place !== undefined);
+export const slackOf = (policy: Policy, environments: readonly string[]): SlackTarget | undefined =>
+  environments.map((environment) => environmentPolicy(policy, environment).slack).find((place) => place !== undefined);
 
 export type PolicyEvent = { readonly kind: 'pull_request' } | { readonly kind: 'push'; readonly branch: string; readonly defaultBranch: string };
 

@@ -1,48 +1,48 @@
 import { quoted } from '../errors/quoted.ts';
-import type { Add } from '../yaml/findings.ts';
+import type { AddProblem } from '../yaml/findings.ts';
 import type { PositionOf } from '../yaml/place.ts';
-import { principalOf } from './principal.ts';
-import { type SelectedText, selected, selectedTexts } from './selected.ts';
+import { parsePrincipal } from './principal.ts';
+import { type StringMatch, selectStrings, selectValues } from './selected.ts';
 
-interface Mapped {
+interface Mapping {
   readonly login: string;
-  readonly arn: SelectedText;
+  readonly arn: StringMatch;
   /** The session or user name. Undefined for a role, which matches all its sessions. */
   readonly one: string | undefined;
 }
 
 /** Each AWS principal must map to one user across the file, or one caller could count as two approvers. */
-export function judgePrincipals(root: Readonly<Record<string, unknown>>, positionOf: PositionOf, add: Add): void {
-  const families = new Map<string, Mapped[]>();
-  for (const { path } of selected(root, ['environments', '*', 'approvers', '*'])) {
-    const [arn] = selectedTexts(root, [...path, 'aws']);
-    const [login] = selectedTexts(root, [...path, 'github']);
+export function validatePrincipals(root: Readonly<Record<string, unknown>>, positionOf: PositionOf, add: AddProblem): void {
+  const families = new Map<string, Mapping[]>();
+  for (const { path } of selectValues(root, ['environments', '*', 'approvers', '*'])) {
+    const [arn] = selectStrings(root, [...path, 'aws']);
+    const [login] = selectStrings(root, [...path, 'github']);
     if (arn === undefined || login === undefined) continue;
-    const principal = principalOf(arn.value);
+    const principal = parsePrincipal(arn.value);
     if (principal === undefined) continue;
-    const mapped: Mapped = { login: login.value.toLowerCase(), arn, one: principal.one };
+    const mapped: Mapping = { login: login.value.toLowerCase(), arn, one: principal.one };
     const family = families.get(principal.family) ?? [];
     families.set(principal.family, family);
     const other = family.find((earlier) => earlier.login !== mapped.login && overlap(earlier, mapped));
-    if (other !== undefined) add(() => ({ code: 'POLICY_INVALID', message: twoPeople(mapped, other, positionOf), at: positionOf(arn.path) }));
+    if (other !== undefined) add(() => ({ code: 'POLICY_INVALID', message: conflictMessage(mapped, other, positionOf), at: positionOf(arn.path) }));
     if (!family.some(({ login, one }) => login === mapped.login && one === mapped.one)) family.push(mapped);
   }
 }
 
-const overlap = (a: Mapped, b: Mapped): boolean => a.one === undefined || b.one === undefined || a.one === b.one;
+const overlap = (a: Mapping, b: Mapping): boolean => a.one === undefined || b.one === undefined || a.one === b.one;
 
-function twoPeople({ arn }: Mapped, other: Mapped, positionOf: PositionOf): string {
+function conflictMessage({ arn }: Mapping, other: Mapping, positionOf: PositionOf): string {
   const { line, column } = positionOf(other.arn.path);
   const who = `this principal also matches ${quoted(other.login)} at ${line}:${column}`;
   return `${quoted(arn.path.join('.'))}: ${who}: give each user a separate principal`;
 }
 
 /** Each Slack member must map to one user across the file. */
-export function judgeMembers(root: Readonly<Record<string, unknown>>, positionOf: PositionOf, add: Add): void {
-  const first = new Map<string, { readonly login: string; readonly slack: SelectedText }>();
-  for (const { path } of selected(root, ['environments', '*', 'approvers', '*'])) {
-    const [slack] = selectedTexts(root, [...path, 'slack']);
-    const [login] = selectedTexts(root, [...path, 'github']);
+export function validateSlackMembers(root: Readonly<Record<string, unknown>>, positionOf: PositionOf, add: AddProblem): void {
+  const first = new Map<string, { readonly login: string; readonly slack: StringMatch }>();
+  for (const { path } of selectValues(root, ['environments', '*', 'approvers', '*'])) {
+    const [slack] = selectStrings(root, [...path, 'slack']);
+    const [login] = selectStrings(root, [...path, 'github']);
     if (slack === undefined || login === undefined) continue;
     const earlier = first.get(slack.value);
     if (earlier === undefined) first.set(slack.value, { login: login.value.toLowerCase(), slack });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isPrincipal, principalPattern } from './principal.ts';
+import { matchesPrincipal, principalPattern } from './principal.ts';
 
 const account = '111122223333';
 const session = `arn:aws:sts::${account}:assumed-role/release/ada@example.com`;
@@ -33,23 +33,23 @@ describe('an AWS principal that policy names', () => {
   });
 
   it('is a caller of exactly its name, or any session of the role', () => {
-    expect(isPrincipal(session, session)).toBe(true);
-    expect(isPrincipal(`arn:aws:iam::${account}:role/release`, session)).toBe(true);
-    expect(isPrincipal(`arn:aws:iam::${account}:role/team/release`, session)).toBe(true);
-    expect(isPrincipal(`arn:aws:iam::${account}:user/eu/ada`, `arn:aws:iam::${account}:user/eu/ada`)).toBe(true);
+    expect(matchesPrincipal(session, session)).toBe(true);
+    expect(matchesPrincipal(`arn:aws:iam::${account}:role/release`, session)).toBe(true);
+    expect(matchesPrincipal(`arn:aws:iam::${account}:role/team/release`, session)).toBe(true);
+    expect(matchesPrincipal(`arn:aws:iam::${account}:user/eu/ada`, `arn:aws:iam::${account}:user/eu/ada`)).toBe(true);
   });
 
   it('is nobody else: no other session, role, user, kind or account', () => {
-    expect(isPrincipal(session, `${session}2`)).toBe(false);
-    expect(isPrincipal(`arn:aws:iam::${account}:role/releas`, session)).toBe(false);
-    expect(isPrincipal(`arn:aws:iam::${account}:user/release`, session)).toBe(false);
-    expect(isPrincipal(`arn:aws:iam::${account}:user/eu/ada`, `arn:aws:iam::${account}:user/ada`)).toBe(false);
-    expect(isPrincipal(`arn:aws:sts::${account}:federated-user/ada`, `arn:aws:iam::${account}:user/ada`)).toBe(false);
-    expect(isPrincipal(`arn:aws:iam::444455556666:role/release`, session)).toBe(false);
+    expect(matchesPrincipal(session, `${session}2`)).toBe(false);
+    expect(matchesPrincipal(`arn:aws:iam::${account}:role/releas`, session)).toBe(false);
+    expect(matchesPrincipal(`arn:aws:iam::${account}:user/release`, session)).toBe(false);
+    expect(matchesPrincipal(`arn:aws:iam::${account}:user/eu/ada`, `arn:aws:iam::${account}:user/ada`)).toBe(false);
+    expect(matchesPrincipal(`arn:aws:sts::${account}:federated-user/ada`, `arn:aws:iam::${account}:user/ada`)).toBe(false);
+    expect(matchesPrincipal(`arn:aws:iam::444455556666:role/release`, session)).toBe(false);
   });
 
   it('is not a role by itself: nobody calls as one', () => {
     const role = `arn:aws:iam::${account}:role/release`;
-    expect(isPrincipal(role, role)).toBe(false);
+    expect(matchesPrincipal(role, role)).toBe(false);
   });
 });

@@ -20,7 +20,7 @@ export const principalPattern = new RegExp(
 );
 
 /** A role and its sessions share a `family`. `one` is the session or user name, and is absent for a role. Returns undefined for an unsupported ARN. */
-export function principalOf(arn: string): { readonly family: string; readonly one?: string } | undefined {
+export function parsePrincipal(arn: string): { readonly family: string; readonly one?: string } | undefined {
   for (const [kind, form] of Object.entries(principalForms)) {
     const [, partition, account, name] = form.exec(arn) ?? [];
     if (name === undefined) continue;
@@ -32,8 +32,8 @@ export function principalOf(arn: string): { readonly family: string; readonly on
 }
 
 /** Whether `caller` is the configured principal or a session of the configured role. */
-export function isPrincipal(named: string, caller: string): boolean {
-  const [wanted, found] = [principalOf(named), principalOf(caller)];
+export function matchesPrincipal(configured: string, caller: string): boolean {
+  const [wanted, found] = [parsePrincipal(configured), parsePrincipal(caller)];
   if (wanted === undefined || found?.one === undefined) return false;
   return wanted.family === found.family && (wanted.one === undefined || wanted.one === found.one);
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { notPublic, notPublicHost } from './public-address.ts';
+import { nonPublicHostKind, nonPublicKind } from './public-address.ts';
 
 describe('an address is refused', () => {
   test.each([
@@ -29,13 +29,13 @@ describe('an address is refused', () => {
     ['ff02::1', 'multicast'],
     ['not an address', 'no address'],
   ])('%s: %s', (address, kind) => {
-    expect(notPublic(address)).toBe(kind);
+    expect(nonPublicKind(address)).toBe(kind);
   });
 
   test.each(['8.8.8.8', '1.1.1.1', '172.32.0.1', '100.128.0.1', '169.253.1.1', '2606:4700::1111', '2a00:1450:4001::200e'])(
     'and a public one is not: %s',
     (address) => {
-      expect(notPublic(address)).toBeUndefined();
+      expect(nonPublicKind(address)).toBeUndefined();
     },
   );
 });
@@ -58,11 +58,11 @@ describe('a host is told by its spelling, where that tells', () => {
     'http://0251.0376.0251.0376',
     'http://0xa9fea9fe',
   ])('%s', (address) => {
-    expect(notPublicHost(new URL(address).hostname)).toBeTypeOf('string');
+    expect(nonPublicHostKind(new URL(address).hostname)).toBeTypeOf('string');
   });
 
   test('a name is not judged before it is resolved', () => {
-    expect(notPublicHost('api.example.com')).toBeUndefined();
-    expect(notPublicHost('localhost.example.com')).toBeUndefined();
+    expect(nonPublicHostKind('api.example.com')).toBeUndefined();
+    expect(nonPublicHostKind('localhost.example.com')).toBeUndefined();
   });
 });

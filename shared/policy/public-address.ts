@@ -52,7 +52,7 @@ const [public6] = listOf('ipv6', [['2000::', 3, 'public']]);
  * tunneled IPv4 addresses.
  * @param address an IP address without brackets.
  */
-export function notPublic(address: string): string | undefined {
+export function nonPublicKind(address: string): string | undefined {
   const [bare = ''] = address.split('%');
   if (isIP(bare) === 4) return refused4.find(({ list }) => list.check(bare, 'ipv4'))?.kind;
   if (isIP(bare) !== 6 || bare !== address) return 'invalid';
@@ -66,8 +66,8 @@ export function notPublic(address: string): string | undefined {
  * Like {@link nonPublicKind} for a `URL.hostname`, where forms such as `0x7f.1` are already normalized. Also recognizes `localhost`. Other
  * names must be checked after DNS resolution.
  */
-export function notPublicHost(hostname: string): string | undefined {
+export function nonPublicHostKind(hostname: string): string | undefined {
   const host = hostname.replace(/^\[|\]$/g, '');
-  if (isIP(host) > 0) return notPublic(host);
+  if (isIP(host) > 0) return nonPublicKind(host);
   return /(^|\.)localhost\.?$/i.test(host) ? 'loopback' : undefined;
 }

@@ -1,24 +1,24 @@
 /** Parses `lockkeeper.yaml` and reports all errors at once. An invalid policy stops the run and never falls back to the defaults. */
 
 import { LockkeeperError, type Problem } from '../errors/error.ts';
-import { isPlainMap, kindOf } from '../errors/quoted.ts';
-import { byPlace, findings } from '../yaml/findings.ts';
+import { describeType, isPlainMap } from '../errors/quoted.ts';
+import { byPosition, collectProblems } from '../yaml/findings.ts';
 import { readYaml } from '../yaml/read.ts';
 import { shapeProblems } from '../yaml/shape-problems.ts';
 import { type ChooseReading, readingBySchema } from '../yaml/unquoted.ts';
-import { doubtfulShown, judgeDrift } from './drift-rules.ts';
-import { doubtful, doubtfulAdapters, judgeNames } from './name-rules.ts';
-import { judgeNumbers, usualLeastLeaseMs } from './number-rules.ts';
+import { shownTypeWarnings, validateDriftRules } from './drift-rules.ts';
+import { environmentWarnings, unknownAdapterWarnings, validateNames } from './name-rules.ts';
+import { defaultMinLeaseMs, validateNumbers } from './number-rules.ts';
 import { policyOf } from './policy.ts';
 import { policyFile, policyPath } from './policy-file.ts';
-import { judgeMembers, judgePrincipals } from './principal-rules.ts';
+import { validatePrincipals, validateSlackMembers } from './principal-rules.ts';
 import { policySchema } from './schema.ts';
 import { sessionNameWarnings } from './session-names.ts';
-import { doubtfulTimeLimits } from './time-limit-rules.ts';
+import { timeLimitWarnings } from './time-limit-rules.ts';
 import type { Policy } from './types.ts';
 
 /** `policy` is set only if `problems` is empty. Both lists are in file order. Every problem is `POLICY_INVALID`. */
-export interface PolicyRead {
+export interface PolicyParseResult {
   readonly policy?: Policy;
   readonly problems: readonly Problem[];
   readonly warnings: readonly Problem[];
@@ -44,34 +44,38 @@ const scalarReading: ChooseReading = (scalar, path) => {
 };
 
 /** `file` is the name used in messages. Never throws: invalid input is reported in `problems`. */
-export function readPolicy(bytes: Uint8Array | string, file: string, { adapters, types, leastLeaseMs = usualLeastLeaseMs }: PolicyLimits = {}): PolicyRead {
+export function readPolicy(
+  bytes: Uint8Array | string,
+  file: string,
+  { adapters, types, leastLeaseMs = defaultMinLeaseMs }: PolicyLimits = {},
+): PolicyParseResult {
   const read = readYaml(bytes, file, policyFile, scalarReading);
   if ('problems' in read) return { problems: read.problems, warnings: [] };
   const { value, positionOf, problems, warnings } = read.tree;
   if (!isPlainMap(value)) {
-    if (problems.length > 0) return { problems: problems.toSorted(byPlace), warnings };
-    const what = value === null ? 'the policy file is empty' : `a policy file must be a map, not ${kindOf(value)}`;
+    if (problems.length > 0) return { problems: problems.toSorted(byPosition), warnings };
+    const what = value === null ? 'the policy file is empty' : `a policy file must be a map, not ${describeType(value)}`;
     const message = `${what}: start it with \`version: 1\`, or delete it to use the defaults`;
     return { problems: [{ code: 'POLICY_INVALID', message, at: positionOf([]) }], warnings };
   }
 
-  const { add, all } = findings(problems);
+  const { add, all } = collectProblems(problems);
   const shape = shapeProblems({ code: 'POLICY_INVALID', schema: policySchema, value, path: [], positionOf, opening: '' });
   for (const problem of shape) add(() => problem);
-  judgeNames(value, positionOf, add);
-  judgeDrift(value, positionOf, add);
-  judgePrincipals(value, positionOf, add);
-  judgeMembers(value, positionOf, add);
-  judgeNumbers(value, positionOf, add, leastLeaseMs);
-  const every = all();
-  const strange = [
-    ...(adapters === undefined ? [] : doubtfulAdapters(value, positionOf, adapters)),
-    ...(types === undefined ? [] : doubtfulShown(value, positionOf, types)),
+  validateNames(value, positionOf, add);
+  validateDriftRules(value, positionOf, add);
+  validatePrincipals(value, positionOf, add);
+  validateSlackMembers(value, positionOf, add);
+  validateNumbers(value, positionOf, add, leastLeaseMs);
+  const allProblems = all();
+  const unknownNames = [
+    ...(adapters === undefined ? [] : unknownAdapterWarnings(value, positionOf, adapters)),
+    ...(types === undefined ? [] : shownTypeWarnings(value, positionOf, types)),
   ];
-  const doubts = [...warnings, ...doubtful(value, positionOf), ...doubtfulTimeLimits(value, positionOf), ...strange].toSorted(byPlace);
-  if (every.length > 0) return { problems: every, warnings: doubts };
+  const allWarnings = [...warnings, ...environmentWarnings(value, positionOf), ...timeLimitWarnings(value, positionOf), ...unknownNames].toSorted(byPosition);
+  if (allProblems.length > 0) return { problems: allProblems, warnings: allWarnings };
   const policy = policyOf(policySchema.parse(value));
-  return { policy, problems: [], warnings: [...doubts, ...sessionNameWarnings(policy, value, positionOf)].toSorted(byPlace) };
+  return { policy, problems: [], warnings: [...allWarnings, ...sessionNameWarnings(policy, value, positionOf)].toSorted(byPosition) };
 }
 
 /**

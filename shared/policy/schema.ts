@@ -7,28 +7,28 @@ import { principalPattern } from './principal.ts';
 import { approvalChannels } from './types.ts';
 
 /** Default lifetime of an approval request. */
-export const usualExpires = '24h';
+export const defaultExpires = '24h';
 /** An older plan is unlikely to match the live state. */
-export const longestExpires = '14d';
+export const maxExpires = '14d';
 /** With more required approvals, absent approvers would block releases. */
-export const mostRequired = 10;
+export const maxRequired = 10;
 /** Bounds how long a scope stays locked after a worker crashes. */
-export const longestLease = '24h';
+export const maxLease = '24h';
 /** The schedule runs every 15 minutes, so scans cannot be more frequent. */
-export const shortestScan = '15m';
-export const longestScan = '30d';
-export const usualScan = '24h';
+export const minScanInterval = '15m';
+export const maxScanInterval = '30d';
+export const defaultScanInterval = '24h';
 /** Time limit for one run of an infrastructure tool. */
-export const usualTimeLimit = '1h';
-export const longestTimeLimit = '7h';
+export const defaultTimeLimit = '1h';
+export const maxTimeLimit = '7h';
 
-const written = (pattern: RegExp, error: string, example: string) =>
+const patternString = (pattern: RegExp, error: string, example: string) =>
   z
     .string()
     .regex(pattern, { error, abort: true })
     .meta({ examples: [example] });
 
-const environmentName = written(
+const environmentName = patternString(
   /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/,
   'an environment name must start with a letter or digit and have up to 63 letters, digits, `.`, `_` or `-`, as in `staging`',
   'preview',
@@ -44,12 +44,12 @@ const events = z.strictObject({
 
 const plan = z
   .strictObject({
-    name: written(
+    name: patternString(
       /^[a-z][a-z0-9_-]{0,39}$/,
       'a plan name must start with a letter and have up to 40 lower-case letters, digits, `_` or `-`, as in `billing`',
       'billing',
     ).meta({ description: 'Name shown in checks and comments. It is part of the ledger key, so a renamed plan starts with no managed resources.' }),
-    path: written(
+    path: patternString(
       /^(?!\/)(?!(?:.*\/)?\.{1,2}\/)(?!.*\/\/)[ -[\]-~\u00a1-\uffff]{1,250}\.ya?ml$/,
       'expected a `.yaml` or `.yml` path relative to the repository root, with `/` separators and no `.` or `..` segments',
       'services/billing/release.plan.yaml',
@@ -60,12 +60,12 @@ const plan = z
 
 const person = z
   .strictObject({
-    github: written(
+    github: patternString(
       /^[A-Za-z0-9][A-Za-z0-9_-]{0,99}$/,
       'expected a user’s GitHub login without `@`, as in `ada`; bots are not allowed, and teams use `team: acme/releases`',
       'ada',
     ).meta({ description: 'The approver’s GitHub login.' }),
-    aws: written(
+    aws: patternString(
       principalPattern,
       'expected the ARN of an IAM user, role or assumed-role session, as in `arn:aws:iam::111122223333:role/ada`; wildcards and root are not allowed',
       'arn:aws:iam::111122223333:role/ada',
@@ -79,7 +79,7 @@ const person = z
       .boolean()
       .optional()
       .meta({ description: 'Declares that IAM lets only this approver use the session name in `aws`. Lockkeeper does not verify this. Default: `false`.' }),
-    slack: written(/^[UW][A-Z0-9]{5,20}$/, 'expected a Slack member id, as in `U024BE7LH`: copy it from the member’s profile', 'U024BE7LH')
+    slack: patternString(/^[UW][A-Z0-9]{5,20}$/, 'expected a Slack member id, as in `U024BE7LH`: copy it from the member’s profile', 'U024BE7LH')
       .optional()
       .meta({ description: 'Slack member id. Required to approve or reject in Slack.' }),
   })
@@ -87,7 +87,7 @@ const person = z
 
 const team = z
   .strictObject({
-    team: written(
+    team: patternString(
       /^[A-Za-z0-9][A-Za-z0-9-]{0,38}\/[a-z0-9_][a-z0-9_.-]{0,99}$/,
       'expected an organization and team slug, as in `acme/releases`',
       'acme/releases',
@@ -98,24 +98,24 @@ const team = z
   })
   .meta({ id: 'team' });
 
-const whole = 'write a whole number and `m`, `h` or `d`, as in';
-const expires = written(durationPattern, `${whole} \`24h\``, usualExpires).refine(
-  (text) => durationMs(text) <= durationMs(longestExpires),
-  `an approval request must expire in \`${longestExpires}\` or less`,
+const durationHint = 'write a whole number and `m`, `h` or `d`, as in';
+const expires = patternString(durationPattern, `${durationHint} \`24h\``, defaultExpires).refine(
+  (text) => durationMs(text) <= durationMs(maxExpires),
+  `an approval request must expire in \`${maxExpires}\` or less`,
 );
 
-const leaseTtl = written(leasePattern, 'write a whole number and `s`, `m`, `h` or `d`, as in `30m`', '30m').refine(
-  (text) => durationMs(text) <= durationMs(longestLease),
-  `the lease duration must be \`${longestLease}\` or less`,
+const leaseTtl = patternString(leasePattern, 'write a whole number and `s`, `m`, `h` or `d`, as in `30m`', '30m').refine(
+  (text) => durationMs(text) <= durationMs(maxLease),
+  `the lease duration must be \`${maxLease}\` or less`,
 );
 
-const scan = written(durationPattern, `${whole} \`6h\``, '6h').refine(
-  (text) => durationMs(text) >= durationMs(shortestScan) && durationMs(text) <= durationMs(longestScan),
-  `the scan interval must be between \`${shortestScan}\` and \`${longestScan}\``,
+const scan = patternString(durationPattern, `${durationHint} \`6h\``, '6h').refine(
+  (text) => durationMs(text) >= durationMs(minScanInterval) && durationMs(text) <= durationMs(maxScanInterval),
+  `the scan interval must be between \`${minScanInterval}\` and \`${maxScanInterval}\``,
 );
 
-const variable = written(/^[A-Za-z_][A-Za-z0-9_]*$/, 'expected a variable name, as in `NEON_API_KEY`', 'NEON_API_KEY');
-const variableGlob = written(
+const variable = patternString(/^[A-Za-z_][A-Za-z0-9_]*$/, 'expected a variable name, as in `NEON_API_KEY`', 'NEON_API_KEY');
+const variableGlob = patternString(
   /^[A-Za-z_*][A-Za-z0-9_*]*$/,
   'expected a variable name without a scheme, as in `NEON_API_KEY`; `*` is a wildcard',
   'NEON_API_KEY',
@@ -123,10 +123,10 @@ const variableGlob = written(
 
 const slack = z
   .strictObject({
-    channel: written(/^[CG][A-Z0-9]{5,20}$/, 'expected a Slack channel id, as in `C024BE91L`: copy it from the channel details', 'C024BE91L').meta({
+    channel: patternString(/^[CG][A-Z0-9]{5,20}$/, 'expected a Slack channel id, as in `C024BE91L`: copy it from the channel details', 'C024BE91L').meta({
       description: 'Id of the channel for approval requests.',
     }),
-    mention: written(/^S[A-Z0-9]{5,20}$/, 'expected a Slack user group id, as in `S0614TZR7`', 'S0614TZR7')
+    mention: patternString(/^S[A-Z0-9]{5,20}$/, 'expected a Slack user group id, as in `S0614TZR7`', 'S0614TZR7')
       .optional()
       .meta({ description: 'Id of the user group to mention in approval requests. Default: none.' }),
   })
@@ -140,14 +140,14 @@ const ignored = z
       description:
         'Attribute path, including everything below it. No wildcards. Repairing other drift on the resource also resets this attribute. Default: the whole resource, including its deletion.',
     }),
-    reason: written(/^(?=.*\S).{1,500}$/su, 'give a reason for ignoring this drift, in at most 500 characters', 'marketing changes it').meta({
+    reason: patternString(/^(?=.*\S).{1,500}$/su, 'give a reason for ignoring this drift, in at most 500 characters', 'marketing changes it').meta({
       description: 'Why this drift is ignored.',
     }),
   })
   .meta({ id: 'ignored' });
 
 /** `<type>#<path>`, in the same syntax as `lockkeeper drift ingest --show`. */
-const attribute = written(
+const attribute = patternString(
   /^(?:\*|[^\s#\p{Cc}]+#(?:[^\s.[\]"#]+|\[(?:\d{1,9}|"(?:[^"\\]|\\.)*")\])(?:\.[^\s.[\]"#]+|\[(?:\*|\d{1,9}|"(?:[^"\\]|\\.)*")\])*)$/u,
   'expected `<type>#<path>`, as in `aws_instance#tags.Name`, or `*` for all non-sensitive values',
   'aws_instance#tags.Name',
@@ -156,7 +156,9 @@ const attribute = written(
 const drift = z
   .strictObject({
     enabled: z.boolean().optional().meta({ description: 'Enables scheduled scans. Default: `false`.' }),
-    schedule: scan.optional().meta({ description: `Scan interval, from \`${shortestScan}\` to \`${longestScan}\`. Default: \`${usualScan}\`.` }),
+    schedule: scan
+      .optional()
+      .meta({ description: `Scan interval, from \`${minScanInterval}\` to \`${maxScanInterval}\`. Default: \`${defaultScanInterval}\`.` }),
     lines: z.array(z.string().min(1)).min(1).optional().meta({
       description: 'Lines to scan, along with their dependencies. Default: all.',
     }),
@@ -172,19 +174,19 @@ const drift = z
   })
   .meta({ id: 'drift' });
 
-const secretGlob = written(
+const secretGlob = patternString(
   /^(?:env:\/\/[A-Za-z_*][A-Za-z0-9_*]*|(?:aws-sm|ssm|doppler|op):\/\/[^\s\p{Cc}](?:[^\p{Cc}]*[^\s\p{Cc}])?)$/u,
   'expected an `env://`, `aws-sm://`, `ssm://`, `doppler://` or `op://` address, as in `env://STRIPE_*`; `*` is a wildcard',
   'env://STRIPE_*',
 );
 
-const secretAddress = written(
+const secretAddress = patternString(
   /^(?:env:\/\/[A-Za-z_][A-Za-z0-9_]*|(?:aws-sm|ssm|doppler|op):\/\/[^\s\p{Cc}](?:[^\p{Cc}]*[^\s\p{Cc}])?)$/u,
   'expected a secret address, as in `env://STATE_PASSWORD`',
   'env://STATE_PASSWORD',
 );
 
-const host = written(
+const host = patternString(
   /^(?=.{1,253}(?::|$))[a-z0-9](?:[a-z0-9-]*[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]*[a-z0-9])?)*(?::[1-9]\d{0,4})?$/,
   'expected a lower-case host and any non-default port, as in `api.example.com`; no scheme, path or wildcard',
   'api.example.com',
@@ -203,20 +205,20 @@ const blockValue: z.ZodType = z
   ])
   .meta({ id: 'blockValue', description: 'A value that the plan’s provider block must match. Maps in the plan may have additional keys.' });
 
-const role = written(
+const role = patternString(
   /^arn:aws[a-z-]*:iam::\d{12}:role\/[\w+=,.@/-]{1,512}$/,
   'expected the ARN of an IAM role, as in `arn:aws:iam::111122223333:role/lockkeeper-stack-plan`',
   'arn:aws:iam::111122223333:role/lockkeeper-stack-plan',
 );
 
-const timeLimit = written(durationPattern, `${whole} \`1h\``, usualTimeLimit).refine(
-  (text) => durationMs(text) <= durationMs(longestTimeLimit),
-  `the time limit must be \`${longestTimeLimit}\` or less`,
+const timeLimit = patternString(durationPattern, `${durationHint} \`1h\``, defaultTimeLimit).refine(
+  (text) => durationMs(text) <= durationMs(maxTimeLimit),
+  `the time limit must be \`${maxTimeLimit}\` or less`,
 );
 
 /** The tool job sets these variables itself. */
-const ownVariables: ReadonlySet<string> = new Set(['PATH', 'HOME', 'TMPDIR']);
-const toolVariable = variable.refine((name) => !ownVariables.has(name), 'this variable is reserved for the tool job: remove it');
+const reservedVariables: ReadonlySet<string> = new Set(['PATH', 'HOME', 'TMPDIR']);
+const toolVariable = variable.refine((name) => !reservedVariables.has(name), 'this variable is reserved for the tool job: remove it');
 
 const stacks = z
   .strictObject({
@@ -236,7 +238,7 @@ const stacks = z
       description: 'Maps the tool’s environment variables to secret addresses, such as `env://NAME`. Values are read when the run is prepared.',
     }),
     time_limit: timeLimit.optional().meta({
-      description: `Time limit for one tool run, up to \`${longestTimeLimit}\`. With a role, the tool is interrupted after at most 50 minutes so that it can save its state before the credentials expire. Default: \`${usualTimeLimit}\`.`,
+      description: `Time limit for one tool run, up to \`${maxTimeLimit}\`. With a role, the tool is interrupted after at most 50 minutes so that it can save its state before the credentials expire. Default: \`${defaultTimeLimit}\`.`,
     }),
   })
   .meta({ id: 'stacks' });
@@ -255,10 +257,10 @@ const environment = z
     required: z
       .int()
       .min(1)
-      .max(mostRequired)
+      .max(maxRequired)
       .optional()
       .meta({
-        description: `Number of approvals required, up to ${mostRequired}. One rejection always ends the run. Default: 1.`,
+        description: `Number of approvals required, up to ${maxRequired}. One rejection always ends the run. Default: 1.`,
       }),
     approval_channels: z
       .array(z.enum(approvalChannels))
@@ -274,7 +276,7 @@ const environment = z
         'Declares that runs come from CI and are cheap to repeat. Turns on `recheck` by default and does not restrict who may run. Default: `false`.',
     }),
     expires: expires.optional().meta({
-      description: `Lifetime of an approval request, up to \`${longestExpires}\`. A run that changes several protected environments makes one request with the shortest lifetime. Default: \`${usualExpires}\`.`,
+      description: `Lifetime of an approval request, up to \`${maxExpires}\`. A run that changes several protected environments makes one request with the shortest lifetime. Default: \`${defaultExpires}\`.`,
     }),
     secrets: z.array(secretGlob).optional().meta({
       description:
@@ -297,7 +299,7 @@ const environment = z
     }),
     slack: slack.optional().meta({ description: 'Where to post approval requests in Slack. Default: not posted.' }),
     lease_ttl: leaseTtl.optional().meta({
-      description: `How long a run’s lease lasts without renewal, up to \`${longestLease}\`. Must be at least five minutes and nine times the installation’s line timeout. Default: the installation’s setting.`,
+      description: `How long a run’s lease lasts without renewal, up to \`${maxLease}\`. Must be at least five minutes and nine times the installation’s line timeout. Default: the installation’s setting.`,
     }),
     drift: drift.optional().meta({
       description: 'Drift scans of resources applied from the default branch. Scheduled scans need an installation. Locally, run `lockkeeper drift`.',
@@ -312,23 +314,23 @@ const environment = z
   })
   .meta({ id: 'environment' });
 
-export const usualLabel = 'lockkeeper';
-export const usualTitle = 'Lockkeeper dashboard';
+export const defaultLabel = 'lockkeeper';
+export const defaultTitle = 'Lockkeeper dashboard';
 
 const dashboard = z
   .strictObject({
     enabled: z.boolean().optional().meta({ description: 'Enables the dashboard issue. Default: `true` if any environment sets `drift.enabled`.' }),
-    label: written(
+    label: patternString(
       /^(?! )[ -+\--~]{1,50}(?<! )$/,
       'a label must have 1 to 50 characters, with no comma and no leading or trailing space, as in `lockkeeper`',
-      usualLabel,
+      defaultLabel,
     )
       .optional()
-      .meta({ description: `Label used to find the issue. Default: \`${usualLabel}\`.` }),
-    title: written(/^(?! )[^\p{Cc}\p{Cf}]{1,200}(?<! )$/u, 'a title must have 1 to 200 characters, with no leading or trailing space', usualTitle)
+      .meta({ description: `Label used to find the issue. Default: \`${defaultLabel}\`.` }),
+    title: patternString(/^(?! )[^\p{Cc}\p{Cf}]{1,200}(?<! )$/u, 'a title must have 1 to 200 characters, with no leading or trailing space', defaultTitle)
       .optional()
-      .meta({ description: `Title of the issue. Default: \`${usualTitle}\`.` }),
-    pictures: written(
+      .meta({ description: `Title of the issue. Default: \`${defaultTitle}\`.` }),
+    pictures: patternString(
       /^https:\/\/[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?(?::[1-9]\d{0,4})?(?:\/[A-Za-z0-9._~-]+)*\/?$/,
       'expected a public `https://` URL without a query, as in `https://pictures.example.com/lockkeeper`',
       'https://pictures.example.com/lockkeeper',
@@ -340,7 +342,7 @@ const dashboard = z
 
 export const policySchema = z.strictObject({
   version: z.literal(1).meta({ description: 'Format version. Must be `1`.' }),
-  stack: written(
+  stack: patternString(
     /^[A-Za-z][A-Za-z0-9-]{0,127}$/,
     'a CloudFormation stack name must start with a letter and have up to 128 letters, digits or `-`, as in `lockkeeper`',
     'lockkeeper',
@@ -356,7 +358,7 @@ export const policySchema = z.strictObject({
     .optional()
     .meta({ description: '`always` publishes a check even without a plan file, so that it can be a required check. Default: only with a plan file.' }),
   exclude_bots: z
-    .union([z.boolean(), z.array(written(/^[A-Za-z0-9][\w-]{0,99}(?:\[bot\])?$/, 'expected a bot’s GitHub login, as in `dependabot`', 'dependabot'))])
+    .union([z.boolean(), z.array(patternString(/^[A-Za-z0-9][\w-]{0,99}(?:\[bot\])?$/, 'expected a bot’s GitHub login, as in `dependabot`', 'dependabot'))])
     .optional()
     .meta({
       description:

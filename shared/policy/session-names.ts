@@ -2,8 +2,8 @@
 import type { Problem } from '../errors/error.ts';
 import { quoted } from '../errors/quoted.ts';
 import type { PositionOf } from '../yaml/place.ts';
-import { isPrincipal, principalOf } from './principal.ts';
-import { selectedTexts } from './selected.ts';
+import { matchesPrincipal, parsePrincipal } from './principal.ts';
+import { selectStrings } from './selected.ts';
 import type { Policy } from './types.ts';
 
 /** Only IAM Identity Center can assume these roles, and it sets the session name to the user name. */
@@ -15,16 +15,16 @@ export const sessionNameRemedy =
 /** Whether another person could have obtained this ARN by choosing its name: a session of a role that several approvers share, or a federated user. */
 export function hasCallerChosenName(policy: Policy, caller: string): boolean {
   const approvers = Object.values(policy.environments).flatMap((environment) => environment.approvers ?? []);
-  if (identityCenterSession.test(caller) || approvers.some(({ aws = '', awsNameEnforced }) => awsNameEnforced && isPrincipal(aws, caller))) return false;
+  if (identityCenterSession.test(caller) || approvers.some(({ aws = '', awsNameEnforced }) => awsNameEnforced && matchesPrincipal(aws, caller))) return false;
   if (caller.includes(':federated-user/')) return true;
-  const family = principalOf(caller)?.family;
-  const sharing = approvers.filter(({ aws }) => aws !== undefined && principalOf(aws)?.family === family);
+  const family = parsePrincipal(caller)?.family;
+  const sharing = approvers.filter(({ aws }) => aws !== undefined && parsePrincipal(aws)?.family === family);
   return new Set(sharing.map(({ github }) => github.toLowerCase())).size > 1;
 }
 
 /** A warning for each approver whom somebody else could impersonate that way. */
 export function sessionNameWarnings(policy: Policy, root: Readonly<Record<string, unknown>>, positionOf: PositionOf): Problem[] {
-  return selectedTexts(root, ['environments', '*', 'approvers', '*', 'aws'])
+  return selectStrings(root, ['environments', '*', 'approvers', '*', 'aws'])
     .filter(({ value }) => hasCallerChosenName(policy, value))
     .map(({ path }) => ({
       code: 'POLICY_DOUBTFUL',

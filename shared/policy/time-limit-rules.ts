@@ -3,11 +3,11 @@ import { isPlainMap } from '../errors/quoted.ts';
 import { roleTimeLimitMs } from '../stacks/role-time-limit.ts';
 import type { PositionOf } from '../yaml/place.ts';
 import { durationMs } from './duration.ts';
-import { selected } from './selected.ts';
+import { selectValues } from './selected.ts';
 
 /** Warns about a `time_limit` that a role's credentials would not outlast. */
-export function doubtfulTimeLimits(root: Readonly<Record<string, unknown>>, positionOf: PositionOf): Problem[] {
-  return selected(root, ['environments', '*', 'stacks']).flatMap(({ value, path }): Problem[] => {
+export function timeLimitWarnings(root: Readonly<Record<string, unknown>>, positionOf: PositionOf): Problem[] {
+  return selectValues(root, ['environments', '*', 'stacks']).flatMap(({ value, path }): Problem[] => {
     const isCapped = isPlainMap(value) && (value['plan_role'] ?? value['apply_role']) && durationMs(String(value['time_limit'])) > roleTimeLimitMs;
     const message = `under a role the tool is interrupted after ${roleTimeLimitMs / 60_000} minutes, before its credentials expire: lower \`time_limit\``;
     return isCapped ? [{ code: 'POLICY_DOUBTFUL', message, at: positionOf([...path, 'time_limit']) }] : [];

@@ -62,7 +62,7 @@ export interface EnvironmentPolicy {
   /** Allowed hosts, with any non-default port. */
   readonly httpHosts: readonly string[];
   /** If absent, approval requests are not posted to Slack. */
-  readonly slack?: SlackPlace;
+  readonly slack?: SlackTarget;
   /** Lease duration without renewal. Defaults to the installation's setting. */
   readonly leaseTtlMs?: number;
   readonly drift: DriftPolicy;
@@ -96,7 +96,7 @@ export interface Approver {
   readonly slack?: string;
 }
 
-export interface SlackPlace {
+export interface SlackTarget {
   /** A channel's id. */
   readonly channel: string;
   /** A user group's id. */

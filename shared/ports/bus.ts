@@ -4,5 +4,5 @@ export interface Bus {
    * @param detailType what happened, such as `run.settled`.
    * @throws LockkeeperError STORE_UNREACHABLE
    */
-  announce(detailType: string, detail: Readonly<Record<string, unknown>>): Promise<void>;
+  publish(detailType: string, detail: Readonly<Record<string, unknown>>): Promise<void>;
 }

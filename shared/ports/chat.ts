@@ -10,7 +10,7 @@ export interface ChatMessage {
 export type ChatBlock = { readonly type: string; readonly block_id?: string } & Readonly<Record<string, unknown>>;
 
 /** Identifies a posted message. */
-export interface ChatPlace {
+export interface ChatMessageRef {
   readonly channel: string;
   /** Slack's timestamp, which is the message's id within its channel. */
   readonly ts: string;
@@ -24,17 +24,17 @@ export interface Chat {
   /** The workspace the credential belongs to. */
   team(): Promise<string>;
   /** Posts a message, optionally in a thread. Not safe to retry: the message may have been posted even if this throws. */
-  post(channel: string, message: ChatMessage, thread?: string): Promise<ChatPlace>;
+  post(channel: string, message: ChatMessage, thread?: string): Promise<ChatMessageRef>;
   /** Replaces the content of one of our messages. Safe to retry. */
-  update(place: ChatPlace, message: ChatMessage): Promise<void>;
+  update(place: ChatMessageRef, message: ChatMessage): Promise<void>;
   /** Shows a temporary message to one member of the channel. */
-  whisper(channel: string, user: string, text: string): Promise<void>;
+  postEphemeral(channel: string, user: string, text: string): Promise<void>;
   /** Finds our message with the given block id in a channel or thread, within a time range. */
-  find(channel: string, blockId: string, within: Within, thread?: string): Promise<ChatPlace | undefined>;
+  find(channel: string, blockId: string, within: TimeRange, thread?: string): Promise<ChatMessageRef | undefined>;
 }
 
 /** Epoch milliseconds. */
-export interface Within {
+export interface TimeRange {
   readonly since: number;
   readonly until: number;
 }

@@ -39,14 +39,14 @@ export interface HostDeliveries {
   /** Deliveries since `moment` (epoch ms), newest first. */
   since(moment: number): AsyncIterable<Delivery>;
   /** Requests redelivery of the event with this delivery id. */
-  again(id: string): Promise<void>;
+  redeliver(id: string): Promise<void>;
 }
 
 /** Repository permissions, highest first. A code host without accounts returns `none`. */
 export type Permission = 'admin' | 'maintain' | 'write' | 'triage' | 'read' | 'none';
 
 /** A file's bytes, `not-a-file` for a folder or submodule, or undefined if the path does not exist. */
-export type FileAnswer = Uint8Array | 'not-a-file' | undefined;
+export type FileContent = Uint8Array | 'not-a-file' | undefined;
 
 /** How `commit` relates to `base`. */
 export type Ancestry = 'same' | 'ahead' | 'behind' | 'diverged' | 'unknown';
@@ -67,7 +67,7 @@ export interface CodeHost {
   readonly unverified?: true;
   /** Looks up a repository by owner and name; undefined if there is none. The returned id may differ from the one passed in. */
   repository(repository: Repository): Promise<Repository | undefined>;
-  file(repository: Repository, path: string, commit: string): Promise<FileAnswer>;
+  file(repository: Repository, path: string, commit: string): Promise<FileContent>;
   /**
    * A checkout of the commit with its submodules: a gzipped tar below one folder, with a list of the paths that could not be included.
    *
@@ -104,7 +104,7 @@ export interface CodeHost {
   /** Logins of a commit's author and committer, and of those who opened, queued or merged the pull requests merged with it. */
   authorsOf(repository: Repository, commit: string): Promise<readonly string[]>;
   /** Undefined on a host that has no comments and checks. */
-  readonly surfaces?: HostSurfaces;
+  readonly surfaces?: HostChannels;
   /** Undefined on a host that has no issues. */
   readonly issues?: HostIssues;
   /** Undefined on a host that has no webhooks. */
@@ -138,7 +138,7 @@ export interface CheckRun {
 }
 
 /** Pull request comments and check runs, identified by the code host's ids. */
-export interface HostSurfaces {
+export interface HostChannels {
   /** Updates comment `known` when it still exists, else the one that carries `marker`, else creates it. Returns its id. */
   upsertComment(repository: Repository, pullRequest: number, marker: string, body: string, known?: number): Promise<number>;
   /** Updates the newest check run that is `known` or has that name, commit and external id. Creates one instead of reopening a completed one. Returns its id. */

@@ -5,7 +5,7 @@ export interface StoredObject {
 }
 
 /** `stored: false` means that the precondition failed (HTTP 412). */
-export type PutAnswer = { readonly stored: true; readonly etag: string; readonly version: string } | { readonly stored: false };
+export type PutResult = { readonly stored: true; readonly etag: string; readonly version: string } | { readonly stored: false };
 
 /**
  * The versioned bucket. After a lost response, a put checks whether it succeeded and otherwise retries.
@@ -15,7 +15,7 @@ export interface Objects {
   /** The newest version, or the one named. */
   get(key: string, version?: string): Promise<StoredObject | undefined>;
   /** Puts UTF-8 JSON. `ifMatch` an ETag: compare and swap; `ifAbsent`: create only. */
-  put(key: string, body: string, when: { ifAbsent: true } | { ifMatch: string }): Promise<PutAnswer>;
+  put(key: string, body: string, when: { ifAbsent: true } | { ifMatch: string }): Promise<PutResult>;
   /** Versions of one key, newest first. */
   versions(key: string): Promise<{ version: string; at: number }[]>;
 }

@@ -23,7 +23,7 @@ export type Change =
   | { readonly delete: true };
 
 /** `applied: false` means that the condition failed. `before` is the replaced item, if any. */
-export type WriteAnswer = { readonly applied: true; readonly before?: Item } | { readonly applied: false };
+export type WriteResponse = { readonly applied: true; readonly before?: Item } | { readonly applied: false };
 
 /** The two sparse indexes. They are eventually consistent, so decisions must not depend on them. */
 export type IndexName = 'due' | 'repo';
@@ -48,11 +48,11 @@ export interface Table {
   get(key: Key): Promise<Item | undefined>;
   /** Every item of a partition whose sort key starts with `prefix`, in sort-key order, strongly consistent. */
   query(pk: string, prefix: string, limit?: number): Promise<Item[]>;
-  write(key: Key, change: Change, when: Condition): Promise<WriteAnswer>;
+  write(key: Key, change: Change, when: Condition): Promise<WriteResponse>;
   list(query: IndexQuery): Promise<Item[]>;
 }
 
 /** A write got no response. It may have taken effect, or may still do so. */
-export class AnswerLost extends Error {
+export class ResponseLost extends Error {
   override readonly name = 'AnswerLost';
 }

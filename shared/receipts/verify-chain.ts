@@ -1,6 +1,6 @@
 import { problemOf } from '../errors/error.ts';
 import type { Objects } from '../ports/objects.ts';
-import { digestOf, latestKey, parseReceipt, receiptIn } from './chain.ts';
+import { digestOf, latestKey, parseReceipt, tryParseReceipt } from './chain.ts';
 import type { LatestReceipt } from './receipt.ts';
 
 /** The result of verifying a scope's receipts. `broken` describes the fault, if any. */
@@ -21,7 +21,7 @@ export async function verifyChain(objects: Objects, path: string): Promise<Chain
   const [newest] = bodies;
   if (!newest) return undefined;
   const latest = parseReceipt(newest.body);
-  const broken = brokenIn(bodies.map((object) => object?.body));
+  const broken = findChainFault(bodies.map((object) => object?.body));
   return { latest, links: bodies.length, ...(broken === undefined ? {} : { broken }) };
 }
 
@@ -29,13 +29,13 @@ export async function verifyChain(objects: Objects, path: string): Promise<Chain
  * Describes the first fault in a chain given newest first; undefined if it is intact. Damaged versions directly before a recovery receipt are
  * not faults, because that receipt links to them and reports skipping them.
  */
-export function brokenIn(bodies: readonly (string | undefined)[]): string | undefined {
+export function findChainFault(bodies: readonly (string | undefined)[]): string | undefined {
   let after: { readonly receipt: LatestReceipt | undefined; readonly bridged: boolean } | undefined;
   for (const body of bodies) {
     if (body === undefined) return 'a version was deleted while the chain was being read';
-    const receipt = receiptIn(body);
-    const named = after?.receipt === undefined || after.receipt.previous === digestOf(body);
-    if (!named) return `the receipt of run ${after?.receipt?.run} does not match the digest of the previous receipt`;
+    const receipt = tryParseReceipt(body);
+    const isLinked = after?.receipt === undefined || after.receipt.previous === digestOf(body);
+    if (!isLinked) return `the receipt of run ${after?.receipt?.run} does not match the digest of the previous receipt`;
     const bridged = receipt === undefined && (after?.bridged === true || after?.receipt?.kind === 'recover');
     if (receipt === undefined && !bridged) return problemOf(thrownBy(body)).message;
     after = { receipt, bridged };

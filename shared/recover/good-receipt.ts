@@ -2,11 +2,11 @@ import { LockkeeperError, problemOf } from '../errors/error.ts';
 import type { Objects } from '../ports/objects.ts';
 import { latestKey, parseReceipt } from '../receipts/chain.ts';
 import type { LatestReceipt } from '../receipts/receipt.ts';
-import { brokenIn } from '../receipts/verify-chain.ts';
+import { findChainFault } from '../receipts/verify-chain.ts';
 import type { Recovery } from '../run/report.ts';
 
 /** The receipt that a scope can be rebuilt from. */
-export interface GoodReceipt {
+export interface ReadableReceipt {
   readonly receipt: LatestReceipt;
   /** Newer versions that are damaged, newest first. */
   readonly skipped: Recovery['skipped'];
@@ -18,17 +18,17 @@ export interface GoodReceipt {
  * Finds the newest readable version of a scope's `latest.json`. Never skips a version with a newer format, since its data is valid.
  * @throws LockkeeperError NOT_FOUND if the scope has no receipt; RECEIPT_CORRUPT if none is readable; RECEIPT_VERSION.
  */
-export async function goodReceipt(objects: Objects, path: string): Promise<GoodReceipt> {
+export async function findReadableReceipt(objects: Objects, path: string): Promise<ReadableReceipt> {
   const key = latestKey(path);
   const versions = await objects.versions(key);
   if (versions.length === 0) throw new LockkeeperError({ code: 'NOT_FOUND', message: 'This scope has no receipt to recover from.' });
   const skipped: { version: string; at: string; why: string }[] = [];
   for (const [index, { version, at }] of versions.entries()) {
     const body = (await objects.get(key, version))?.body;
-    const read = body === undefined ? { why: 'The version was deleted while it was being read.' } : readOrWhy(body);
+    const read = body === undefined ? { why: 'The version was deleted while it was being read.' } : parseOrExplain(body);
     if ('receipt' in read) {
       const older = await Promise.all(versions.slice(index).map(async (one) => (await objects.get(key, one.version))?.body));
-      const broken = brokenIn(older);
+      const broken = findChainFault(older);
       return { receipt: read.receipt, skipped, ...(broken === undefined ? {} : { broken }) };
     }
     skipped.push({ version, at: new Date(at).toISOString(), why: read.why });
@@ -40,7 +40,7 @@ export async function goodReceipt(objects: Objects, path: string): Promise<GoodR
   });
 }
 
-function readOrWhy(body: string): { readonly receipt: LatestReceipt } | { readonly why: string } {
+function parseOrExplain(body: string): { readonly receipt: LatestReceipt } | { readonly why: string } {
   try {
     return { receipt: parseReceipt(body) };
   } catch (error) {

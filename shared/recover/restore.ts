@@ -1,22 +1,22 @@
 import { ownerText } from '../engine/owned-by-other.ts';
 import type { Tenure } from '../lease/lease.ts';
 import { isAbandoned, readClaim, takeClaim } from '../ledger/claim.ts';
-import { type Entry, isDeed, type LedgerLine } from '../ledger/entry.ts';
-import { LedgerMoved } from '../ledger/ledger-line.ts';
+import { type Entry, isOneTimeEntry, type LedgerLine } from '../ledger/entry.ts';
+import { LedgerConflict } from '../ledger/ledger-line.ts';
 import type { Item, Key } from '../ports/table.ts';
 import type { LatestReceipt } from '../receipts/receipt.ts';
 import type { Deadline } from '../run/deadline.ts';
 import type { Recovery } from '../run/report.ts';
-import type { ControlWorld } from '../run/world.ts';
+import type { Ports } from '../run/world.ts';
 import { absent, all, type Condition, equal, lacks, present } from '../table/condition.ts';
 import { headKey, ledgerKey, type ScopeAddress, scopeKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
-import type { Found } from './survey.ts';
+import type { ItemState } from './survey.ts';
 
 type Outcome = Recovery['lines'][number];
 
-export interface Restoring {
-  readonly world: ControlWorld;
+export interface RecoveryContext {
+  readonly world: Ports;
   readonly run: string;
   readonly at: ScopeAddress;
   readonly tenure: Tenure;
@@ -27,65 +27,70 @@ export interface Restoring {
  * Previews the recovery of one line, listing resources that now have another owner. Writes nothing.
  * @param by the run that may already have restored the line before a crash.
  */
-export async function foresee({ world, at }: Pick<Restoring, 'world' | 'at'>, line: LedgerLine, found: Found<LedgerLine>, by?: string): Promise<Outcome> {
-  if (found.is === 'there' && found.value.lastRun !== by) return kept(found.value);
+export async function previewLineRecovery(
+  { world: ports, at }: Pick<RecoveryContext, 'world' | 'at'>,
+  line: LedgerLine,
+  found: ItemState<LedgerLine>,
+  by?: string,
+): Promise<Outcome> {
+  if (found.is === 'there' && found.value.lastRun !== by) return keptLineOutcome(found.value);
   const scope = scopeKey(at);
   const foreign: Outcome['foreign'][number][] = [];
-  for (const entry of line.entries.filter((one) => !isDeed(one))) {
-    const claim = await readClaim(world, entry);
-    const ours = !claim || (claim.scope === scope && claim.line === line.line) || (await isAbandoned(world, claim, entry));
+  for (const entry of line.entries.filter((one) => !isOneTimeEntry(one))) {
+    const claim = await readClaim(ports, entry);
+    const ours = !claim || (claim.scope === scope && claim.line === line.line) || (await isAbandoned(ports, claim, entry));
     if (!ours) foreign.push({ label: entry.label, owner: ownerText(claim) });
   }
   const taken = new Set(foreign.map(({ label }) => label));
   return { line: line.line, does: 'restore', resources: line.entries.map(({ label }) => label).filter((label) => !taken.has(label)), foreign };
 }
 
-export const kept = ({ line, entries }: LedgerLine): Outcome => ({ line, does: 'keep', resources: entries.map(({ label }) => label), foreign: [] });
+export const keptLineOutcome = ({ line, entries }: LedgerLine): Outcome => ({ line, does: 'keep', resources: entries.map(({ label }) => label), foreign: [] });
 
 /**
  * Restores a missing or damaged ledger line: claims first, then the item (P4). A crash in between leaves claims without entries, which can be
  * taken again. A readable line is current and is never overwritten. Manual steps and one-time actions need no claim.
  * @throws LedgerConflict if the item was written concurrently.
  */
-export async function restoreLine(job: Restoring, line: LedgerLine, found: Found<LedgerLine>): Promise<Outcome> {
-  if (found.is === 'there') return foresee(job, line, found, job.run);
-  const { world, run, at, tenure, guard } = job;
+export async function recoverLine(job: RecoveryContext, line: LedgerLine, found: ItemState<LedgerLine>): Promise<Outcome> {
+  if (found.is === 'there') return previewLineRecovery(job, line, found, job.run);
+  const { world: ports, run, at, tenure, guard } = job;
   const scope = scopeKey(at);
   const entries: Entry[] = [];
   const foreign: Outcome['foreign'][number][] = [];
   for (const entry of line.entries) {
-    if (isDeed(entry)) {
+    if (isOneTimeEntry(entry)) {
       entries.push(entry);
       continue;
     }
-    guard.beforeWrite(world.timing.storeTimeout);
-    const answer = await takeClaim(world, entry, scope, line.line);
-    if (answer.ours) entries.push(entry);
-    else foreign.push({ label: entry.label, owner: ownerText(answer.owner) });
+    guard.beforeWrite(ports.timing.storeTimeout);
+    const claim = await takeClaim(ports, entry, scope, line.line);
+    if (claim.ours) entries.push(entry);
+    else foreign.push({ label: entry.label, owner: ownerText(claim.owner) });
   }
-  guard.beforeWrite(world.timing.storeTimeout);
+  guard.beforeWrite(ports.timing.storeTimeout);
   const content = { ...line, entries, format: 1, fence: tenure.fence, lastRun: run };
   await put(job, ledgerKey(scope, line.line), content, found);
   return { line: line.line, does: 'restore', resources: entries.map(({ label }) => label), foreign };
 }
 
 /** Restores the head's history, tombstone and successor from a receipt. Open runs and pending events are not in receipts and cannot be restored. */
-export async function restoreHead(job: Restoring, receipt: LatestReceipt, found: Found<unknown>): Promise<void> {
+export async function recoverHead(job: RecoveryContext, receipt: LatestReceipt, found: ItemState<unknown>): Promise<void> {
   const { history, kind, run, finishedAt, supersededBy } = receipt;
   if (found.is === 'there') return;
-  const { world, at, tenure, guard } = job;
+  const { world: ports, at, tenure, guard } = job;
   const listed = { repo: at.repository, order: `scope#${at.scope}#${at.plan}#${at.environment}`, address: { ...at } };
   const destroyed = receipt.tombstone ?? (kind === 'destroy' ? { run, at: finishedAt } : undefined);
   const tombstone = destroyed ? { tombstone: destroyed } : {};
   const superseded = supersededBy === undefined ? {} : { supersededBy: { scope: supersededBy, run, round: 0, at: finishedAt, told: true } };
-  guard.beforeWrite(world.timing.storeTimeout);
+  guard.beforeWrite(ports.timing.storeTimeout);
   await put(job, headKey(scopeKey(at)), { ...listed, format: 1, history, fence: tenure.fence, ...tombstone, ...superseded }, found);
 }
 
-async function put({ world }: Restoring, key: Key, content: Record<string, unknown>, found: Found<unknown>): Promise<void> {
-  const when: Condition = found.is === 'damaged' ? all(present, asItIs(found.item)) : absent;
-  const { won } = await write(world, key, (writeId) => ({ put: { ...content, version: writeId } }), when);
-  if (!won) throw new LedgerMoved(`${key.sk} was changed concurrently`);
+async function put({ world: ports }: RecoveryContext, key: Key, content: Record<string, unknown>, found: ItemState<unknown>): Promise<void> {
+  const when: Condition = found.is === 'damaged' ? all(present, unchangedSinceRead(found.item)) : absent;
+  const { won } = await write(ports, key, (writeId) => ({ put: { ...content, version: writeId } }), when);
+  if (!won) throw new LedgerConflict(`${key.sk} was changed concurrently`);
 }
 
-const asItIs = ({ writeId }: Item): Condition => (typeof writeId === 'string' ? equal('writeId', writeId) : lacks('writeId'));
+const unchangedSinceRead = ({ writeId }: Item): Condition => (typeof writeId === 'string' ? equal('writeId', writeId) : lacks('writeId'));

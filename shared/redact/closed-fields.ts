@@ -2,7 +2,7 @@
  * Fields that are never masked because they hold enumerated or generated values: states, codes, ids, times and digests. Otherwise a secret
  * such as `complete` or `2026` would make receipts unreadable. Never add a field that can contain free text from a user or provider.
  */
-export const closedFields: ReadonlySet<string> = new Set([
+export const exemptFields: ReadonlySet<string> = new Set([
   'adapter',
   'at',
   'available',

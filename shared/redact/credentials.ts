@@ -7,9 +7,9 @@ export const isCredentialName = (name: string): boolean => credentialName.test(n
  * Removes credentials from the environment of a child process, whose hooks and helpers would inherit them.
  * @param allowed matches the names of variables to keep anyway.
  */
-export function withoutCredentials(environment: Readonly<Record<string, string | undefined>>, needs = /^$/): Record<string, string | undefined> {
+export function withoutCredentials(environment: Readonly<Record<string, string | undefined>>, allowed = /^$/): Record<string, string | undefined> {
   return Object.fromEntries(
-    Object.entries(environment).filter(([name, value]) => needs.test(name) || (!isCredentialName(name) && credentialParts(value ?? '').length === 0)),
+    Object.entries(environment).filter(([name, value]) => allowed.test(name) || (!isCredentialName(name) && credentialParts(value ?? '').length === 0)),
   );
 }
 

@@ -1,11 +1,11 @@
 import { base64Forms, flattenedForms, hexForm, htmlForms, jsonForms, percentForms } from './encodings.ts';
 
 /** Shorter values would match too much ordinary text. They are counted for a warning but not masked. */
-export const shortest = 4;
+export const minSecretLength = 4;
 /** A prefix or suffix of a secret is masked on its own from this length. */
-const fragment = 16;
+const fragmentLength = 16;
 /** Lines of a multi-line secret are masked on their own from this length. */
-const shortestLine = 8;
+const minLineLength = 8;
 
 /** One encoding of a secret. `fragment` is the minimum length of a prefix or suffix to mask; if undefined, only the whole text matches. */
 export interface Form {
@@ -15,16 +15,16 @@ export interface Form {
 
 /** Returns all encodings of a secret, with hex listed separately. May contain duplicates. */
 export function formsOf(value: string): { readonly forms: Form[]; readonly hex: Form[] } {
-  const lines = value.split(/\r\n|\r|\n/).filter((line) => line.length >= shortestLine);
+  const lines = value.split(/\r\n|\r|\n/).filter((line) => line.length >= minLineLength);
   const parts = [...new Set([value, ...flattenedForms(value), ...lines])];
-  const long = (form: Form) => form.text.length >= shortest;
+  const long = (form: Form) => form.text.length >= minSecretLength;
   return {
-    forms: parts.flatMap(spellings).filter(long),
-    hex: parts.map((part) => formOf(part, hexForm(part))).filter(({ text }) => text.length >= 2 * shortest),
+    forms: parts.flatMap(encodedForms).filter(long),
+    hex: parts.map((part) => formOf(part, hexForm(part))).filter(({ text }) => text.length >= 2 * minSecretLength),
   };
 }
 
-function spellings(value: string): Form[] {
+function encodedForms(value: string): Form[] {
   const texts = new Set([value, ...jsonForms(value), ...percentForms(value), ...base64Forms(value), ...htmlForms(value)]);
   return Array.from(texts, (text) => formOf(value, text));
 }
@@ -32,5 +32,5 @@ function spellings(value: string): Form[] {
 /** Scales the fragment length by the encoding's expansion ratio. */
 const formOf = (value: string, text: string): Form => ({
   text,
-  fragment: value.length > fragment ? Math.ceil((fragment * text.length) / value.length) : undefined,
+  fragment: value.length > fragmentLength ? Math.ceil((fragmentLength * text.length) / value.length) : undefined,
 });

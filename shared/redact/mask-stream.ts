@@ -14,19 +14,19 @@ export interface MaskedStream {
  */
 export function maskStream(redactor: Redactor, emit: (text: string) => void): MaskedStream {
   const decoder = new StringDecoder('utf8');
-  let held = '';
+  let buffered = '';
 
   function push(text: string): void {
-    const { masked, rest } = redactor.maskReady(held + text);
-    held = rest;
+    const { masked, rest } = redactor.maskReady(buffered + text);
+    buffered = rest;
     if (masked !== '') emit(masked);
   }
 
   return {
     write: (chunk) => push(typeof chunk === 'string' ? chunk : decoder.write(Buffer.from(chunk))),
     end: () => {
-      const last = redactor.mask(held + decoder.end());
-      held = '';
+      const last = redactor.mask(buffered + decoder.end());
+      buffered = '';
       if (last !== '') emit(last);
     },
   };

@@ -1,4 +1,4 @@
-import { type Form, shortest } from './forms.ts';
+import { type Form, minSecretLength } from './forms.ts';
 
 /** The range of a match; `end` is exclusive. */
 export interface Span {
@@ -39,7 +39,7 @@ export function createMatcher(): Matcher {
 
   function spans(text: string): Span[] {
     const found: Span[] = [];
-    for (let at = 0; at + shortest <= text.length; at++) {
+    for (let at = 0; at + minSecretLength <= text.length; at++) {
       const hash = hashAt(text, at);
       if (starts.mayHold(hash)) {
         const length = longestFrom(starts.at(text, at), text, at);
@@ -92,9 +92,9 @@ function tailSpan(form: Form, text: string, at: number): Span | undefined {
 const tailOf = (form: Form) => form.text.slice(-(form.fragment ?? form.text.length));
 
 function commonLength(form: string, text: string, at: number): number {
-  const most = Math.min(form.length, text.length - at);
+  const limit = Math.min(form.length, text.length - at);
   let length = 0;
-  while (length < most && form.charCodeAt(length) === text.charCodeAt(at + length)) length += 1;
+  while (length < limit && form.charCodeAt(length) === text.charCodeAt(at + length)) length += 1;
   return length;
 }
 
@@ -120,45 +120,45 @@ function hashAt(text: string, at: number): number {
 }
 
 /** The filter grows from 4,096 to 262,144 slots. */
-const [fewestBits, mostBits] = [12, 18];
+const [minBits, maxBits] = [12, 18];
 
 /** Indexes forms by the first four characters of a search string, and supports prefix queries. */
 function createBuckets() {
   const buckets = new Map<string, Form[]>();
-  let bits = fewestBits;
+  let bits = minBits;
   let hashes: Uint8Array | undefined; // allocated lazily, because many redactors never get a secret
-  const beginnings = new Set<string>();
+  const prefixes = new Set<string>();
   const none: readonly Form[] = [];
   /** Grows the filter to keep its load under 1/16, so that false positives stay rare. */
-  function note(first: string): void {
-    const full = hashes !== undefined && buckets.size * 16 > hashes.length && bits < mostBits;
+  function addToFilter(first: string): void {
+    const full = hashes !== undefined && buckets.size * 16 > hashes.length && bits < maxBits;
     if (full) bits += 2;
     if (full || hashes === undefined) hashes = new Uint8Array(1 << bits);
     for (const each of full ? buckets.keys() : [first]) hashes[hashAt(each, 0) >>> (32 - bits)] = 1;
   }
 
-  const bucket = (text: string, at: number): readonly Form[] => buckets.get(text.slice(at, at + shortest)) ?? none;
+  const bucket = (text: string, at: number): readonly Form[] => buckets.get(text.slice(at, at + minSecretLength)) ?? none;
 
   return {
     put(needle: string, form: Form): void {
-      const first = needle.slice(0, shortest);
+      const first = needle.slice(0, minSecretLength);
       const forms = buckets.get(first);
       if (forms) forms.push(form);
       else {
         buckets.set(first, [form]);
-        note(first);
+        addToFilter(first);
       }
-      for (let length = 1; length < shortest; length++) beginnings.add(needle.slice(0, length));
+      for (let length = 1; length < minSecretLength; length++) prefixes.add(needle.slice(0, length));
     },
     drop(needle: string, form: Form): void {
-      const forms = buckets.get(needle.slice(0, shortest));
+      const forms = buckets.get(needle.slice(0, minSecretLength));
       forms?.splice(forms.indexOf(form), 1);
     },
     mayHold: (hash: number): boolean => hashes?.[hash >>> (32 - bits)] === 1,
     at: bucket,
     /** Whether `end` is a proper prefix of a search string. */
     begins(end: string, needleOf: (form: Form) => string): boolean {
-      if (end.length < shortest) return beginnings.has(end);
+      if (end.length < minSecretLength) return prefixes.has(end);
       return bucket(end, 0).some((form) => needleOf(form).length > end.length && needleOf(form).startsWith(end));
     },
   };

@@ -1,6 +1,6 @@
-import { closedFields } from './closed-fields.ts';
+import { exemptFields } from './closed-fields.ts';
 import { credentialParts, isCredentialName } from './credentials.ts';
-import { formsOf, shortest } from './forms.ts';
+import { formsOf, minSecretLength } from './forms.ts';
 import type { Span } from './matcher.ts';
 import { createScanner } from './scanner.ts';
 import { maskUrlPasswords } from './url-passwords.ts';
@@ -8,7 +8,7 @@ import { maskUrlPasswords } from './url-passwords.ts';
 export const redacted = '[REDACTED]';
 
 /** Numeric secrets with at least this many digits are also masked when they appear as JSON numbers. */
-const shortestNumber = 6;
+const minNumberDigits = 6;
 
 /** Display-only fields. URL passwords are masked only here, because keys and ids must still identify their resources. */
 const displayFields: ReadonlySet<string> = new Set(['value', 'label', 'message', 'why']);
@@ -36,7 +36,7 @@ export interface Redactor {
 }
 
 /** @param exempt names of fields whose string values are left alone. */
-export function createRedactor(exempt: ReadonlySet<string> = closedFields): Redactor {
+export function createRedactor(exempt: ReadonlySet<string> = exemptFields): Redactor {
   const scanner = createScanner();
   const registered = new Set<string>();
   const tooShort = new Map<string, string>();
@@ -45,12 +45,12 @@ export function createRedactor(exempt: ReadonlySet<string> = closedFields): Reda
 
   function register(value: string, about = 'a value'): void {
     if (value === '' || registered.has(value)) return;
-    if ([...value].length < shortest) {
+    if ([...value].length < minSecretLength) {
       tooShort.set(value, about);
       return;
     }
     registered.add(value);
-    if (value.length >= shortestNumber && /^-?\d+$/.test(value)) numbers.add(Math.abs(Number(value)));
+    if (value.length >= minNumberDigits && /^-?\d+$/.test(value)) numbers.add(Math.abs(Number(value)));
     const { forms, hex } = formsOf(value);
     scanner.add(forms, hex);
     for (const part of credentialParts(value)) register(part, about);
@@ -65,7 +65,7 @@ export function createRedactor(exempt: ReadonlySet<string> = closedFields): Reda
   }
 
   // mutation-point: redactor.mask
-  const mask = (text: string): string => replaced(text, scanner.spans(text));
+  const mask = (text: string): string => redactSpans(text, scanner.spans(text));
 
   function maskLeaf(value: unknown, key: string | undefined): unknown {
     if (typeof value === 'string' && key !== undefined && displayFields.has(key)) return maskUrlPasswords(mask(value));
@@ -94,10 +94,10 @@ export function createRedactor(exempt: ReadonlySet<string> = closedFields): Reda
 
   function maskReady(text: string): { masked: string; rest: string } {
     const spans = scanner.spans(text);
-    const open = scanner.settled(text);
+    const open = scanner.stableLength(text);
     const cut = spans.find((span) => span.start < open && open < span.end)?.start ?? open;
     return {
-      masked: replaced(
+      masked: redactSpans(
         text.slice(0, cut),
         spans.filter((span) => span.end <= cut),
       ),
@@ -118,7 +118,7 @@ export function createRedactor(exempt: ReadonlySet<string> = closedFields): Reda
   };
 }
 
-function replaced(text: string, spans: readonly Span[]): string {
+function redactSpans(text: string, spans: readonly Span[]): string {
   if (spans.length === 0) return text;
   const parts: string[] = [];
   let at = 0;

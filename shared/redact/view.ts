@@ -1,26 +1,26 @@
 /** Decoded text with a mapping back to offsets in the original. */
-export interface View {
+export interface DecodedView {
   readonly text: string;
   /** Start offset in the original of the decoded character at `at`. */
   startOf(at: number): number;
   /** Exclusive end offset in the original of the decoded character at `at`. */
   endOf(at: number): number;
   /** Moves an original offset back to the start of the escape sequence that contains it, if any. */
-  whole(place: number): number;
+  alignOffset(offset: number): number;
   /** Decoded offset of the first removed separator between `start` and `end`. */
   breakIn(start: number, end: number): number | undefined;
 }
 
-export const asItIs = (text: string): View => ({
+export const identityView = (text: string): DecodedView => ({
   text,
   startOf: (at) => at,
   endOf: (at) => at + 1,
-  whole: (place) => place,
+  alignOffset: (offset) => offset,
   breakIn: () => undefined,
 });
 
 /** Maps the range `at`..`to` in the decoded text to `from`..`until` in the base text. */
-interface Undone {
+interface Replacement {
   readonly at: number;
   readonly to: number;
   readonly from: number;
@@ -31,55 +31,55 @@ interface Undone {
  * Replaces each match of `pattern` with the result of `decode`: undefined keeps the match, and an empty string removes it as a separator.
  * Returns undefined if nothing was replaced.
  */
-export function undone(under: View, pattern: RegExp, undo: (match: RegExpExecArray) => string | undefined): View | undefined {
-  const marks: Undone[] = [];
+export function decodeView(base: DecodedView, pattern: RegExp, decode: (match: RegExpExecArray) => string | undefined): DecodedView | undefined {
+  const replacements: Replacement[] = [];
   const parts: string[] = [];
   let [copied, length] = [0, 0];
-  for (const match of under.text.matchAll(pattern)) {
-    const read = undo(match);
+  for (const match of base.text.matchAll(pattern)) {
+    const read = decode(match);
     if (read === undefined) continue;
-    parts.push(under.text.slice(copied, match.index), read);
+    parts.push(base.text.slice(copied, match.index), read);
     const at = length + match.index - copied;
     copied = match.index + match[0].length;
     length = at + read.length;
-    marks.push({ at, to: length, from: match.index, until: copied });
+    replacements.push({ at, to: length, from: match.index, until: copied });
   }
-  if (marks.length === 0) return undefined;
-  parts.push(under.text.slice(copied));
+  if (replacements.length === 0) return undefined;
+  parts.push(base.text.slice(copied));
 
   /** The last replacement that starts at or before `at`. */
-  const markAt = (at: number): Undone | undefined => marks[lastWhere(marks, (mark) => mark.at <= at)];
+  const replacementAt = (at: number): Replacement | undefined => replacements[lastWhere(replacements, (replacement) => replacement.at <= at)];
   /** Maps an offset outside any replacement to the base text. */
-  const plain = (at: number, mark: Undone | undefined): number => (mark ? mark.until + at - mark.to : at);
+  const baseOffset = (at: number, replacement: Replacement | undefined): number => (replacement ? replacement.until + at - replacement.to : at);
 
   return {
     text: parts.join(''),
     startOf(at) {
-      const mark = markAt(at);
-      return under.startOf(mark && at < mark.to ? mark.from : plain(at, mark));
+      const replacement = replacementAt(at);
+      return base.startOf(replacement && at < replacement.to ? replacement.from : baseOffset(at, replacement));
     },
     endOf(at) {
-      const mark = markAt(at);
-      return under.endOf(mark && at < mark.to ? mark.until - 1 : plain(at, mark));
+      const replacement = replacementAt(at);
+      return base.endOf(replacement && at < replacement.to ? replacement.until - 1 : baseOffset(at, replacement));
     },
-    whole(place) {
-      const around = under.whole(place);
-      const mark = marks[lastWhere(marks, ({ from }) => under.startOf(from) < around)];
-      return mark && around < under.endOf(mark.until - 1) ? under.startOf(mark.from) : around;
+    alignOffset(offset) {
+      const around = base.alignOffset(offset);
+      const replacement = replacements[lastWhere(replacements, ({ from }) => base.startOf(from) < around)];
+      return replacement && around < base.endOf(replacement.until - 1) ? base.startOf(replacement.from) : around;
     },
     breakIn(start, end) {
-      const mark = marks[lastWhere(marks, ({ at }) => at <= start) + 1];
-      return mark && mark.at < end && mark.at === mark.to ? mark.at : undefined;
+      const replacement = replacements[lastWhere(replacements, ({ at }) => at <= start) + 1];
+      return replacement && replacement.at < end && replacement.at === replacement.to ? replacement.at : undefined;
     },
   };
 }
 
 /** Binary search for the last item that satisfies a predicate that holds for a prefix of the list. Returns -1 if none does. */
-function lastWhere<T>(things: readonly T[], holds: (thing: T) => boolean): number {
-  let [low, high] = [0, things.length];
+function lastWhere<T>(items: readonly T[], predicate: (item: T) => boolean): number {
+  let [low, high] = [0, items.length];
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (holds(things[middle] as T)) low = middle + 1;
+    if (predicate(items[middle] as T)) low = middle + 1;
     else high = middle;
   }
   return low - 1;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { batchesOf, type Writing } from './batches.ts';
+import { batchesOf, type RedeployNode } from './batches.ts';
 
 /** `a: x` writes group x; `-> b` needs b; `=> b` needs what the deployment of b's group gives. */
-function plan(...lines: string[]): Writing[] {
+function plan(...lines: string[]): RedeployNode[] {
   return lines.map((text) => {
     const [head = '', ...rest] = text.split(/ (?=[-=]>)/);
     const [id = '', group] = head.split(': ');
@@ -10,7 +10,7 @@ function plan(...lines: string[]): Writing[] {
     return { id, needs: [...of('->'), ...of('=>')], awaits: of('=>'), ...(group === undefined ? {} : { group }) };
   });
 }
-const shown = (lines: readonly Writing[]) => batchesOf(lines).map((batch) => batch.lines.join('+'));
+const shown = (lines: readonly RedeployNode[]) => batchesOf(lines).map((batch) => batch.lines.join('+'));
 
 describe('batches of redeploys (P8)', () => {
   it('take every writer of a group together, and keep groups apart', () => {
@@ -38,7 +38,7 @@ describe('batches of redeploys (P8)', () => {
 });
 
 /** Goes through lines and batches as a run does. */
-function hasCircle(lines: readonly Writing[]): boolean {
+function hasCircle(lines: readonly RedeployNode[]): boolean {
   const batches = batchesOf(lines);
   const batchOf = (line: string) => batches.find((batch) => batch.lines.includes(line))?.id ?? '';
   const left = new Map([

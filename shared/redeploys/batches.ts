@@ -1,5 +1,5 @@
 /** The parts of a line that matter for scheduling redeploys. */
-export interface Writing {
+export interface RedeployNode {
   readonly id: string;
   readonly needs: readonly string[];
   /** The line's redeploy group; absent if its writes need no redeploy. */
@@ -22,7 +22,7 @@ const batchId = (number: number): string => `redeploy:${number}`;
  * Groups lines into shared redeploys (P8). Simulates the run and redeploys only when no line can proceed, so a line never waits for a redeploy
  * that waits for it. A line that needs its own group's deployment goes into a later batch. Deterministic.
  */
-export function batchesOf(lines: readonly Writing[]): readonly Batch[] {
+export function batchesOf(lines: readonly RedeployNode[]): readonly Batch[] {
   const written = new Set<string>();
   const deployed = new Set<string>();
   const batches: Batch[] = [];
@@ -40,12 +40,12 @@ export function batchesOf(lines: readonly Writing[]): readonly Batch[] {
     writeAll(lines, written, deployed);
     const due = [...new Set(writers.filter((line) => written.has(line.id) && !deployed.has(line.id)).map((line) => line.group as string))];
     if (due.length === 0) return batches;
-    for (const group of written.size === lines.length ? due : nextOf(due, lines, written, deployed)) deploy(group);
+    for (const group of written.size === lines.length ? due : nextGroups(due, lines, written, deployed)) deploy(group);
   }
 }
 
 /** Marks as written every line that can proceed without another redeploy. */
-function writeAll(lines: readonly Writing[], written: Set<string>, deployed: ReadonlySet<string>): void {
+function writeAll(lines: readonly RedeployNode[], written: Set<string>, deployed: ReadonlySet<string>): void {
   for (let before = -1; before < written.size; ) {
     before = written.size;
     for (const line of lines) {
@@ -58,25 +58,25 @@ function writeAll(lines: readonly Writing[], written: Set<string>, deployed: Rea
  * Chooses what to redeploy when no line can proceed. Prefers awaited groups with no writers left, then groups whose remaining writers all
  * depend on the redeploy. Otherwise picks one group, which will be redeployed twice.
  */
-function nextOf(due: readonly string[], lines: readonly Writing[], written: ReadonlySet<string>, deployed: ReadonlySet<string>): readonly string[] {
+function nextGroups(due: readonly string[], lines: readonly RedeployNode[], written: ReadonlySet<string>, deployed: ReadonlySet<string>): readonly string[] {
   const left = lines.filter((line) => !written.has(line.id));
   const byId = new Map(lines.map((line) => [line.id, line]));
   const awaited = new Set(left.flatMap((line) => line.awaits.filter((id) => written.has(id) && !deployed.has(id)).map((id) => byId.get(id)?.group)));
   const waitedFor = due.filter((group) => awaited.has(group));
   const whole = waitedFor.filter((group) => !left.some((line) => line.group === group));
   if (whole.length > 0) return whole;
-  const inTheWay = waitedFor.filter((group) => left.filter((line) => line.group === group).every((line) => standsOn(line, group, byId)));
-  if (inTheWay.length > 0) return inTheWay;
+  const blocking = waitedFor.filter((group) => left.filter((line) => line.group === group).every((line) => dependsOnGroup(line, group, byId)));
+  if (blocking.length > 0) return blocking;
   return (waitedFor.length > 0 ? waitedFor : due).slice(0, 1);
 }
 
 /** Whether a line depends, directly or not, on the group's deployment outputs. */
-function standsOn(line: Writing, group: string, byId: ReadonlyMap<string, Writing>, seen: Set<string> = new Set()): boolean {
+function dependsOnGroup(line: RedeployNode, group: string, byId: ReadonlyMap<string, RedeployNode>, seen: Set<string> = new Set()): boolean {
   if (seen.has(line.id)) return false;
   seen.add(line.id);
   if (line.awaits.some((id) => byId.get(id)?.group === group)) return true;
   return line.needs.some((id) => {
     const needed = byId.get(id);
-    return needed !== undefined && standsOn(needed, group, byId, seen);
+    return needed !== undefined && dependsOnGroup(needed, group, byId, seen);
   });
 }

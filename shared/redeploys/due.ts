@@ -1,4 +1,4 @@
-import { remembered } from '../engine/intents.ts';
+import { toLookupTarget } from '../engine/intents.ts';
 import type { OpCall, Remembered } from '../engine/op.ts';
 import type { Entry, LedgerLine } from '../ledger/entry.ts';
 import type { LineSpec } from '../run/items.ts';
@@ -22,4 +22,4 @@ const accountText = (account: Readonly<Record<string, string>>): string => JSON.
 export const writtenIn = (due: readonly Due[]): Remembered[] =>
   due
     .flatMap(({ entries }) => entries)
-    .map((entry) => ({ ...remembered(entry), ...(entry.redeployAfter === undefined || entry.foretells ? {} : { changedAt: entry.redeployAfter }) }));
+    .map((entry) => ({ ...toLookupTarget(entry), ...(entry.redeployAfter === undefined || entry.foretells ? {} : { changedAt: entry.redeployAfter }) }));

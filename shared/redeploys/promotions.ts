@@ -1,16 +1,16 @@
 /** A promotion releases what its run wrote, so it follows those writes even without `depends_on`. */
-import type { Needs } from '../engine/inputs.ts';
+import type { DependencyState } from '../engine/inputs.ts';
 import type { OpCall } from '../engine/op.ts';
 import type { LineSpec, Run } from '../run/items.ts';
 import type { PhaseLine } from '../run/phase.ts';
-import type { World } from '../run/world.ts';
+import type { WorkerPorts } from '../run/world.ts';
 import { promotedBy } from './with-redeploys.ts';
 
 /** Makes each promotion depend on the lines that write into its deployment, except those that depend on it. */
-export function orderPromotions(world: World, run: Run, lines: readonly PhaseLine[]): readonly PhaseLine[] {
+export function orderPromotions(ports: WorkerPorts, run: Run, lines: readonly PhaseLine[]): readonly PhaseLine[] {
   const needsOf = new Map(lines.map(({ spec }) => [spec.id, spec.needs]));
   return lines.map((line) => {
-    const writers = promotedBy(world, run, line.spec, lines).map(({ spec }) => spec.id);
+    const writers = promotedBy(ports, run, line.spec, lines).map(({ spec }) => spec.id);
     if (writers.length === 0) return line;
     const needs = [...new Set([...line.spec.needs, ...writers.filter((id) => !reachable(id, needsOf).has(line.spec.id))])].sort();
     needsOf.set(line.spec.id, needs);
@@ -25,7 +25,7 @@ function reachable(from: string, needsOf: ReadonlyMap<string, readonly string[]>
 }
 
 /** Tells a promotion being planned that a new build is coming, so that one approval covers the writes and the promotion. */
-export function withPlannedRedeploy(world: World, run: Run, spec: LineSpec, needs: Needs, call: OpCall): OpCall {
-  const writers = needs.state === 'ready' && run.kind !== 'drift' ? promotedBy(world, run, spec, needs.lines) : [];
+export function withPlannedRedeploy(ports: WorkerPorts, run: Run, spec: LineSpec, needs: DependencyState, call: OpCall): OpCall {
+  const writers = needs.state === 'ready' && run.kind !== 'drift' ? promotedBy(ports, run, spec, needs.lines) : [];
   return writers.some(({ result }) => result?.status !== 'unchanged') ? { ...call, redeployPlanned: true } : call;
 }

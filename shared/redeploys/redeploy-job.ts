@@ -1,6 +1,6 @@
-import { type Awaited, askOutside } from '../engine/await-external.ts';
+import { type ExternalOutputs, pollExternalOutputs } from '../engine/await-external.ts';
 import { registerOutputs } from '../engine/inspect.ts';
-import { callFor } from '../engine/line-call.ts';
+import { bindLineOp } from '../engine/line-call.ts';
 import type { Op, OpCall, RedeployStatus } from '../engine/op.ts';
 import { storeOutputs } from '../engine/outputs.ts';
 import type { RunSecrets } from '../engine/run-secrets.ts';
@@ -10,17 +10,17 @@ import type { Entry } from '../ledger/entry.ts';
 import { readLedger, saveLedgerLine } from '../ledger/ledger-line.ts';
 import { untilNextRound } from '../run/backoff.ts';
 import { type Deadline, deadline } from '../run/deadline.ts';
-import type { JobAnswer, LineResult, Run, RunLine } from '../run/items.ts';
+import type { JobOutcome, LineResult, Run, RunLine } from '../run/items.ts';
 import { pausedUntil, pauseProvider } from '../run/pause.ts';
 import { runScope } from '../run/run-scope.ts';
-import type { World } from '../run/world.ts';
+import type { WorkerPorts } from '../run/world.ts';
 import { type Due, dueIn, writtenIn } from './due.ts';
 import { redeployFailed } from './redeploy-failed.ts';
 
-const nothing = { changes: [], outputs: {} } as const;
+const emptyResult = { changes: [], outputs: {} } as const;
 
-interface Redeploying {
-  readonly world: World;
+interface RedeployContext {
+  readonly world: WorkerPorts;
   readonly run: Run;
   readonly scope: string;
   readonly line: RunLine;
@@ -35,32 +35,32 @@ interface Redeploying {
  * The op checks for a newer deployment before starting one, so a crash or lost response never causes a duplicate. A failure is reported
  * without stopping the run, and the marks stay for the next run.
  */
-export async function redeployLine(world: World, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobAnswer> {
-  if (run.stopping) return { result: { ...nothing, status: 'skipped' } };
+export async function redeployLine(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {
+  if (run.stopping) return { result: { ...emptyResult, status: 'skipped' } };
   const scope = runScope(run);
-  const entry = await enterLease(world, scope, run.id);
+  const entry = await enterLease(ports, scope, run.id);
   if (!entry.ours) {
     const message = `Run ${entry.lease?.holder ?? 'unknown'} took over the lease on this scope.`;
-    return { result: { ...nothing, status: 'skipped', problem: { code: 'LOCK_LOST', message } } };
+    return { result: { ...emptyResult, status: 'skipped', problem: { code: 'LOCK_LOST', message } } };
   }
-  const paused = await pausedUntil(world, line.spec);
-  if (paused !== undefined) return { later: Math.ceil((paused - world.clock.now()) / 1000) };
-  const guard = deadline(world.clock, line.until, entry.tenure.deadline);
+  const paused = await pausedUntil(ports, line.spec);
+  if (paused !== undefined) return { later: Math.ceil((paused - ports.clock.now()) / 1000) };
+  const guard = deadline(ports.clock, line.until, entry.tenure.deadline);
   try {
-    const job = { world, run, scope, line, guard, tenure: entry.tenure, ...(await callFor(world, run, line, secrets, guard)) };
+    const job = { world: ports, run, scope, line, guard, tenure: entry.tenure, ...(await bindLineOp(ports, run, line, secrets, guard)) };
     return await redeploy(job);
   } catch (error) {
     if (!(error instanceof LockkeeperError) || error.code === 'STORE_UNREACHABLE') throw error;
-    return afterError(world, line, error);
+    return afterError(ports, line, error);
   }
 }
 
-async function redeploy(job: Redeploying): Promise<JobAnswer> {
-  const { world, run, line, op } = job;
-  const due = dueIn(line.spec, job.call, await readLedger(world.table, job.scope));
+async function redeploy(job: RedeployContext): Promise<JobOutcome> {
+  const { world: ports, run, line, op } = job;
+  const due = dueIn(line.spec, job.call, await readLedger(ports.table, job.scope));
   const { started, status } = await deploy(job, due);
-  const awaited: Awaited = line.spec.dependants.length > 0 ? await whatItGives(job) : { outputs: {} };
-  const stored = storeOutputs(world, line.spec, op, awaited.outputs);
+  const awaited: ExternalOutputs = line.spec.dependants.length > 0 ? await pollDeploymentOutputs(job) : { outputs: {} };
+  const stored = storeOutputs(ports, line.spec, op, awaited.outputs);
   const result: LineResult = {
     status: started ? 'applied' : 'unchanged',
     changes: [],
@@ -69,13 +69,13 @@ async function redeploy(job: Redeploying): Promise<JobAnswer> {
     ...(status === 'pending' || status === 'outdated' ? { buildPending: true } : {}),
     ...(status === 'unbuilt' ? { notes: { redeploy: 'due: this commit has no successful build; the next one takes the values' } } : {}),
     ...(awaited.failed ? { externalFailed: awaited.failed } : {}),
-    ...(awaited.unasked ? { resumeAt: world.clock.now() + untilNextRound(run.round) } : {}),
+    ...(awaited.unasked ? { resumeAt: ports.clock.now() + untilNextRound(run.round) } : {}),
   };
   return { result, secret: stored.secret };
 }
 
 /** Starts a build where one is needed, and clears the marks once a build has the values. */
-async function deploy(job: Redeploying, due: readonly Due[]): Promise<{ started: boolean; status?: RedeployStatus | undefined }> {
+async function deploy(job: RedeployContext, due: readonly Due[]): Promise<{ started: boolean; status?: RedeployStatus | undefined }> {
   const { line, op, call } = job;
   if (due.length === 0) return { started: false };
   const args = [writtenIn(due), line.spec.redeploy?.group as string, call] as const;
@@ -87,11 +87,11 @@ async function deploy(job: Redeploying, due: readonly Due[]): Promise<{ started:
   return { started, status };
 }
 
-async function clearMarks({ world, scope, tenure, run, guard }: Redeploying, due: readonly Due[]): Promise<void> {
+async function clearMarks({ world: ports, scope, tenure, run, guard }: RedeployContext, due: readonly Due[]): Promise<void> {
   for (const { ledger, entries } of due) {
-    guard.beforeWrite(world.timing.storeTimeout);
+    guard.beforeWrite(ports.timing.storeTimeout);
     const next = ledger.entries.map((entry) => (entries.includes(entry) ? withoutMark(entry) : entry));
-    await saveLedgerLine(world, scope, tenure, run.id, ledger, { entries: next });
+    await saveLedgerLine(ports, scope, tenure, run.id, ledger, { entries: next });
   }
 }
 
@@ -99,25 +99,25 @@ function withoutMark({ redeployDue: _due, redeployAfter: _after, ...entry }: Ent
   return entry;
 }
 
-async function whatItGives({ world, line, op, call }: Redeploying): Promise<Awaited> {
-  const awaited = await askOutside({}, async () => op.redeploy?.outputs(line.spec.redeploy?.group as string, call));
-  registerOutputs({ world, line, op }, awaited.outputs);
+async function pollDeploymentOutputs({ world: ports, line, op, call }: RedeployContext): Promise<ExternalOutputs> {
+  const awaited = await pollExternalOutputs({}, async () => op.redeploy?.outputs(line.spec.redeploy?.group as string, call));
+  registerOutputs({ world: ports, line, op }, awaited.outputs);
   return awaited;
 }
 
-const betweenTries = 5;
-const longestTry = 2 * 60_000;
+const retryDelaySeconds = 5;
+const maxRetryMs = 2 * 60_000;
 
 /** Retrying after a lost response is safe, because the next attempt checks for a deployment first. */
-async function afterError(world: World, line: RunLine, { problem }: LockkeeperError): Promise<JobAnswer> {
+async function afterError(ports: WorkerPorts, line: RunLine, { problem }: LockkeeperError): Promise<JobOutcome> {
   if (problem.code === 'PROVIDER_AGAIN') {
     const at = problem.details?.['at'];
-    const until = typeof at === 'number' ? at : world.clock.now() + betweenTries * 1000;
-    await pauseProvider(world, line.spec, until);
-    return { later: Math.ceil((until - world.clock.now()) / 1000) };
+    const until = typeof at === 'number' ? at : ports.clock.now() + retryDelaySeconds * 1000;
+    await pauseProvider(ports, line.spec, until);
+    return { later: Math.ceil((until - ports.clock.now()) / 1000) };
   }
-  const since = line.pollingSince ?? world.clock.now();
-  const passes = problem.code === 'PROVIDER_TRANSIENT' || problem.code === 'PROVIDER_TIMEOUT';
-  if (passes && world.clock.now() - since < longestTry) return { later: betweenTries, pollingSince: since };
+  const since = line.pollingSince ?? ports.clock.now();
+  const isTransient = problem.code === 'PROVIDER_TRANSIENT' || problem.code === 'PROVIDER_TIMEOUT';
+  if (isTransient && ports.clock.now() - since < maxRetryMs) return { later: retryDelaySeconds, pollingSince: since };
   return { result: redeployFailed(line.spec, problem.message) };
 }

@@ -11,32 +11,32 @@ import { readOnlyCall } from '../run/look-for-event.ts';
 import { retryRun } from '../run/retry.ts';
 import { runScope } from '../run/run-scope.ts';
 import { readLinesOfRound, saveRun } from '../run/run-store.ts';
-import type { ControlWorld } from '../run/world.ts';
+import type { Ports } from '../run/world.ts';
 import { dueIn, writtenIn } from './due.ts';
 
 /** Polls once. Safe to repeat: the retry's id derives from the run's. */
-export async function watchRedeploy(world: ControlWorld, run: Run): Promise<void> {
+export async function watchRedeploy(ports: Ports, run: Run): Promise<void> {
   if (run.watchUntil === undefined) return;
-  const isLatest = (await readHead(world.table, runScope(run)))?.settled?.run === run.id;
-  const statuses = isLatest ? await statusesOf(world, run) : [];
+  const isLatest = (await readHead(ports.table, runScope(run)))?.settled?.run === run.id;
+  const statuses = isLatest ? await statusesOf(ports, run) : [];
   if (statuses.includes('outdated')) {
     // Permission to overwrite drift was given for the first run only.
-    await retryRun(world, { ...run, options: { busy: 'wait' } }, `redeploy:${run.id}`, run.triggeredBy);
+    await retryRun(ports, { ...run, options: { busy: 'wait' } }, `redeploy:${run.id}`, run.triggeredBy);
   } else if (statuses.includes('pending')) {
-    if (world.clock.now() < run.watchUntil) return;
-    world.log.warn('no build has taken the written values; the redeploy stays due for the next run', { run: run.id });
+    if (ports.clock.now() < run.watchUntil) return;
+    ports.log.warn('no build has taken the written values; the redeploy stays due for the next run', { run: run.id });
   }
-  await saveRun(world, run, { status: 'complete' }, ['watchUntil', 'since']);
+  await saveRun(ports, run, { status: 'complete' }, ['watchUntil', 'since']);
 }
 
-async function statusesOf(world: ControlWorld, run: Run): Promise<(RedeployStatus | undefined)[]> {
-  const ledger = await readLedger(world.table, runScope(run));
-  const lines = await readLinesOfRound(world.table, run);
+async function statusesOf(ports: Ports, run: Run): Promise<(RedeployStatus | undefined)[]> {
+  const ledger = await readLedger(ports.table, runScope(run));
+  const lines = await readLinesOfRound(ports.table, run);
   return Promise.all(
     lines.map(async (line) => {
       if (!line.spec.redeploy) return undefined;
       try {
-        const { op, call } = await readOnlyCall(world, run, line);
+        const { op, call } = await readOnlyCall(ports, run, line);
         return await op.redeploy?.status?.(writtenIn(dueIn(line.spec, call, ledger)), line.spec.redeploy.group, call);
       } catch (error) {
         if (error instanceof LockkeeperError) return 'pending';

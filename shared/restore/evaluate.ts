@@ -1,16 +1,16 @@
 /** Decides from the live state whether an update can be restored. Writes nothing. */
 
 import type { Effect } from '../approvals/effect.ts';
-import { remembered } from '../engine/intents.ts';
-import { isForetold, isWrittenAround } from '../engine/judge.ts';
+import { toLookupTarget } from '../engine/intents.ts';
+import { isWrittenAround, matchesPendingWrite } from '../engine/judge.ts';
 import type { LiveResource } from '../engine/op.ts';
-import type { Looking, Removal } from '../engine/removal.ts';
-import { effectOf, newestFirst } from '../engine/removal-effects.ts';
+import type { LedgerReadContext, Removal } from '../engine/removal.ts';
+import { entryEffect, newestFirst } from '../engine/removal-effects.ts';
 import { readClaim } from '../ledger/claim.ts';
 import type { Entry } from '../ledger/entry.ts';
 import { readLedgerLine } from '../ledger/ledger-line.ts';
 import type { PreviousValue } from '../ledger/previous-value.ts';
-import { compare, type Fingerprint, fingerprint } from '../secrets/fingerprint.ts';
+import { compareFingerprints, type Fingerprint, fingerprint } from '../secrets/fingerprint.ts';
 import { staysPromoted } from './promoted.ts';
 import type { EntryFilter } from './selection.ts';
 
@@ -30,48 +30,48 @@ export type RestoreVerdict =
   | { readonly do: 'leave'; readonly reason: string; readonly uses?: readonly string[] };
 
 /** @throws LockkeeperError when the provider cannot be read. */
-export async function evaluateRestore(looking: Looking, entry: Entry): Promise<RestoreVerdict> {
-  const { world, run, scope, ledger, callOf } = looking;
-  const claim = await readClaim(world, entry);
+export async function evaluateRestore(context: LedgerReadContext, entry: Entry): Promise<RestoreVerdict> {
+  const { world: ports, run, scope, ledger, callOf } = context;
+  const claim = await readClaim(ports, entry);
   if (claim?.scope !== scope || claim.line !== ledger.line) return { do: 'leave', reason: 'another line manages it now' };
   const { op, call } = await callOf(entry);
   if (op.promotes !== undefined && !entry.foretells) return { do: 'leave', reason: staysPromoted };
   if (!op.restore) return { do: 'leave', reason: `${op.adapter}.${op.name} cannot restore` };
   const { previous } = entry;
   if (!previous || previous.run !== entry.updatedBy) return { do: 'leave', reason: 'its previous value was not kept', uses: ledger.needs };
-  const live = await op.lookup(remembered({ ...previous, key: entry.key }), call);
+  const live = await op.lookup(toLookupTarget({ ...previous, key: entry.key }), call);
   if (!live || live.moved) return { do: 'leave', reason: live ? 'moved outside Lockkeeper' : 'deleted outside Lockkeeper' };
-  const found = fingerprint(world.keys.fingerprint, live.hash);
-  const confirmed = previous.after !== undefined && compare(previous.after, found) === 'same';
-  if (!confirmed && compare(previous.before, found) === 'same') return { do: 'record', previous, live };
-  const interrupted = isForetold(entry, found) || (live.writeOnly === true && isWrittenAround(previous.pendingSince, live));
+  const found = fingerprint(ports.keys.fingerprint, live.hash);
+  const confirmed = previous.after !== undefined && compareFingerprints(previous.after, found) === 'same';
+  if (!confirmed && compareFingerprints(previous.before, found) === 'same') return { do: 'record', previous, live };
+  const interrupted = matchesPendingWrite(entry, found) || (live.writeOnly === true && isWrittenAround(previous.pendingSince, live));
   if (!confirmed && !interrupted) return { do: 'leave', reason: 'changed since the run wrote it' };
   const { sealed, sources, restoring } = previous;
-  const reason = await outdatedSource(looking, previous);
+  const reason = await outdatedSource(context, previous);
   if (reason !== undefined) return { do: 'leave', reason, uses: sources };
   if (sealed === undefined) return { do: 'leave', reason: `its previous value ${live.writeOnly ? 'is write-only' : 'was not kept'}`, uses: sources };
   // An interrupted restore of a write-only value has changed the live fingerprint. Repeating it is still the approved effect.
   const before = restoring?.run === run.id ? restoring.found : found;
-  return { do: 'restore', previous, sealed, live, found, effect: { ...effectOf(entry, 'update'), before, after: previous.before } };
+  return { do: 'restore', previous, sealed, live, found, effect: { ...entryEffect(entry, 'update'), before, after: previous.before } };
 }
 
 /** A recreated resource and an updated stack stay as they are, so a value from their old outputs may point at nothing. */
-async function outdatedSource(looking: Looking, { run, sources }: PreviousValue): Promise<string | undefined> {
+async function outdatedSource(context: LedgerReadContext, { run, sources }: PreviousValue): Promise<string | undefined> {
   const stays: EntryFilter = (entry) => entry.replaces?.run === run || (entry.stack !== undefined && entry.updatedBy === run && entry.run !== run);
-  const line = await lineHolding(looking, sources, stays);
+  const line = await lineHolding(context, sources, stays);
   return line === undefined ? undefined : `it uses an output of line ${line}, whose change is not undone`;
 }
 
 /** The first of `lines` that has a matching entry. */
-export async function lineHolding({ world, scope }: Looking, lines: readonly string[], matches: EntryFilter): Promise<string | undefined> {
-  for (const line of lines) if ((await readLedgerLine(world.table, scope, line))?.entries.some(matches)) return line;
+export async function lineHolding({ world: ports, scope }: LedgerReadContext, lines: readonly string[], matches: EntryFilter): Promise<string | undefined> {
+  for (const line of lines) if ((await readLedgerLine(ports.table, scope, line))?.entries.some(matches)) return line;
   return undefined;
 }
 
 /** What restoring a line's updates would do, for an approval request. */
-export async function planRestore(looking: Looking, restores: EntryFilter): Promise<Pick<Removal, 'effects' | 'changes' | 'left'>> {
+export async function planRestore(context: LedgerReadContext, restores: EntryFilter): Promise<Pick<Removal, 'effects' | 'changes' | 'left'>> {
   const verdicts: (RestoreVerdict & Pick<Entry, 'key' | 'label'>)[] = [];
-  for (const entry of newestFirst(looking.ledger, restores)) verdicts.push({ ...(await evaluateRestore(looking, entry)), key: entry.key, label: entry.label });
+  for (const entry of newestFirst(context.ledger, restores)) verdicts.push({ ...(await evaluateRestore(context, entry)), key: entry.key, label: entry.label });
   const writes = verdicts.filter((verdict) => verdict.do === 'restore');
   return {
     effects: writes.map(({ effect }) => effect),

@@ -1,30 +1,30 @@
 /** Captures values for a later restore. They are saved with the intent and the final entry, so they cost no extra write. */
-import type { Applying } from '../engine/applying.ts';
-import type { Inspecting, Inspection, Judged } from '../engine/inspecting.ts';
-import { isForetold } from '../engine/judge.ts';
+import type { ApplyContext } from '../engine/applying.ts';
+import type { EvaluatedResource, InspectContext, Inspection } from '../engine/inspecting.ts';
+import { matchesPendingWrite } from '../engine/judge.ts';
 import type { LiveResource, Reading, ResourceChange } from '../engine/op.ts';
-import { storable } from '../engine/secret-in-identity.ts';
+import { storableIdAndLabel } from '../engine/secret-in-identity.ts';
 import { type Entry, isIntent } from '../ledger/entry.ts';
 import { identityHash } from '../ledger/identity.ts';
 import { type PreviousValue, type RecordedValue, recordedValue } from '../ledger/previous-value.ts';
 import { outputsIn } from '../plan/references.ts';
 import type { Params, PlanValue } from '../plan/types.ts';
-import { compare, type Fingerprint, fingerprint } from '../secrets/fingerprint.ts';
-import { sealValue } from './sealed-value.ts';
+import { compareFingerprints, type Fingerprint, fingerprint } from '../secrets/fingerprint.ts';
+import { encryptValue } from './sealed-value.ts';
 
 /** The previous value for the intent of an update. A run's first capture stays: a later attempt may already see the new value. */
-export function previousToKeep(job: Applying, reading: Reading<unknown>, resource: Judged, pendingSince: number): Pick<Entry, 'previous'> {
-  const { world, run, op, line, call, tenure } = job;
+export function previousToKeep(job: ApplyContext, reading: Reading<unknown>, resource: EvaluatedResource, pendingSince: number): Pick<Entry, 'previous'> {
+  const { world: ports, run, op, line, call, tenure } = job;
   const { live, verdict, standing, change } = resource;
   const known = standing.entry;
   if (!live || verdict.do !== 'update' || (known && isIntent(known) && !verdict.adopts)) return {};
-  const found = fingerprint(world.keys.fingerprint, live.hash);
+  const found = fingerprint(ports.keys.fingerprint, live.hash);
   if (known?.updatedBy === run.id) {
     if (known.previous?.run !== run.id) return {};
-    const written = !verdict.drift && compare(known.previous.before, found) !== 'same';
+    const written = !verdict.drift && compareFingerprints(known.previous.before, found) !== 'same';
     return { previous: { ...known.previous, ...(written && { after: found }), pendingSince } };
   }
-  const sealed = sealedLiveValue(job, reading, resource);
+  const sealed = encryptedLiveValue(job, reading, resource);
   const redeploy = op.redeploy?.group(line.spec.params, call.context);
   const previous: PreviousValue = {
     run: run.id,
@@ -43,25 +43,29 @@ export function previousToKeep(job: Applying, reading: Reading<unknown>, resourc
 
 const withoutEarlier = ({ earlier: _earlier, ...previous }: PreviousValue): PreviousValue => previous;
 
-function locationOf({ world }: Inspecting, live: LiveResource): Pick<PreviousValue, 'id' | 'recall'> {
-  const { id } = storable(world, live);
+function locationOf({ world: ports }: InspectContext, live: LiveResource): Pick<PreviousValue, 'id' | 'recall'> {
+  const { id } = storableIdAndLabel(ports, live);
   return { ...(id !== undefined && { id }), ...(live.recall && { recall: live.recall }) };
 }
 
 /** The live value, from the provider or else from the ledger's copy if that is still current. */
-function sealedLiveValue({ world, op, params }: Inspecting, reading: Reading<unknown>, { change, identity, live, standing }: Judged): string | undefined {
+function encryptedLiveValue(
+  { world: ports, op, params }: InspectContext,
+  reading: Reading<unknown>,
+  { change, identity, live, standing }: EvaluatedResource,
+): string | undefined {
   if (!op.restore || !live) return undefined;
   const captured = op.capture?.(change.key, reading, params);
-  if (captured) return sealValue(world, identity, captured);
+  if (captured) return encryptValue(ports, identity, captured);
   const copy = standing.entry?.copy;
-  return copy && compare(copy.of, fingerprint(world.keys.fingerprint, live.hash)) === 'same' ? copy.sealed : undefined;
+  return copy && compareFingerprints(copy.of, fingerprint(ports.keys.fingerprint, live.hash)) === 'same' ? copy.sealed : undefined;
 }
 
 /** A reconciled edit keeps the old fingerprint, so that it shows as drift again once it is restored. */
 function recordedBefore(known: Entry | undefined, live: LiveResource, found: Fingerprint): RecordedValue {
   const asFound = { fingerprint: found, ...(live.recall && { recall: live.recall }) };
   if (!known || isIntent(known) || (known.id !== undefined && known.id !== live.id)) return asFound;
-  return { ...recordedValue(known), ...(isForetold(known, found) && asFound) };
+  return { ...recordedValue(known), ...(matchesPendingWrite(known, found) && asFound) };
 }
 
 /** Where a field's path names no parameter, every reference of the line counts. */
@@ -72,23 +76,23 @@ function sourcesOf(params: Params, { fields }: ResourceChange): string[] {
 }
 
 /** Restore fields for the final entry: the previous value from its intent, and a copy of a write-only value. */
-export function restoreStateOf(job: Inspecting, resource: Judged, made: LiveResource): Pick<Entry, 'previous' | 'copy'> {
-  const { world, run, op, params, ledger } = job;
+export function restoreStateOf(job: InspectContext, resource: EvaluatedResource, made: LiveResource): Pick<Entry, 'previous' | 'copy'> {
+  const { world: ports, run, op, params, ledger } = job;
   const { identity, change, verdict, live } = resource;
   const known = verdict.do === 'create' ? undefined : ledger?.entries.find((one) => one.key === identity.key && identityHash(one) === identityHash(identity));
-  const after = fingerprint(world.keys.fingerprint, made.hash);
+  const after = fingerprint(ports.keys.fingerprint, made.hash);
   const written = made.writeOnly && made !== live ? op.captureWritten?.(change.key, params) : undefined;
-  const copy = written ? { of: after, sealed: sealValue(world, identity, written) } : made.writeOnly && known?.copy;
+  const copy = written ? { of: after, sealed: encryptValue(ports, identity, written) } : made.writeOnly && known?.copy;
   if (!known?.previous) return copy ? { copy } : {};
   const { pendingSince: _confirmed, ...previous } = known.previous;
   return { previous: previous.run === run.id ? { ...previous, ...locationOf(job, made), after } : previous, ...(copy && { copy }) };
 }
 
 /** Plan notes that explain what `rollback: restore` will do for a line's updates. */
-export function rollbackNotes(job: Inspecting, { resources, reading, refusal }: Inspection): Readonly<Record<string, string>> {
+export function rollbackNotes(job: InspectContext, { resources, reading, refusal }: Inspection): Readonly<Record<string, string>> {
   if (job.run.rollback !== 'restore' || job.run.kind === 'drift' || refusal) return {};
   const updates = resources.filter(({ verdict }) => verdict.do === 'update');
-  const lost = updates.filter((resource) => sealedLiveValue(job, reading, resource) === undefined).map(({ change, live }) => live?.label ?? change.label);
+  const lost = updates.filter((resource) => encryptedLiveValue(job, reading, resource) === undefined).map(({ change, live }) => live?.label ?? change.label);
   return {
     ...(lost.length < updates.length && { rollback: 'previous values are restored if this run fails' }),
     ...(lost.length > 0 && { unrestorable: `${lost.join(', ')}: cannot be restored if this run fails` }),

@@ -3,7 +3,7 @@ import type { Entry, LedgerLine } from '../ledger/entry.ts';
 import { readLedger } from '../ledger/ledger-line.ts';
 import type { Run } from '../run/items.ts';
 import { runScope } from '../run/run-scope.ts';
-import type { World } from '../run/world.ts';
+import type { WorkerPorts } from '../run/world.ts';
 import type { EntryFilter } from './selection.ts';
 
 export interface Spared {
@@ -17,12 +17,12 @@ export interface Spared {
 export const staysPromoted = 'it stays live with the values it was built with; promote the staged rebuild, or apply the reverted plan';
 
 /** Keeps a run that restores from deleting what the live deployment may use. */
-export async function spareLiveResources(world: World, run: Run, line: LedgerLine, removes: EntryFilter): Promise<Spared> {
+export async function spareLiveResources(ports: WorkerPorts, run: Run, line: LedgerLine, removes: EntryFilter): Promise<Spared> {
   const restoring = run.options.restore === true || run.rollback === 'restore';
   if (!restoring || run.environment === 'preview' || !line.entries.some(removes)) return { removes, kept: [] };
-  const ledger = await readLedger(world.table, runScope(run));
-  const promotions = ledger.flatMap(({ entries }) => entries).filter(({ adapter, op }) => world.registry.find(adapter, op)?.promotes !== undefined);
-  if (promotions.length === 0 || !buildInputs(world, ledger).has(line.line)) return { removes, kept: [] };
+  const ledger = await readLedger(ports.table, runScope(run));
+  const promotions = ledger.flatMap(({ entries }) => entries).filter(({ adapter, op }) => ports.registry.find(adapter, op)?.promotes !== undefined);
+  if (promotions.length === 0 || !buildInputs(ports, ledger).has(line.line)) return { removes, kept: [] };
   const isLive: EntryFilter = (entry) => promotions.some((promotion) => isPromotedSince(promotion, entry));
   const kept = line.entries
     .filter((entry) => removes(entry) && isLive(entry))
@@ -35,7 +35,7 @@ const isPromotedSince = ({ updatedBy, foretells, previous }: Entry, created: Ent
   updatedBy === created.run ? foretells === undefined : previous === undefined || previous.fence > created.fence;
 
 /** The lines that deployed values depend on, directly or not. */
-function buildInputs({ registry }: World, ledger: readonly LedgerLine[]): ReadonlySet<string> {
+function buildInputs({ registry }: WorkerPorts, ledger: readonly LedgerLine[]): ReadonlySet<string> {
   const needsOf = new Map(ledger.map(({ line, needs }) => [line, needs]));
   const inputs = new Set(ledger.filter(({ adapter, op }) => registry.find(adapter, op)?.redeploy).flatMap(({ needs }) => needs));
   for (const line of inputs) for (const needed of needsOf.get(line) ?? []) inputs.add(needed);

@@ -5,11 +5,11 @@ import type { LedgerLine } from '../ledger/entry.ts';
 import { readHead } from '../ledger/head.ts';
 import { readLedger } from '../ledger/ledger-line.ts';
 import { redeployLine } from '../redeploys/redeploy-job.ts';
-import type { JobAnswer, LineSpec, Run, RunLine } from '../run/items.ts';
+import type { JobOutcome, LineSpec, Run, RunLine } from '../run/items.ts';
 import type { PhaseLine } from '../run/phase.ts';
 import { runScope } from '../run/run-scope.ts';
 import { readLinesOfRound } from '../run/run-store.ts';
-import type { World } from '../run/world.ts';
+import type { WorkerPorts } from '../run/world.ts';
 import type { EntryFilter } from './selection.ts';
 
 export const hasRestored = (run: Run, { told }: LedgerLine): boolean => told?.run === run.id && told.restored !== undefined;
@@ -46,15 +46,15 @@ export function withRestoreRedeploys(run: Run, lines: readonly PhaseLine[], ledg
 const finished: ReadonlySet<string | undefined> = new Set(['rolled_back', 'destroyed']);
 
 /** Redeploys a group once its values are restored. A group that is only partly restored is not built; its redeploy stays due. */
-export async function redeployRestored(world: World, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobAnswer> {
+export async function redeployRestored(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {
   const ids = line.spec.redeploy?.lines ?? [];
   const scope = runScope(run);
   const nothing = { status: 'unchanged', changes: [], outputs: {} } as const;
-  if (!(await readLedger(world.table, scope)).some((one) => ids.includes(one.line) && hasRestored(run, one))) return { result: nothing };
-  const lines = (await readLinesOfRound(world.table, run)).filter(({ spec, phase }) => phase === run.phase && ids.includes(spec.id));
+  if (!(await readLedger(ports.table, scope)).some((one) => ids.includes(one.line) && hasRestored(run, one))) return { result: nothing };
+  const lines = (await readLinesOfRound(ports.table, run)).filter(({ spec, phase }) => phase === run.phase && ids.includes(spec.id));
   if (!lines.every(({ result }) => finished.has(result?.status))) return { result: { ...nothing, notes: { redeploy: 'due: the next run deploys it' } } };
   // Rebuilding the commit of an older run would revert the code too.
-  const latest = run.kind === 'apply' ? undefined : (await readHead(world.table, scope))?.history.at(-1)?.sha;
+  const latest = run.kind === 'apply' ? undefined : (await readHead(ports.table, scope))?.history.at(-1)?.sha;
   const { stopping: _failure, ...running } = run;
-  return redeployLine(world, { ...running, commit: latest ?? run.commit }, line, secrets);
+  return redeployLine(ports, { ...running, commit: latest ?? run.commit }, line, secrets);
 }

@@ -1,10 +1,10 @@
 import type { LedgerLine } from '../ledger/entry.ts';
 import { identityHash } from '../ledger/identity.ts';
-import { isWholeLine } from '../ledger/ledger-line.ts';
+import { isValidLedgerLine } from '../ledger/ledger-line.ts';
 import type { Receipt } from '../receipts/receipt.ts';
 import type { LineResult, Run, RunLine } from '../run/items.ts';
 import { readRun } from '../run/run-store.ts';
-import type { ControlWorld } from '../run/world.ts';
+import type { Ports } from '../run/world.ts';
 
 /** A restored line's result, with the failure or the notes of the redeploy that followed. */
 export function withRestoreRedeploy(line: RunLine, result: LineResult, lines: readonly RunLine[]): LineResult {
@@ -18,16 +18,16 @@ export function withRestoreRedeploy(line: RunLine, result: LineResult, lines: re
 /** A report that is not a receipt, or is damaged, must not keep the undo from ending. */
 function ledgerIn(body: string): readonly LedgerLine[] {
   try {
-    return (JSON.parse(body) as Partial<Receipt>).ledger?.filter((line) => isWholeLine({ ...line })) ?? [];
+    return (JSON.parse(body) as Partial<Receipt>).ledger?.filter((line) => isValidLedgerLine({ ...line })) ?? [];
   } catch {
     return [];
   }
 }
 
 /** For `undo --restore`: updates of the undone run that the ledger no longer attributes to it. Only its receipt still names them. */
-export async function supersededUpdates(world: ControlWorld, { options: { undo, restore } }: Run, ledger: readonly LedgerLine[]): Promise<string[]> {
-  const key = restore && undo !== undefined ? (await readRun(world.table, undo))?.report : undefined;
-  const stored = key === undefined ? undefined : await world.objects.get(key);
+export async function supersededUpdates(ports: Ports, { options: { undo, restore } }: Run, ledger: readonly LedgerLine[]): Promise<string[]> {
+  const key = restore && undo !== undefined ? (await readRun(ports.table, undo))?.report : undefined;
+  const stored = key === undefined ? undefined : await ports.objects.get(key);
   if (!stored) return [];
   const current = new Map(ledger.flatMap(({ entries }) => entries.map((entry) => [identityHash(entry), entry] as const)));
   const entries = ledgerIn(stored.body).flatMap((line) => line.entries);

@@ -1,18 +1,18 @@
 import type { Effect } from '../approvals/effect.ts';
-import { type Holding, remembered, replaceEntry } from '../engine/intents.ts';
+import { type LedgerContext, replaceEntry, toLookupTarget } from '../engine/intents.ts';
 import type { LiveResource } from '../engine/op.ts';
 import { newestFirst } from '../engine/removal-effects.ts';
-import { toldBefore, underItsParent } from '../engine/undo-line.ts';
-import { comesBack, LockkeeperError, type Problem } from '../errors/error.ts';
+import { previousUndoOutcome, withEntryParentLock } from '../engine/undo-line.ts';
+import { isRetryableError, LockkeeperError, type Problem } from '../errors/error.ts';
 import type { Entry, LedgerLine } from '../ledger/entry.ts';
 import { readLedgerLine } from '../ledger/ledger-line.ts';
 import { type PreviousValue, withRecordedValue } from '../ledger/previous-value.ts';
-import { compare, fingerprint } from '../secrets/fingerprint.ts';
+import { compareFingerprints, fingerprint } from '../secrets/fingerprint.ts';
 import { evaluateRestore, lineHolding, type Restorable } from './evaluate.ts';
-import { openValue } from './sealed-value.ts';
+import { decryptValue } from './sealed-value.ts';
 import type { EntryFilter } from './selection.ts';
 
-export interface Restoring extends Holding {
+export interface RestoreContext extends LedgerContext {
   readonly restores: EntryFilter;
   /** Selects the entries, in any line, that the run deletes afterwards. */
   readonly removes: EntryFilter;
@@ -20,7 +20,7 @@ export interface Restoring extends Holding {
   readonly mayWrite: ((effect: Effect) => boolean) | undefined;
 }
 
-export interface Restored {
+export interface RestoreResult {
   readonly ledger: LedgerLine;
   /** Labels, each with the reason. */
   readonly notRestored: readonly string[];
@@ -31,18 +31,18 @@ export interface Restored {
 }
 
 /** Restores the updated values of one line. One that fails does not stop the others. */
-export async function restoreLine(job: Restoring): Promise<Restored> {
-  let result: Restored = { ledger: job.ledger, notRestored: [] };
+export async function restoreLine(job: RestoreContext): Promise<RestoreResult> {
+  let result: RestoreResult = { ledger: job.ledger, notRestored: [] };
   for (const entry of newestFirst(job.ledger, job.restores)) {
     const current = { ...job, ledger: result.ledger };
-    const next = await underItsParent(job, entry, () => restoreEntry(current, entry)).catch((error: unknown) => failed(current, entry, error));
+    const next = await withEntryParentLock(job, entry, () => restoreEntry(current, entry)).catch((error: unknown) => failed(current, entry, error));
     result = { ...result, ...next, notRestored: [...result.notRestored, ...next.notRestored] };
     if (result.moved) break;
   }
   return result;
 }
 
-async function restoreEntry(job: Restoring, entry: Entry): Promise<Restored> {
+async function restoreEntry(job: RestoreContext, entry: Entry): Promise<RestoreResult> {
   const { ledger, mayWrite } = job;
   const verdict = await evaluateRestore(job, entry);
   if (verdict.do === 'record') return { ledger: await record(job, entry, verdict.previous, verdict.live), notRestored: [] };
@@ -61,42 +61,42 @@ async function restoreEntry(job: Restoring, entry: Entry): Promise<Restored> {
  *
  * The intent lets a later attempt, or another run, tell an interrupted restore from drift. It also marks the redeploy as due.
  */
-async function write(job: Restoring, entry: Entry, { previous: kept, sealed, live, found, effect }: Restorable): Promise<LedgerLine> {
-  const { world, run, guard } = job;
-  const value = openValue(world, entry, sealed);
-  const begunAt = world.clock.now() - world.timing.skew;
+async function write(job: RestoreContext, entry: Entry, { previous: kept, sealed, live, found, effect }: Restorable): Promise<LedgerLine> {
+  const { world: ports, run, guard } = job;
+  const value = decryptValue(ports, entry, sealed);
+  const begunAt = ports.clock.now() - ports.timing.skew;
   const previous = { ...kept, after: found, pendingSince: begunAt, restoring: { run: run.id, found: effect.before ?? found } };
   const { redeployAfter: _outdated, ...rest } = entry;
   const marks = { ...(kept.recall && { recall: kept.recall }), ...(kept.redeploy !== undefined && { redeployDue: kept.redeploy }) };
   const intent: Entry = { ...rest, ...marks, fingerprint: found, foretells: kept.before, begunAt, previous };
-  guard.beforeWrite(world.timing.storeTimeout);
+  guard.beforeWrite(ports.timing.storeTimeout);
   const ledger = await replaceEntry(job, entry, intent);
   const { op, call } = await job.callOf(entry);
   await op.restore?.(live, value, call);
-  const now = await op.lookup(remembered({ ...previous, key: entry.key }), call);
-  if (now && (now.writeOnly || compare(kept.before, fingerprint(world.keys.fingerprint, now.hash)) === 'same'))
+  const now = await op.lookup(toLookupTarget({ ...previous, key: entry.key }), call);
+  if (now && (now.writeOnly || compareFingerprints(kept.before, fingerprint(ports.keys.fingerprint, now.hash)) === 'same'))
     return record({ ...job, ledger }, intent, previous, now);
   throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `${op.adapter} accepted the previous value but does not show it.` });
 }
 
 /** The label is saved by the same write, so that a crash cannot drop it from the report. */
-function record(job: Restoring, entry: Entry, { before, recorded, sealed, restoring, earlier }: PreviousValue, live: LiveResource): Promise<LedgerLine> {
+function record(job: RestoreContext, entry: Entry, { before, recorded, sealed, restoring, earlier }: PreviousValue, live: LiveResource): Promise<LedgerLine> {
   const found = fingerprint(job.world.keys.fingerprint, live.hash);
-  const wasInSync = recorded.fingerprint !== undefined && compare(recorded.fingerprint, before) === 'same';
+  const wasInSync = recorded.fingerprint !== undefined && compareFingerprints(recorded.fingerprint, before) === 'same';
   // A write-only resource gets a new fingerprint with every write.
   const writeOnly = live.writeOnly &&
     sealed !== undefined && { copy: { of: found, sealed }, ...(wasInSync && { fingerprint: found, wrote: recorded.wrote ?? before }) };
-  const previous = earlier?.after && compare(earlier.after, before) === 'same' ? { ...earlier, after: found } : earlier;
-  const told = toldBefore(job);
+  const previous = earlier?.after && compareFingerprints(earlier.after, before) === 'same' ? { ...earlier, after: found } : earlier;
+  const told = previousUndoOutcome(job);
   const restored = restoring ? { ...told, restored: [...(told.restored ?? []), entry.label] } : undefined;
   return replaceEntry(job, entry, { ...withRecordedValue(entry, recorded), ...writeOnly, ...(previous && { previous }) }, restored);
 }
 
-async function failed({ world, scope, ledger }: Restoring, entry: Entry, error: unknown): Promise<Restored> {
-  if (!(error instanceof LockkeeperError) || comesBack(error)) throw error;
+async function failed({ world: ports, scope, ledger }: RestoreContext, entry: Entry, error: unknown): Promise<RestoreResult> {
+  if (!(error instanceof LockkeeperError) || isRetryableError(error)) throw error;
   const message = `${entry.label} could not be restored: ${error.message}`;
   const hint = `Fix the cause, then run \`lockkeeper undo ${entry.updatedBy?.slice(0, 12)} --restore\`.`;
   // The intent may have been saved.
-  const current = (await readLedgerLine(world.table, scope, ledger.line)) ?? ledger;
+  const current = (await readLedgerLine(ports.table, scope, ledger.line)) ?? ledger;
   return { ledger: current, notRestored: [`${entry.label} (${error.code})`], problem: { ...error.problem, message, hint } };
 }

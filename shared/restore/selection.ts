@@ -1,11 +1,11 @@
-import { type Entry, isDeed, isIntent } from '../ledger/entry.ts';
+import { type Entry, isIntent, isOneTimeEntry } from '../ledger/entry.ts';
 import type { Head } from '../ledger/head.ts';
-import { settledFence } from '../ledger/made-by.ts';
+import { finalizedFence } from '../ledger/made-by.ts';
 import type { Run } from '../run/items.ts';
 
 export type EntryFilter = (entry: Entry) => boolean;
 
-const isUpdateOf = (run: string, entry: Entry): boolean => entry.updatedBy === run && !isDeed(entry) && !isIntent(entry) && entry.stack === undefined;
+const isUpdateOf = (run: string, entry: Entry): boolean => entry.updatedBy === run && !isOneTimeEntry(entry) && !isIntent(entry) && entry.stack === undefined;
 
 /** The updates that `undo --restore` reverts. */
 export function restoredByUndo({ options: { undo, restore } }: Pick<Run, 'options'>): EntryFilter {
@@ -14,6 +14,6 @@ export function restoredByUndo({ options: { undo, restore } }: Pick<Run, 'option
 
 /** The updates that a failed run reverts. One that another run has since reported as applied stays, as a creation does. */
 export function restoredByRollback({ id, rollback }: Pick<Run, 'id' | 'rollback'>, head: Head | undefined): EntryFilter {
-  const settled = settledFence(id, head);
+  const settled = finalizedFence(id, head);
   return (entry) => rollback === 'restore' && isUpdateOf(id, entry) && (entry.previous === undefined || entry.previous.fence > settled);
 }

@@ -8,12 +8,12 @@ import { loadPolicy } from '../run/load-policy.ts';
 import { resumeById } from '../run/resume.ts';
 import { environmentsOf } from '../run/run-scope.ts';
 import { readRun, readRunLine } from '../run/run-store.ts';
-import type { ControlWorld, JobWorld } from '../run/world.ts';
-import { after, type Ruler, readRuling, rule } from './ruling.ts';
-import { judgeRuler } from './who-may-rule.ts';
+import type { BasePorts, Ports } from '../run/world.ts';
+import { type Actor, readOverride, timestampAfter, writeOverride } from './ruling.ts';
+import { authorizeActor } from './who-may-rule.ts';
 
 /** A manual step waiting for confirmation, with the instructions shown to the user. */
-export interface AskedStep {
+export interface PendingStep {
   readonly run: Run;
   readonly line: RunLine;
   readonly manual: NonNullable<LineResult['manual']>;
@@ -26,8 +26,8 @@ export interface DoneStep {
 }
 
 /** `start` is the id of the event or command. `at` is in ISO 8601. */
-export interface Word {
-  readonly by: Ruler;
+export interface Confirmation {
+  readonly by: Actor;
   readonly start: string;
   readonly at: string;
 }
@@ -36,17 +36,17 @@ export interface Word {
  * Finds the unfinished run that is waiting for this manual step, or its undo, to be confirmed. The run may still be applying other lines.
  * @throws LockkeeperError USAGE if the line is not a manual step or no run is waiting for it.
  */
-export async function findStep(world: Pick<JobWorld, 'table' | 'clock' | 'timing' | 'ids'>, scope: string, line: string): Promise<AskedStep | DoneStep> {
-  const head = await readHead(world.table, scope);
-  const holder = (await readLease(world, scope))?.holder;
+export async function findStep(ports: Pick<BasePorts, 'table' | 'clock' | 'timing' | 'ids'>, scope: string, line: string): Promise<PendingStep | DoneStep> {
+  const head = await readHead(ports.table, scope);
+  const holder = (await readLease(ports, scope))?.holder;
   for (const id of [...(head?.openRuns ?? []), ...(holder === undefined ? [] : [holder])]) {
-    const run = await readRun(world.table, id);
-    const asked = run && (await readRunLine(world.table, id, line));
-    if (!run || run.phase === 'done' || asked?.round !== run.round) continue;
-    if (asked.result?.manual) return { run, line: asked, manual: asked.result.manual };
-    if (asked.result?.status === 'waiting' && asked.result.waitingFor === 'confirmation') throw notManual(line, asked.spec, asked.result.waitingOn);
+    const run = await readRun(ports.table, id);
+    const runLine = run && (await readRunLine(ports.table, id, line));
+    if (!run || run.phase === 'done' || runLine?.round !== run.round) continue;
+    if (runLine.result?.manual) return { run, line: runLine, manual: runLine.result.manual };
+    if (runLine.result?.status === 'waiting' && runLine.result.waitingFor === 'confirmation') throw notManual(line, runLine.spec, runLine.result.waitingOn);
   }
-  const ledger = await readLedgerLine(world.table, scope, line);
+  const ledger = await readLedgerLine(ports.table, scope, line);
   const done = ledger?.entries.find((entry) => entry.manual)?.manual;
   if (done && head?.settled) return { run: head.settled.run, done };
   if (ledger && ledger.entries.length > 0) throw notManual(line, ledger);
@@ -68,15 +68,15 @@ const notManual = (line: string, { adapter, op }: { readonly adapter: string; re
  * Records the confirmation, notes it on the scope head, then resumes the run. In this order, a run that is about to pause still sees it (P5).
  * After a crash, repeating the call with the same `start` completes the remaining steps.
  */
-export async function confirmStep(world: JobWorld, scope: string, { run, line, manual }: AskedStep, { by, start, at }: Word): Promise<void> {
-  const before = await readRuling(world.table, scope, 'confirm', line.spec.id);
-  const isAgain = before?.said.endsWith(`#${start}`) === true;
+export async function confirmStep(ports: BasePorts, scope: string, { run, line, manual }: PendingStep, { by, start, at }: Confirmation): Promise<void> {
+  const before = await readOverride(ports.table, scope, 'confirm', line.spec.id);
+  const isRetry = before?.said.endsWith(`#${start}`) === true;
   // A retry must not confirm instructions that changed since the first attempt.
-  if (isAgain && before.shown?.mac !== manual.shown.mac) return;
-  if (!isAgain) await rule(world, scope, start, { kind: 'confirm', line: line.spec.id, by, at: after(before, at), shown: manual.shown });
-  await noteEvent(world, scope, `confirmed ${line.spec.id} ${start}`);
-  await resumeById(world, run.id);
-  world.log.info('manual step confirmed', { scope, line: line.spec.id, run: run.id, through: by.through });
+  if (isRetry && before.shown?.mac !== manual.shown.mac) return;
+  if (!isRetry) await writeOverride(ports, scope, start, { kind: 'confirm', line: line.spec.id, by, at: timestampAfter(before, at), shown: manual.shown });
+  await noteEvent(ports, scope, `confirmed ${line.spec.id} ${start}`);
+  await resumeById(ports, run.id);
+  ports.log.info('manual step confirmed', { scope, line: line.spec.id, run: run.id, through: by.through });
 }
 
 /**
@@ -85,15 +85,15 @@ export async function confirmStep(world: JobWorld, scope: string, { run, line, m
  * @returns the id of the resumed run, or of the run that already recorded the step.
  * @throws LockkeeperError USAGE, NOT_AN_APPROVER, APPROVER_NOT_A_PERSON, or a code host error.
  */
-export async function confirmLine(world: ControlWorld, scope: string, line: string, word: Word): Promise<string> {
-  const found = await findStep(world, scope, line);
+export async function confirmLine(ports: Ports, scope: string, line: string, confirmation: Confirmation): Promise<string> {
+  const found = await findStep(ports, scope, line);
   if ('done' in found) return found.run;
-  const { run, line: asked } = found;
-  const policy = await loadPolicy(world, run.repository);
-  const ledger = await readLedgerLine(world.table, scope, line);
-  const writes = asked.spec.writes ?? ledger?.writes;
+  const { run, line: runLine } = found;
+  const policy = await loadPolicy(ports, run.repository);
+  const ledger = await readLedgerLine(ports.table, scope, line);
+  const writes = runLine.spec.writes ?? ledger?.writes;
   const environments = environmentsOf(run, { ...(writes === undefined ? {} : { writes }), wrote: ledger?.wrote ?? [] });
-  await judgeRuler(world, word.by, { repository: run.repository, policy, environments });
-  await confirmStep(world, scope, found, word);
+  await authorizeActor(ports, confirmation.by, { repository: run.repository, policy, environments });
+  await confirmStep(ports, scope, found, confirmation);
   return run.id;
 }

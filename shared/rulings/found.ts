@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { LockkeeperError } from '../errors/error.ts';
 import type { Table } from '../ports/table.ts';
 import { always } from '../table/condition.ts';
-import { foundKey } from '../table/keys.ts';
+import { shownStateKey } from '../table/keys.ts';
 import { type Writer, write } from '../table/write.ts';
 
 const found = z.array(
@@ -17,8 +17,8 @@ const found = z.array(
 );
 
 /** The resources that blocked a line, as observed: unmanaged ones, or ones changed outside Lockkeeper. */
-export type Found = Readonly<z.infer<typeof found>>;
-export const foundShape = found;
+export type ObservedResources = Readonly<z.infer<typeof found>>;
+export const observedResourcesSchema = found;
 
 const format = 1;
 
@@ -27,19 +27,19 @@ const format = 1;
  * because an override bound to a stale observation cannot cover a resource that has since changed. `until` is the run report's expiry time, in
  * epoch seconds.
  */
-export async function keepFound(
+export async function storeObserved(
   writer: Writer,
   scope: string,
   line: string,
-  word: 'accept' | 'lift',
-  { run, resources, until }: { run: string; resources: Found; until: number },
+  kind: 'accept' | 'lift',
+  { run, resources, until }: { run: string; resources: ObservedResources; until: number },
 ): Promise<void> {
-  await write(writer, foundKey(scope, word, line), { put: { format, run, found: resources, ttl: until } }, always);
+  await write(writer, shownStateKey(scope, kind, line), { put: { format, run, found: resources, ttl: until } }, always);
 }
 
 /** Returns the last reported resource states, or undefined if there are none or they expired. @throws LockkeeperError RECEIPT_VERSION for a newer format. */
-export async function readFound(table: Table, scope: string, word: 'accept' | 'lift', line: string): Promise<Found | undefined> {
-  const item = await table.get(foundKey(scope, word, line));
+export async function readObserved(table: Table, scope: string, kind: 'accept' | 'lift', line: string): Promise<ObservedResources | undefined> {
+  const item = await table.get(shownStateKey(scope, kind, line));
   if (!item) return undefined;
   if (Number(item['format']) > format)
     throw new LockkeeperError({

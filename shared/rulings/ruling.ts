@@ -2,14 +2,14 @@ import { z } from 'zod';
 import { LockkeeperError } from '../errors/error.ts';
 import type { Item, Table } from '../ports/table.ts';
 import { absent, all, any, below, equal, lacks } from '../table/condition.ts';
-import { rulingKey } from '../table/keys.ts';
+import { overrideKey } from '../table/keys.ts';
 import { type Writer, write } from '../table/write.ts';
-import { foundShape } from './found.ts';
+import { observedResourcesSchema } from './found.ts';
 
 /** `accept` tolerates a line's drift until a deadline. `lift` lets it adopt and change existing resources. `confirm` marks its manual step as done. */
-export type RulingKind = 'accept' | 'lift' | 'confirm';
+export type OverrideKind = 'accept' | 'lift' | 'confirm';
 
-export const ruler = z.object({
+export const actorSchema = z.object({
   /** GitHub login, or the local OS user name. */
   name: z.string().min(1),
   /** How the user was identified. `machine`: unverified local user. `aws`: a principal that the policy maps to a GitHub user. `github`: reported by GitHub. */
@@ -18,12 +18,12 @@ export const ruler = z.object({
   principal: z.string().min(1).optional(),
 });
 /** The user who gave a command. */
-export type Ruler = z.infer<typeof ruler>;
+export type Actor = z.infer<typeof actorSchema>;
 
 const stored = z.object({
   kind: z.enum(['accept', 'lift', 'confirm']),
   line: z.string().min(1),
-  by: ruler,
+  by: actorSchema,
   at: z.iso.datetime(),
   reason: z.string().optional(),
   /** Expiry time, exclusive. */
@@ -36,7 +36,7 @@ const stored = z.object({
    */
   for: z.string().optional(),
   /** For `lift` and `accept`: the resource states reported before the override, if any. */
-  found: foundShape.optional(),
+  found: observedResourcesSchema.optional(),
   /** Ordering key, `<at>#<event or command id>`. The greatest wins, and duplicates compare equal. */
   said: z.string(),
   /** Id of the run that consumed the override. */
@@ -45,8 +45,8 @@ const stored = z.object({
 });
 
 /** A user's override for one line of a scope, stored as `ACCEPT#`, `LIFT#` or `CONFIRM#`. */
-export type Ruling = Readonly<z.infer<typeof stored>>;
-export type NewRuling = Omit<Ruling, 'said' | 'usedBy' | 'writeId'>;
+export type Override = Readonly<z.infer<typeof stored>>;
+export type NewOverride = Omit<Override, 'said' | 'usedBy' | 'writeId'>;
 
 const format = 1;
 
@@ -55,51 +55,51 @@ const format = 1;
  * consumed override (I10).
  * @param start id of the event or command.
  */
-export async function rule(writer: Writer, scope: string, start: string, ruling: NewRuling): Promise<void> {
-  const said = `${ruling.at}#${start}`;
-  const put = { ...ruling, said, format };
-  await write(writer, rulingKey(scope, ruling.kind, ruling.line), { put }, any(absent, below('said', said)));
+export async function writeOverride(writer: Writer, scope: string, start: string, override: NewOverride): Promise<void> {
+  const said = `${override.at}#${start}`;
+  const put = { ...override, said, format };
+  await write(writer, overrideKey(scope, override.kind, override.line), { put }, any(absent, below('said', said)));
 }
 
 /** Advances `at` past the previous override if necessary, so that clock skew cannot reorder them. */
-export const after = (before: Pick<Ruling, 'at'> | undefined, at: string): string =>
+export const timestampAfter = (before: Pick<Override, 'at'> | undefined, at: string): string =>
   before === undefined || before.at < at ? at : new Date(Date.parse(before.at) + 1).toISOString();
 
 /** Uses a strongly consistent read. @throws LockkeeperError RECEIPT_VERSION for a newer format. */
-export async function readRuling(table: Table, scope: string, kind: RulingKind, line: string): Promise<Ruling | undefined> {
-  return rulingOf(await table.get(rulingKey(scope, kind, line)));
+export async function readOverride(table: Table, scope: string, kind: OverrideKind, line: string): Promise<Override | undefined> {
+  return parseOverride(await table.get(overrideKey(scope, kind, line)));
 }
 
-const kinds: readonly RulingKind[] = ['accept', 'lift', 'confirm'];
+const kinds: readonly OverrideKind[] = ['accept', 'lift', 'confirm'];
 
 /** Returns the line's unconsumed overrides. */
-export async function readRulings(table: Table, scope: string, line: string): Promise<Ruling[]> {
-  const found = await Promise.all(kinds.map((kind) => readRuling(table, scope, kind, line)));
-  return found.flatMap((ruling) => (ruling && ruling.usedBy === undefined ? [ruling] : []));
+export async function readOverrides(table: Table, scope: string, line: string): Promise<Override[]> {
+  const found = await Promise.all(kinds.map((kind) => readOverride(table, scope, kind, line)));
+  return found.flatMap((override) => (override && override.usedBy === undefined ? [override] : []));
 }
 
 /** Copies an override to another scope, unless that scope has a newer one or the same one, consumed or not. */
-export async function passOn(writer: Writer, ruling: Ruling, scope: string): Promise<void> {
-  const put = { ...ruling, format };
-  await write(writer, rulingKey(scope, ruling.kind, ruling.line), { put }, any(absent, below('said', ruling.said)));
+export async function copyOverride(writer: Writer, override: Override, scope: string): Promise<void> {
+  const put = { ...override, format };
+  await write(writer, overrideKey(scope, override.kind, override.line), { put }, any(absent, below('said', override.said)));
 }
 
 /** Marks an override as consumed by `run`, unless it was already consumed or replaced. */
-export async function useUp(writer: Writer, scope: string, run: string, ruling: Ruling): Promise<void> {
-  if (ruling.usedBy !== undefined) return;
-  const same = all(equal('said', ruling.said), lacks('usedBy'));
-  await write(writer, rulingKey(scope, ruling.kind, ruling.line), { set: { usedBy: run } }, same);
+export async function consumeOverride(writer: Writer, scope: string, run: string, override: Override): Promise<void> {
+  if (override.usedBy !== undefined) return;
+  const same = all(equal('said', override.said), lacks('usedBy'));
+  await write(writer, overrideKey(scope, override.kind, override.line), { set: { usedBy: run } }, same);
 }
 
 /** Whether `run` may use the override: it is unconsumed, or this run consumed it. */
-export const isUnused = ({ usedBy }: Ruling, run: string): boolean => usedBy === undefined || usedBy === run;
+export const isUnused = ({ usedBy }: Override, run: string): boolean => usedBy === undefined || usedBy === run;
 
 /** Whether the override has not expired. Allows for clock skew by expiring early. */
 // mutation-point: override.expiry
-export const holds = ({ until }: Ruling, { clock, timing }: { clock: { now(): number }; timing: { skew: number } }): boolean =>
+export const isOverrideActive = ({ until }: Override, { clock, timing }: { clock: { now(): number }; timing: { skew: number } }): boolean =>
   until === undefined || clock.now() + timing.skew < Date.parse(until);
 
-function rulingOf(item: Item | undefined): Ruling | undefined {
+function parseOverride(item: Item | undefined): Override | undefined {
   if (!item) return undefined;
   if (Number(item['format']) > format)
     throw new LockkeeperError({

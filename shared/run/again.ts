@@ -2,12 +2,12 @@
  * Returns the job's message to the queue for `seconds` without acknowledging it (P1.1). `claimed`: another worker holds the job and may finish
  * sooner. `later`: an earlier retry is pointless. `unavailable`: an AWS request failed; the handler logs it and backs off by receive count.
  */
-export class Again extends Error {
+export class RetryLater extends Error {
   override readonly name = 'Again';
   readonly seconds: number;
   readonly because: 'claimed' | 'later' | 'unavailable';
 
-  constructor(why: string, seconds: number, because: Again['because'] = 'later') {
+  constructor(why: string, seconds: number, because: RetryLater['because'] = 'later') {
     super(why);
     this.seconds = Math.max(0, Math.ceil(seconds));
     this.because = because;

@@ -1,11 +1,11 @@
-import { type Decision, decide } from '../approvals/decision.ts';
-import type { Question } from '../approvals/question.ts';
+import { type Decision, recordDecision } from '../approvals/decision.ts';
+import type { ApprovalRequest } from '../approvals/question.ts';
 import { LockkeeperError } from '../errors/error.ts';
-import { utc } from '../surfaces/words.ts';
+import { formatUtc } from '../surfaces/words.ts';
 import type { Run } from './items.ts';
 import { queueStep } from './phase.ts';
 import { logEvent } from './run-log.ts';
-import type { JobWorld } from './world.ts';
+import type { BasePorts } from './world.ts';
 
 /**
  * Stores a user's decision, then wakes the run. Safe to repeat: a user's second decision changes nothing. The approval check validates it
@@ -13,36 +13,36 @@ import type { JobWorld } from './world.ts';
  * @param answer has `told` and `at` if it came from a recorded event.
  * @returns the user's stored decision.
  */
-export async function answerQuestion(
-  world: JobWorld,
+export async function submitDecision(
+  ports: BasePorts,
   run: Run,
-  question: Pick<Question, 'digest' | 'q'>,
+  question: Pick<ApprovalRequest, 'digest' | 'q'>,
   answer: Pick<Decision, 'verdict' | 'person' | 'told'> & Partial<Pick<Decision, 'at'>>,
 ): Promise<Decision> {
   // mutation-point: decision.submitted
-  const decision: Decision = { at: new Date(world.clock.now()).toISOString(), ...answer };
+  const decision: Decision = { at: new Date(ports.clock.now()).toISOString(), ...answer };
   // mutation-point: decision.stored
-  const stands = await decide(world, { ...question, run: run.id }, decision);
-  if (stands === decision) await logEvent(world, run, 'decided', { detail: `${answer.verdict} by ${answer.person.name}` });
+  const stored = await recordDecision(ports, { ...question, run: run.id }, decision);
+  if (stored === decision) await logEvent(ports, run, 'decided', { detail: `${answer.verdict} by ${answer.person.name}` });
   // mutation-point: decision.wake-run
-  await queueStep(world, run);
-  return stands;
+  await queueStep(ports, run);
+  return stored;
 }
 
-export const saidVerdict: Readonly<Record<Decision['verdict'], string>> = { approve: 'approved', reject: 'rejected' };
+export const verdictPastTense: Readonly<Record<Decision['verdict'], string>> = { approve: 'approved', reject: 'rejected' };
 
 export function alreadyDecided({ verdict, at }: Decision, { id }: Run): LockkeeperError {
   return new LockkeeperError({
     code: 'ALREADY_DECIDED',
-    message: `You already ${saidVerdict[verdict]} the plan of run ${id.slice(0, 12)} at ${utc(at)}.`,
+    message: `You already ${verdictPastTense[verdict]} the plan of run ${id.slice(0, 12)} at ${formatUtc(at)}.`,
   });
 }
 
 /** A late redelivery does not restore a withdrawn decision. */
-export function takenBack({ verdict, withdrawn = '' }: Decision): LockkeeperError {
+export function alreadyWithdrawn({ verdict, withdrawn = '' }: Decision): LockkeeperError {
   return new LockkeeperError({
     code: 'ALREADY_DECIDED',
-    message: `You ${saidVerdict[verdict]} this plan, but withdrew that decision at ${utc(withdrawn)}.`,
+    message: `You ${verdictPastTense[verdict]} this plan, but withdrew that decision at ${formatUtc(withdrawn)}.`,
     hint: 'Approve or reject the plan again.',
   });
 }

@@ -1,11 +1,11 @@
 import { readDecisions } from '../approvals/decision.ts';
-import { isRechecking, questionOf, type Run } from './items.ts';
-import { saveOrAgain } from './run-store.ts';
-import { toQuestion } from './tell-machine.ts';
-import type { ControlWorld } from './world.ts';
+import { approvalRequestOf, isRechecking, type Run } from './items.ts';
+import { saveRunOrRetry } from './run-store.ts';
+import { requestApprovalOutput } from './tell-machine.ts';
+import type { Ports } from './world.ts';
 
 /** A Step Functions state that is waiting for the controller to complete its task token. */
-export interface Arrival {
+export interface StateMachineTask {
   readonly step: 'ask' | 'guard' | 'replan';
   readonly token: string;
   /** When the state was entered, ISO 8601. */
@@ -15,45 +15,48 @@ export interface Arrival {
 }
 
 /** Replanning can start a new execution, which makes the previous execution's tasks obsolete. */
-export const isLeftBehind = (run: Run, { execution }: Arrival): boolean =>
+export const isFromOldExecution = (run: Run, { execution }: StateMachineTask): boolean =>
   execution !== undefined && run.execution !== undefined && execution !== run.execution;
 
 /**
  * Handles a state machine task under the step claim. Tasks can arrive late, twice or out of order: one that matches the run's phase is stored,
  * and any other is completed so the execution catches up. `processApprovalRequest` stores the RequestApproval token.
  */
-export async function arrive(world: ControlWorld, run: Run, arrival: Arrival): Promise<Run> {
+export async function receiveTask(ports: Ports, run: Run, task: StateMachineTask): Promise<Run> {
   const { phase } = run;
-  if (isLeftBehind(run, arrival)) return answered(world, run, arrival, 'done');
-  if (isRechecking(run)) return arrival.step === 'guard' ? remember(world, run, arrival) : answered(world, run, arrival, 'done');
-  if (phase === 'preparing' || phase === 'planning') return arrival.step === 'replan' ? remember(world, run, arrival) : answered(world, run, arrival, 'replan');
-  if (phase === 'guarding') return arrival.step === 'guard' ? remember(world, run, arrival) : answered(world, run, arrival, 'done');
-  if (phase !== 'awaiting') return answered(world, run, arrival, 'done');
-  if (arrival.step === 'ask') return run;
-  return arrival.step === 'guard' && !run.stopping && (await hasApproval(world, run)) ? enterGuard(world, run, arrival) : answered(world, run, arrival, 'ask');
+  if (isFromOldExecution(run, task)) return completeTask(ports, run, task, 'done');
+  if (isRechecking(run)) return task.step === 'guard' ? storeTaskToken(ports, run, task) : completeTask(ports, run, task, 'done');
+  if (phase === 'preparing' || phase === 'planning')
+    return task.step === 'replan' ? storeTaskToken(ports, run, task) : completeTask(ports, run, task, 'replan');
+  if (phase === 'guarding') return task.step === 'guard' ? storeTaskToken(ports, run, task) : completeTask(ports, run, task, 'done');
+  if (phase !== 'awaiting') return completeTask(ports, run, task, 'done');
+  if (task.step === 'ask') return run;
+  return task.step === 'guard' && !run.stopping && (await hasApproval(ports, run))
+    ? enterApprovalCheck(ports, run, task)
+    : completeTask(ports, run, task, 'ask');
 }
 
-async function answered(world: ControlWorld, run: Run, { token }: Arrival, next: 'done' | 'replan' | 'ask'): Promise<Run> {
-  await world.machine.succeed(token, next === 'ask' ? toQuestion(world, run) : { next });
+async function completeTask(ports: Ports, run: Run, { token }: StateMachineTask, next: 'done' | 'replan' | 'ask'): Promise<Run> {
+  await ports.machine.succeed(token, next === 'ask' ? requestApprovalOutput(ports, run) : { next });
   return run;
 }
 
 /** Tests only that an approval exists. The approval check validates it. */
-async function hasApproval(world: ControlWorld, run: Run): Promise<boolean> {
-  const { q, digest } = questionOf(run);
-  return (await readDecisions(world.table, { q, digest, run: run.id })).some(({ verdict }) => verdict === 'approve');
+async function hasApproval(ports: Ports, run: Run): Promise<boolean> {
+  const { q, digest } = approvalRequestOf(run);
+  return (await readDecisions(ports.table, { q, digest, run: run.id })).some(({ verdict }) => verdict === 'approve');
 }
 
-async function enterGuard(world: ControlWorld, run: Run, { token, entered }: Arrival): Promise<Run> {
-  const since = new Date(world.clock.now()).toISOString();
-  return saveOrAgain(world, run, { phase: 'guarding', status: 'open', guard: { token, entered }, since });
+async function enterApprovalCheck(ports: Ports, run: Run, { token, entered }: StateMachineTask): Promise<Run> {
+  const since = new Date(ports.clock.now()).toISOString();
+  return saveRunOrRetry(ports, run, { phase: 'guarding', status: 'open', guard: { token, entered }, since });
 }
 
 /** Keeps the token of the most recently entered state, since retries invalidate older tokens. */
-async function remember(world: ControlWorld, run: Run, { step, token, entered }: Arrival): Promise<Run> {
+async function storeTaskToken(ports: Ports, run: Run, { step, token, entered }: StateMachineTask): Promise<Run> {
   const name = step === 'guard' ? 'guard' : 'replan';
   const known = run[name];
   if (known !== undefined && known.entered >= entered) return run;
   // mutation-point: step.store-token
-  return saveOrAgain(world, run, { [name]: { token, entered } });
+  return saveRunOrRetry(ports, run, { [name]: { token, entered } });
 }

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Fate } from '../../test/ports/mortal.ts';
 import { openWorkbench, repository, type Workbench } from '../../test/ports/workbench.ts';
-import { questionsWith } from '../approvals/question.ts';
+import { findOpenApprovalRequests } from '../approvals/question.ts';
 import type { Run } from './items.ts';
 
 const gated = [
@@ -54,7 +54,7 @@ describe('a run that asks', () => {
     await on.release(7, 'one', [{ id: 'b', things: { y: 'clear' } }]);
     const run = await on.release(7, 'two', [...gated, { id: 'c', things: { z: { secret: 'env://NOWHERE' } } }]);
     expect(await on.report(run.id)).toMatchObject({ status: 'failed', managed: 1 });
-    expect(await questionsWith(on.memory.table, repository.id, '')).toEqual([]);
+    expect(await findOpenApprovalRequests(on.memory.table, repository.id, '')).toEqual([]);
   });
 });
 
@@ -78,7 +78,7 @@ describe.each<Fate>(['before', 'after', 'lost', 'unsent'])('a death or a lost an
       for (let sweeps = 0; sweeps < 4 && (await on.run(id).catch(() => undefined))?.phase !== 'awaiting'; sweeps += 1) await on.sweep();
       const run = await on.run(id);
       expect(run, on.fates.met()).toMatchObject({ phase: 'awaiting' });
-      const asked = await questionsWith(on.memory.table, repository.id, digestOf(run));
+      const asked = await findOpenApprovalRequests(on.memory.table, repository.id, digestOf(run));
       expect(asked, on.fates.met()).toMatchObject([{ run: id, state: 'open' }]);
       expect(comments(on), on.fates.met()).toEqual([expect.stringContaining(digestOf(run))]);
       expect(

@@ -1,100 +1,102 @@
 import { findPlanDocument, type PlanDocument, wouldWrite } from '../approvals/plan-document.ts';
-import { notePlanned } from '../dashboard/note-planned.ts';
-import { openEverySecret } from '../engine/run-secrets.ts';
+import { recordPlanOnDashboard } from '../dashboard/note-planned.ts';
+import { decryptSecretsAndOutputs } from '../engine/run-secrets.ts';
 import type { Problem } from '../errors/error.ts';
-import { judgeRecheck } from '../guard/recheck.ts';
-import { announceStops, completeStale, readStops, replannedAs } from '../guard/stale.ts';
-import { judgeTicked, refusedSince } from '../ticks/judge-ticked.ts';
-import { storeAsked } from './asked-report.ts';
-import { reportOf, statusOf } from './assemble.ts';
-import { assemblePlan } from './assemble-plan.ts';
+import { evaluateRecheck } from '../guard/recheck.ts';
+import { announceStalePlans, compareReplanned, completeStale, readStaleRecords } from '../guard/stale.ts';
+import { compareWithRequested, staleRequestProblem } from '../ticks/judge-ticked.ts';
+import { storeRequestReport } from './asked-report.ts';
+import { buildReport, roundStatus } from './assemble.ts';
+import { buildAndStorePlan } from './assemble-plan.ts';
 import { closeEarly } from './close-early.ts';
-import { close } from './ending.ts';
+import { endRun } from './ending.ts';
 import { isRechecking, type Run, type RunLine } from './items.ts';
-import { managedNow } from './managed.ts';
+import { countManagedResources } from './managed.ts';
 import { maskLines } from './mask-lines.ts';
 import { queueStep } from './phase.ts';
 import { recordPlanDiffs } from './plan-diffs.ts';
 import { planInputs } from './plan-inputs.ts';
 import { publish } from './publish.ts';
-import { driveQuestion, putQuestion } from './put-question.ts';
+import { enterApprovalState, publishApprovalRequest } from './put-question.ts';
 import { storeReport } from './reports.ts';
-import { freedStep, saveOrAgain } from './run-store.ts';
-import { withoutSharedNames } from './same-name.ts';
-import { hasApplied, settleAs } from './settle-asked.ts';
-import type { ControlWorld } from './world.ts';
+import { freedStep, saveRunOrRetry } from './run-store.ts';
+import { blockConflictingLines } from './same-name.ts';
+import { finalizeAs, hasApplied } from './settle-asked.ts';
+import type { Ports } from './world.ts';
 
 /**
  * Builds the plan document and requests approval (P7). A plan with blocked or failed lines ends the run. A plan with no changes goes straight
  * to the approval check.
  */
-export async function ask(world: ControlWorld, run: Run, planned: readonly RunLine[]): Promise<void> {
-  await openEverySecret(world, run, planned); // Registers secrets with the redactor before anything is stored.
-  const lines = withoutSharedNames(await maskLines(world, planned));
-  const since = refusedSince(run, lines);
-  if (since) return closeEarly(world, run, 'stale', since.message, since);
-  if (statusOf(run, lines) === 'failed') return endPlanned(world, run, lines);
-  const plan = await assemblePlan(world, run, lines);
+export async function finishPlanning(ports: Ports, run: Run, planned: readonly RunLine[]): Promise<void> {
+  await decryptSecretsAndOutputs(ports, run, planned); // Registers secrets with the redactor before anything is stored.
+  const lines = blockConflictingLines(await maskLines(ports, planned));
+  const since = staleRequestProblem(run, lines);
+  if (since) return closeEarly(ports, run, 'stale', since.message, since);
+  if (roundStatus(run, lines) === 'failed') return endFailedPlan(ports, run, lines);
+  const plan = await buildAndStorePlan(ports, run, lines);
   const { ticked } = run.options;
-  const stands = ticked && (await judgeTicked(world, ticked, plan.document));
-  if (stands && 'moved' in stands) return closeEarly(world, run, 'stale', stands.moved.message, stands.moved);
-  if (!isRechecking(run)) return askAbout(world, run, lines, plan, stands?.left);
-  const rechecked = await judgeRecheck(world, run, plan.document, plan.digest);
+  const dashboardCheck = ticked && (await compareWithRequested(ports, ticked, plan.document));
+  if (dashboardCheck && 'moved' in dashboardCheck) return closeEarly(ports, run, 'stale', dashboardCheck.moved.message, dashboardCheck.moved);
+  if (!isRechecking(run)) return requestApproval(ports, run, lines, plan, dashboardCheck?.left);
+  const rechecked = await evaluateRecheck(ports, run, plan.document, plan.digest);
   if (rechecked === undefined) return;
-  if ('problem' in rechecked) return closeEarly(world, run, 'failed', rechecked.problem.message, rechecked.problem);
-  await askAbout(world, rechecked.run, lines, plan);
+  if ('problem' in rechecked) return closeEarly(ports, run, 'failed', rechecked.problem.message, rechecked.problem);
+  await requestApproval(ports, rechecked.run, lines, plan);
 }
 
-async function askAbout(
-  world: ControlWorld,
+async function requestApproval(
+  ports: Ports,
   run: Run,
   lines: readonly RunLine[],
   { document, digest }: { readonly document: PlanDocument; readonly digest: string },
   left?: Problem,
 ): Promise<void> {
-  const corrupt = await completeStops(world, run, document, digest);
-  if (corrupt) return closeEarly(world, run, 'failed', corrupt.message, corrupt);
-  await announceStops(world, run);
-  await recordPlanDiffs(world, digest, lines);
+  const corrupt = await recordReplanResult(ports, run, document, digest);
+  if (corrupt) return closeEarly(ports, run, 'failed', corrupt.message, corrupt);
+  await announceStalePlans(ports, run);
+  await recordPlanDiffs(ports, digest, lines);
   // mutation-point: request.number
   const q = (run.question?.q ?? 0) + 1;
   // In an unprotected environment the dashboard request authorizes the run. The approval check validates it.
-  const asksNobody = !wouldWrite(document) || (run.options.ticked !== undefined && run.protects?.length === 0);
-  const expiresAt = (asksNobody ? run.options.ticked?.expiresAt : undefined) ?? world.clock.now() + (run.expiresMs ?? 0);
+  const needsNoApproval = !wouldWrite(document) || (run.options.ticked !== undefined && run.protects?.length === 0);
+  const expiresAt = (needsNoApproval ? run.options.ticked?.expiresAt : undefined) ?? ports.clock.now() + (run.expiresMs ?? 0);
   const question = { q, digest, expiresAt };
   const step = freedStep(run);
-  const told = left === undefined ? {} : { warnings: [...(run.warnings ?? []).filter(({ code }) => code !== left.code), left] };
-  if (asksNobody) {
+  const warningUpdate = left === undefined ? {} : { warnings: [...(run.warnings ?? []).filter(({ code }) => code !== left.code), left] };
+  if (needsNoApproval) {
     const honoured = { q, digest, expiresAt, decisions: [], fence: 0, round: run.round };
-    await saveOrAgain(world, run, { phase: 'guarding', question, honoured, status: 'open', step, ...told });
-    return queueStep(world, run);
+    await saveRunOrRetry(ports, run, { phase: 'guarding', question, honoured, status: 'open', step, ...warningUpdate });
+    return queueStep(ports, run);
   }
   const execution = run.execution ?? `${run.id}-${run.round}`;
-  const report = await storeAsked(world, run, question, lines);
-  await notePlanned(world, run, lines);
+  const report = await storeRequestReport(ports, run, question, lines);
+  await recordPlanOnDashboard(ports, run, lines);
   const since = new Date(expiresAt).toISOString();
-  const asked = await saveOrAgain(world, run, { phase: 'awaiting', question, execution, status: 'awaiting', since, step, report, ...told });
-  if (await putQuestion(world, asked)) await driveQuestion(world, asked);
+  const parked = await saveRunOrRetry(ports, run, { phase: 'awaiting', question, execution, status: 'awaiting', since, step, report, ...warningUpdate });
+  if (await publishApprovalRequest(ports, parked)) await enterApprovalState(ports, parked);
 }
 
 /** Fails the run without requesting approval. Changes approved in earlier rounds are kept and get a receipt. */
-async function endPlanned(world: ControlWorld, run: Run, lines: readonly RunLine[]): Promise<void> {
-  if (await hasApplied(world, run)) return settleAs(world, run, 'failed');
-  const stops = await readStops(world, run.id);
-  const managed = await managedNow(world, run);
-  const report = world.redactor.maskJson(reportOf(run, { status: 'failed', lines, inputs: planInputs(world, lines), managed, finishedAt: iso(world), stops }));
-  await publish(world, run, report);
-  await close(world, run, report, await storeReport(world, report));
+async function endFailedPlan(ports: Ports, run: Run, lines: readonly RunLine[]): Promise<void> {
+  if (await hasApplied(ports, run)) return finalizeAs(ports, run, 'failed');
+  const stops = await readStaleRecords(ports, run.id);
+  const managed = await countManagedResources(ports, run);
+  const report = ports.redactor.maskJson(
+    buildReport(run, { status: 'failed', lines, inputs: planInputs(ports, lines), managed, finishedAt: iso(ports), stops }),
+  );
+  await publish(ports, run, report);
+  await endRun(ports, run, report, await storeReport(ports, report));
 }
 
 /** Completes the `plan.stale` records. Returns a problem if the approved plan cannot be read for comparison. */
-async function completeStops(world: ControlWorld, run: Run, document: PlanDocument, digest: string): Promise<Problem | undefined> {
-  const before = (await readStops(world, run.id)).find((stop) => stop.replanned === null)?.approved;
+async function recordReplanResult(ports: Ports, run: Run, document: PlanDocument, digest: string): Promise<Problem | undefined> {
+  const before = (await readStaleRecords(ports, run.id)).find((stop) => stop.replanned === null)?.approved;
   if (!before) return undefined;
-  const approved = await findPlanDocument(world.objects, before);
+  const approved = await findPlanDocument(ports.objects, before);
   if (!approved.document) return approved.problem;
-  await completeStale(world, run, replannedAs(approved.document, document, digest));
+  await completeStale(ports, run, compareReplanned(approved.document, document, digest));
   return undefined;
 }
 
-const iso = (world: ControlWorld): string => new Date(world.clock.now()).toISOString();
+const iso = (ports: Ports): string => new Date(ports.clock.now()).toISOString();

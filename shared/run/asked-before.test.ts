@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Side } from '../engine/value.ts';
-import { movedLiterals } from './asked-before.ts';
+import { changedLiterals } from './asked-before.ts';
 import type { LineReport } from './report.ts';
 
 const literal = (value: string): Side => ({ state: 'literal', value });
@@ -16,13 +16,13 @@ const line = (id: string, after: Side, path = 'value', key = 'thing:x'): LineRep
 describe('values in clear of two plans in a row', () => {
   it('are told with both where they moved', () => {
     const moved = { line: 'a', label: 'thing:x', path: 'value', before: literal('one'), after: literal('two') };
-    expect(movedLiterals([line('a', literal('one'))], [line('a', literal('two'))])).toEqual([moved]);
+    expect(changedLiterals([line('a', literal('one'))], [line('a', literal('two'))])).toEqual([moved]);
   });
 
   it('are told where only one of them is in clear, and the other by what stands for it', () => {
     const secret: Side = { state: 'secret', ref: 'env://KEY' };
-    expect(movedLiterals([line('a', literal('one'))], [line('a', secret)])).toMatchObject([{ before: literal('one'), after: secret }]);
-    expect(movedLiterals([line('a', secret)], [line('a', literal('one'))])).toMatchObject([{ before: secret, after: literal('one') }]);
+    expect(changedLiterals([line('a', literal('one'))], [line('a', secret)])).toMatchObject([{ before: literal('one'), after: secret }]);
+    expect(changedLiterals([line('a', secret)], [line('a', literal('one'))])).toMatchObject([{ before: secret, after: literal('one') }]);
   });
 
   it.each<[string, LineReport]>([
@@ -30,9 +30,9 @@ describe('values in clear of two plans in a row', () => {
     ['stand in another line', line('b', literal('two'))],
     ['are of another resource', line('a', literal('two'), 'value', 'thing:y')],
     ['are another attribute', line('a', literal('two'), 'other')],
-  ])('are not told where they %s', (_what, now) => expect(movedLiterals([line('a', literal('one'))], [now])).toEqual([]));
+  ])('are not told where they %s', (_what, now) => expect(changedLiterals([line('a', literal('one'))], [now])).toEqual([]));
 
   it('are never told of what was sensitive in both', () => {
-    expect(movedLiterals([line('a', { state: 'sensitive' })], [line('a', { state: 'sensitive', ref: 'b.url' })])).toEqual([]);
+    expect(changedLiterals([line('a', { state: 'sensitive' })], [line('a', { state: 'sensitive', ref: 'b.url' })])).toEqual([]);
   });
 });

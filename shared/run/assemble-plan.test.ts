@@ -4,7 +4,7 @@ import { plannedIn } from '../../test/ports/rounds.ts';
 import { openWorkbench } from '../../test/ports/workbench.ts';
 import { canonicalJson } from '../approvals/canonical-json.ts';
 import type { Effect } from '../approvals/effect.ts';
-import { documentOf } from './assemble-plan.ts';
+import { buildPlanDocument } from './assemble-plan.ts';
 import type { LineResult, Run, RunLine } from './items.ts';
 import type { DriftItem } from './report.ts';
 
@@ -67,7 +67,7 @@ function told({ lines, inside, id, at, attempt }: Shuffle) {
   };
   const shuffled = lines.map((place, order) => line('abc'[place] as string, order));
   const mine: Run = { ...run, id, startedAt: at, version: id, round: attempt, warnings: of([...(run.warnings ?? []), ...(run.warnings ?? [])].slice(0, 3)) };
-  return canonicalJson(documentOf(mine, of(state), shuffled, ({ id }) => (id === 'b' ? 'production' : undefined)));
+  return canonicalJson(buildPlanDocument(mine, of(state), shuffled, ({ id }) => (id === 'b' ? 'production' : undefined)));
 }
 
 const places = fc.shuffledSubarray([0, 1, 2], { minLength: 3 });

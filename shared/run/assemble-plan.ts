@@ -1,23 +1,28 @@
-import { inOrder, isWrite } from '../approvals/effect.ts';
-import { type Drifted, type PlanDocument, type PlannedLine, planFormat, storePlan } from '../approvals/plan-document.ts';
+import { isWrite, sortEffects } from '../approvals/effect.ts';
+import { type PlanDocument, type PlanDrift, type PlannedLine, planFormat, storePlan } from '../approvals/plan-document.ts';
 import { isKeep, type PlanValue } from '../plan/types.ts';
 import { groupOf } from '../redeploys/with-redeploys.ts';
 import type { LineSpec, Run, RunLine } from './items.ts';
 import { readPlanState } from './plan-state.ts';
 import { type DriftItem, isRemoval } from './report.ts';
-import type { ControlWorld } from './world.ts';
+import type { Ports } from './world.ts';
 
 /** Builds the plan document and stores it under its digest. */
-export async function assemblePlan(world: ControlWorld, run: Run, lines: readonly RunLine[]): Promise<{ document: PlanDocument; digest: string }> {
-  const document = documentOf(run, await readPlanState(world, run), lines, (spec) => groupOf(world, run, spec));
-  return { document, digest: await storePlan(world.objects, document) };
+export async function buildAndStorePlan(ports: Ports, run: Run, lines: readonly RunLine[]): Promise<{ document: PlanDocument; digest: string }> {
+  const document = buildPlanDocument(run, await readPlanState(ports, run), lines, (spec) => groupOf(ports, run, spec));
+  return { document, digest: await storePlan(ports.objects, document) };
 }
 
 /**
  * Deterministic: lists are sorted, so the same state gives the same bytes regardless of read order, time or run id.
  * @param redeploys returns the redeploy group that a line's writes trigger, if any.
  */
-export function documentOf(run: Run, state: PlanDocument['state'], lines: readonly RunLine[], redeploys: (spec: LineSpec) => string | undefined): PlanDocument {
+export function buildPlanDocument(
+  run: Run,
+  state: PlanDocument['state'],
+  lines: readonly RunLine[],
+  redeploys: (spec: LineSpec) => string | undefined,
+): PlanDocument {
   return {
     format: planFormat,
     repository: run.repository.id,
@@ -40,20 +45,20 @@ function plannedLine({ spec, result }: RunLine, redeploys: string | undefined): 
     id,
     adapter,
     op,
-    effects: inOrder([...effects, ...seen]),
+    effects: sortEffects([...effects, ...seen]),
     ...(accepted ? { accepted } : {}),
-    ...listed('drift', drift.map(drifted).sort(byResource)),
+    ...unlessEmpty('drift', drift.map(drifted).sort(byResource)),
     ...(redeploys !== undefined && effects.some(isWrite) ? { redeploys } : {}),
-    ...listed('ignored', distinct([...keptPaths(spec), ...ignored])),
-    ...listed('warnings', distinct(Object.keys(notes))),
+    ...unlessEmpty('ignored', distinct([...keptPaths(spec), ...ignored])),
+    ...unlessEmpty('warnings', distinct(Object.keys(notes))),
   };
 }
 
-const listed = <Name extends string, T>(name: Name, list: readonly T[]) => (list.length === 0 ? {} : ({ [name]: list } as Record<Name, readonly T[]>));
+const unlessEmpty = <Name extends string, T>(name: Name, list: readonly T[]) => (list.length === 0 ? {} : ({ [name]: list } as Record<Name, readonly T[]>));
 
-const drifted = ({ kind, resource, replaced }: DriftItem): Drifted => ({ kind, resource: resource.key, ...(replaced ? { replaced } : {}) });
+const drifted = ({ kind, resource, replaced }: DriftItem): PlanDrift => ({ kind, resource: resource.key, ...(replaced ? { replaced } : {}) });
 
-const byResource = (a: Drifted, b: Drifted): number => (a.resource === b.resource ? (a.kind < b.kind ? -1 : 1) : a.resource < b.resource ? -1 : 1);
+const byResource = (a: PlanDrift, b: PlanDrift): number => (a.resource === b.resource ? (a.kind < b.kind ? -1 : 1) : a.resource < b.resource ? -1 : 1);
 
 const distinct = <T extends string>(names: readonly T[]): T[] => [...new Set(names)].sort();
 

@@ -1,10 +1,10 @@
 import { toolOutputAdvice } from '../engine/stack-diagnostics.ts';
 import type { Code } from '../errors/codes.ts';
 import type { Problem } from '../errors/error.ts';
-import { isOfPlan, toldByLine } from '../redeploys/told-by-lines.ts';
+import { isPlanLine, withRedeployResult } from '../redeploys/told-by-lines.ts';
 import { withRestoreRedeploy } from '../restore/report.ts';
 import { cancelledHint } from './cancelled-hint.ts';
-import { driftOfLines, type LineDrift } from './drift-of-lines.ts';
+import { type LineDrift, mergeLineDrift } from './drift-of-lines.ts';
 import type { LineResult, Run, RunLine } from './items.ts';
 import { type DriftItem, isRemoval, type LineReport, type LineStatus, type ManualTodo, type RunReport, type RunStatus } from './report.ts';
 
@@ -23,11 +23,11 @@ function mergedResult(line: RunLine): LineResult {
   return { ...before, status: undone ? 'rolled_back' : before.status, notes, ...left };
 }
 
-function lineReport(line: RunLine, lines: readonly RunLine[], { inputs: all, earlier }: Closing): LineReport {
+function lineReport(line: RunLine, lines: readonly RunLine[], { inputs: all, earlier }: ReportInput): LineReport {
   const { spec } = line;
   const { status, changes, outputs, problem, waitingFor, waitingOn, manual, notes } = withRestoreRedeploy(
     line,
-    toldByLine(line, mergedResult(line), lines),
+    withRedeployResult(line, mergedResult(line), lines),
     lines,
   );
   const [inputs, before] = [all?.get(spec.id), status === 'unchanged' ? earlier?.get(spec.id) : undefined];
@@ -38,17 +38,17 @@ function lineReport(line: RunLine, lines: readonly RunLine[], { inputs: all, ear
     ...(problem ? { problem } : {}),
     ...(waitingFor === undefined ? {} : { waitingFor }),
     ...(waitingOn === undefined ? {} : { waitingOn }),
-    ...(manual ? { manual: asShown(manual) } : {}),
+    ...(manual ? { manual: withoutFingerprint(manual) } : {}),
     ...(notes && Object.keys(notes).length > 0 ? { notes } : {}),
     ...(before ? { earlier: before } : {}),
   };
 }
 
-function asShown({ shown: _, ...todo }: NonNullable<LineResult['manual']>): ManualTodo {
+function withoutFingerprint({ shown: _, ...todo }: NonNullable<LineResult['manual']>): ManualTodo {
   return todo;
 }
 
-const isOver = (status: RunStatus): boolean => status !== 'partial' && status !== 'awaiting' && status !== 'complete';
+const endedUnsuccessfully = (status: RunStatus): boolean => status !== 'partial' && status !== 'awaiting' && status !== 'complete';
 
 /** Removes the confirm command from a manual step, since an ended run would refuse it. */
 function withoutConfirm({ manual, problem, ...line }: LineReport): LineReport {
@@ -60,9 +60,9 @@ function withoutConfirm({ manual, problem, ...line }: LineReport): LineReport {
 
 const failing: ReadonlySet<LineStatus> = new Set(['failed', 'blocked', 'error', 'rollback_failed', 'destroy_failed']);
 
-const outside: ReadonlySet<Code> = new Set(['EXTERNAL_FAILED', 'REDEPLOY_FAILED', 'WAIT_TIMEOUT']);
+const failuresWithoutRollback: ReadonlySet<Code> = new Set(['EXTERNAL_FAILED', 'REDEPLOY_FAILED', 'WAIT_TIMEOUT']);
 
-const hasFailed = ({ status, problem }: LineResult): boolean => failing.has(status) || (problem !== undefined && outside.has(problem.code));
+const hasFailed = ({ status, problem }: LineResult): boolean => failing.has(status) || (problem !== undefined && failuresWithoutRollback.has(problem.code));
 
 /** The first failed line that has an error. Ignores waiting lines and skipped dependants. */
 export function firstFailure(lines: readonly RunLine[]): { readonly line: string; readonly problem: Problem } | undefined {
@@ -74,7 +74,7 @@ export function firstFailure(lines: readonly RunLine[]): { readonly line: string
 }
 
 /** Derives the round's status from its stop cause and line results. */
-export function statusOf(run: Run, lines: readonly RunLine[]): RunStatus {
+export function roundStatus(run: Run, lines: readonly RunLine[]): RunStatus {
   if (run.stopping?.cause === 'died') return 'failed';
   if (run.stopping?.cause === 'superseded' || run.stopping?.cause === 'cancelled') return run.stopping.cause;
   const results = lines.map(mergedResult);
@@ -90,7 +90,7 @@ export function mustRollBack(run: Run, lines: readonly RunLine[]): boolean {
   return run.kind === 'apply' && (statuses.includes('failed') || statuses.includes('blocked'));
 }
 
-export interface Closing {
+export interface ReportInput {
   readonly status: RunStatus;
   readonly lines: readonly RunLine[];
   /** For plans: the source of each line's values. */
@@ -110,12 +110,12 @@ export interface Closing {
   readonly recovery?: RunReport['recovery'];
 }
 
-const besideStack = ({ options: { beside } }: Run): Problem[] =>
+const bypassWarnings = ({ options: { beside } }: Run): Problem[] =>
   beside === undefined
     ? []
     : [{ code: 'STACK_BYPASSED', message: `This run used --local, so its changes are missing from the ledger of installation ${beside}.` }];
 
-const unverifiedHead = ({ honoured, commit }: Run): Problem[] =>
+const unverifiedHeadWarnings = ({ honoured, commit }: Run): Problem[] =>
   honoured?.head === undefined
     ? []
     : [
@@ -125,7 +125,7 @@ const unverifiedHead = ({ honoured, commit }: Run): Problem[] =>
         },
       ];
 
-function deletedThough(lines: readonly RunLine[]): Problem[] {
+function deletedDriftWarnings(lines: readonly RunLine[]): Problem[] {
   const notes = lines.flatMap((line) => {
     const changed = mergedResult(line).notes?.['changedOutside'];
     return changed === undefined ? [] : [{ line: line.spec.id, changed }];
@@ -136,7 +136,7 @@ function deletedThough(lines: readonly RunLine[]): Problem[] {
   }));
 }
 
-const didOtherwise = (lines: readonly RunLine[]): Problem[] =>
+const toolDifferedWarnings = (lines: readonly RunLine[]): Problem[] =>
   lines.flatMap((line): Problem[] => {
     const differs = mergedResult(line).notes?.['differs'];
     if (differs === undefined || mergedResult(line).stack === undefined) return [];
@@ -152,7 +152,7 @@ const didOtherwise = (lines: readonly RunLine[]): Problem[] =>
 const toolWarnings = (line: RunLine): Problem[] =>
   (mergedResult(line).stack?.warnings ?? []).map(({ code, message }) => ({ code, message: `Line ${line.spec.id}: ${message}` }));
 
-function tickedOf({ options: { ticked } }: Run): Pick<RunReport, 'ticked'> {
+function dashboardRequestFields({ options: { ticked } }: Run): Pick<RunReport, 'ticked'> {
   if (ticked === undefined) return {};
   const { box, digest, by, at } = ticked;
   return { ticked: { box, digest, by, at } };
@@ -165,15 +165,15 @@ const driftOf = (line: RunLine, result: LineResult | undefined): LineDrift => ({
 });
 
 /** Builds the report of a round, keeping the given line order. */
-export function reportOf(run: Run, closing: Closing): RunReport {
-  const results = closing.lines.map(mergedResult);
-  const reason = closing.problem ?? run.problem ?? run.stopping?.problem;
-  const problem = reason?.code === 'CANCELLED' ? { hint: cancelledHint(run, results, closing.stays), ...reason } : reason;
+export function buildReport(run: Run, input: ReportInput): RunReport {
+  const results = input.lines.map(mergedResult);
+  const reason = input.problem ?? run.problem ?? run.stopping?.problem;
+  const problem = reason?.code === 'CANCELLED' ? { hint: cancelledHint(run, results, input.stays), ...reason } : reason;
   return {
     format: 1,
     run: run.id,
     kind: run.kind ?? (run.intent === 'follow' ? 'apply' : run.intent),
-    status: closing.status,
+    status: input.status,
     round: run.round,
     repository: { id: run.repository.id, owner: run.repository.owner, name: run.repository.name },
     plan: { name: run.plan.name, path: run.plan.path, ...(run.plan.hash === undefined ? {} : { hash: run.plan.hash }) },
@@ -182,35 +182,35 @@ export function reportOf(run: Run, closing: Closing): RunReport {
     commit: run.commit,
     ...(run.pullRequest === undefined ? {} : { pullRequest: run.pullRequest }),
     startedAt: run.startedAt,
-    finishedAt: closing.finishedAt,
-    ...(problem && closing.status !== 'complete' && closing.status !== 'partial' ? { problem } : {}),
-    lines: closing.lines
-      .filter(isOfPlan)
-      .map((line) => lineReport(line, closing.lines, closing))
-      .map((line) => (isOver(closing.status) ? withoutConfirm(line) : line)),
-    drift: [...driftOfLines(closing.lines.map((line, at) => driftOf(line, results[at]))), ...(closing.drift ?? [])],
+    finishedAt: input.finishedAt,
+    ...(problem && input.status !== 'complete' && input.status !== 'partial' ? { problem } : {}),
+    lines: input.lines
+      .filter(isPlanLine)
+      .map((line) => lineReport(line, input.lines, input))
+      .map((line) => (endedUnsuccessfully(input.status) ? withoutConfirm(line) : line)),
+    drift: [...mergeLineDrift(input.lines.map((line, at) => driftOf(line, results[at]))), ...(input.drift ?? [])],
     warnings: [
-      ...besideStack(run),
-      ...unverifiedHead(run),
+      ...bypassWarnings(run),
+      ...unverifiedHeadWarnings(run),
       ...(run.warnings ?? []),
-      ...closing.lines.flatMap(({ spec }) => spec.warnings ?? []),
-      ...deletedThough(closing.lines),
-      ...didOtherwise(closing.lines),
-      ...closing.lines.flatMap(toolWarnings),
+      ...input.lines.flatMap(({ spec }) => spec.warnings ?? []),
+      ...deletedDriftWarnings(input.lines),
+      ...toolDifferedWarnings(input.lines),
+      ...input.lines.flatMap(toolWarnings),
       ...results.flatMap(({ warnings }) => warnings ?? []),
     ],
-    notUndone: closing.status === 'failed' || run.options.undo !== undefined ? (closing.notUndone ?? []) : [],
-    ...(closing.stays && closing.stays.length > 0 ? { stays: closing.stays } : {}),
+    notUndone: input.status === 'failed' || run.options.undo !== undefined ? (input.notUndone ?? []) : [],
+    ...(input.stays && input.stays.length > 0 ? { stays: input.stays } : {}),
     kept: results.flatMap((result) => result.kept ?? []),
-    ...(closing.question ? { question: closing.question } : {}),
-    ...(closing.decisions && closing.decisions.length > 0 ? { decisions: closing.decisions } : {}),
-    ...(closing.stops && closing.stops.length > 0 ? { stops: closing.stops } : {}),
-    ...(closing.recovery ? { recovery: closing.recovery } : {}),
+    ...(input.question ? { question: input.question } : {}),
+    ...(input.decisions && input.decisions.length > 0 ? { decisions: input.decisions } : {}),
+    ...(input.stops && input.stops.length > 0 ? { stops: input.stops } : {}),
+    ...(input.recovery ? { recovery: input.recovery } : {}),
     ...(run.honoured?.head ? { head: run.honoured.head } : {}),
     ...(run.options.undo === undefined ? {} : { undoes: run.options.undo }),
     ...(run.options.restore && { restores: true }),
-    ...tickedOf(run),
+    ...dashboardRequestFields(run),
     ...(run.tookOver === undefined ? {} : { tookOver: run.tookOver }),
-    managed: closing.managed,
+    managed: input.managed,
   };
 }

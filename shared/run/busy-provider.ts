@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { enterLease } from '../lease/lease.ts';
 import { isCancelled } from './cancel.ts';
-import type { JobAnswer, Run, RunLine } from './items.ts';
+import type { JobOutcome, Run, RunLine } from './items.ts';
 import { runScope } from './run-scope.ts';
-import type { World } from './world.ts';
+import type { WorkerPorts } from './world.ts';
 
 /**
  * Seconds until a line tries a busy provider again: a quarter of its wait so far, from 6 to 60, less up to half.
@@ -15,14 +15,14 @@ export function busySeconds(run: string, line: string, waitedMs: number): number
 }
 
 /** Skips or defers a requeued line if its plan was cancelled or its provider's rate limit has not ended. Renews the lease meanwhile. */
-export async function heldBack(world: World, run: Run, line: RunLine): Promise<JobAnswer | undefined> {
+export async function deferIfPaused(ports: WorkerPorts, run: Run, line: RunLine): Promise<JobOutcome | undefined> {
   const cancelled = isCancelled(run) && run.phase !== 'rolling-back';
-  if (cancelled && run.phase === 'planning' && line.deferredSince !== undefined && !runsTool(world, line))
+  if (cancelled && run.phase === 'planning' && line.deferredSince !== undefined && !runsTool(ports, line))
     return { result: { changes: [], outputs: {}, status: 'skipped' } };
-  const left = (line.notBefore ?? 0) - world.clock.now();
+  const left = (line.notBefore ?? 0) - ports.clock.now();
   if (cancelled || left <= 0) return undefined;
-  if (run.phase !== 'planning') await enterLease(world, runScope(run), run.id);
+  if (run.phase !== 'planning') await enterLease(ports, runScope(run), run.id);
   return { later: Math.ceil(left / 1000) };
 }
 
-export const runsTool = ({ registry }: World, { spec }: RunLine): boolean => Boolean(spec.stack || registry.find(spec.adapter, spec.op)?.stack);
+export const runsTool = ({ registry }: WorkerPorts, { spec }: RunLine): boolean => Boolean(spec.stack || registry.find(spec.adapter, spec.op)?.stack);

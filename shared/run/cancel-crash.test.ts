@@ -4,7 +4,7 @@ import { deliverUntil } from '../../test/ports/deliver-until.ts';
 import { mayFail, rest, sweepFaults } from '../../test/ports/fault-sweep.ts';
 import { Died } from '../../test/ports/mortal.ts';
 import type { Workbench } from '../../test/ports/workbench.ts';
-import { AnswerLost } from '../ports/table.ts';
+import { ResponseLost } from '../ports/table.ts';
 import { cancelRun } from './cancel.ts';
 
 /** The second line is at it for a while: its provider says several times that it is not there yet. */
@@ -19,7 +19,7 @@ async function cancelled(bench: Workbench, id: string): Promise<void> {
   const run = await bench.run(id);
   const cancel = () => cancelRun(bench.world(), run, { name: 'kim' });
   await cancel().catch((error: unknown) => {
-    if (!(error instanceof Died || error instanceof AnswerLost || mayBeStore(error))) throw error;
+    if (!(error instanceof Died || error instanceof ResponseLost || mayBeStore(error))) throw error;
     return cancel();
   });
 }

@@ -7,7 +7,7 @@ import type { Phase, Run, Stopping } from './items.ts';
 import { queueStep } from './phase.ts';
 import { logEvent } from './run-log.ts';
 import { readRun } from './run-store.ts';
-import type { JobWorld } from './world.ts';
+import type { BasePorts } from './world.ts';
 
 /** Rollback and finalization cannot be cancelled (P1). */
 const stoppable: readonly Phase[] = ['preparing', 'planning', 'awaiting', 'guarding', 'applying', 'waiting'];
@@ -18,23 +18,23 @@ const stoppable: readonly Phase[] = ['preparing', 'planning', 'awaiting', 'guard
  * @returns `ending` if the run is already rolling back or finalizing.
  * @throws LockkeeperError RUN_OVER if it has ended.
  */
-export async function cancelRun(world: JobWorld, run: Pick<Run, 'id' | 'repository' | 'round'>, by: Pick<Person, 'name'>): Promise<'stopped' | 'ending'> {
+export async function cancelRun(ports: BasePorts, run: Pick<Run, 'id' | 'repository' | 'round'>, by: Pick<Person, 'name'>): Promise<'stopped' | 'ending'> {
   const stopping: Stopping = { cause: 'cancelled', round: run.round, problem: { code: 'CANCELLED', message: `${by.name} cancelled the run.` } };
   const inTime = all(present, lacks('stopping'), any(...stoppable.map((phase) => equal('phase', phase))));
   // The new version makes a concurrent step's save fail. `since` makes a waiting run visible to the sweep.
-  const since = new Date(world.clock.now()).toISOString();
-  const stopped = await write(world, runKey(run.id), (writeId) => ({ set: { stopping, since, version: writeId } }), inTime);
-  if (stopped.won) await logEvent(world, run, 'cancelled', { detail: `by ${by.name}` });
-  const now = stopped.won ? undefined : await readRun(world.table, run.id);
+  const since = new Date(ports.clock.now()).toISOString();
+  const stopped = await write(ports, runKey(run.id), (writeId) => ({ set: { stopping, since, version: writeId } }), inTime);
+  if (stopped.won) await logEvent(ports, run, 'cancelled', { detail: `by ${by.name}` });
+  const now = stopped.won ? undefined : await readRun(ports.table, run.id);
   if (now?.phase === 'done' && !isCancelled(now)) throw runOver(now);
-  await queueStep(world, run);
+  await queueStep(ports, run);
   return now && !isCancelled(now) ? 'ending' : 'stopped';
 }
 
 export const isCancelled = ({ stopping }: Pick<Run, 'stopping'>): boolean => stopping?.cause === 'cancelled';
 
 /** The environments in which a user needs permission to cancel the run. */
-export const environmentsAsked = ({ environment, protects = [] }: Pick<Run, 'environment' | 'protects'>): readonly string[] => [
+export const affectedEnvironments = ({ environment, protects = [] }: Pick<Run, 'environment' | 'protects'>): readonly string[] => [
   ...new Set([environment, ...protects]),
 ];
 

@@ -7,7 +7,7 @@ import { textOf } from '../../test/sim/slack/block-kit.ts';
 import { buttonsOf, pressed, signed } from '../../test/sim/slack/press.ts';
 import { freeze } from '../freeze/freeze.ts';
 import { chatKey } from '../table/keys.ts';
-import { deadStep } from './dead-letter.ts';
+import { handleDeadStep } from './dead-letter.ts';
 import { inheritCard } from './inherit-card.ts';
 import type { Run } from './items.ts';
 
@@ -460,7 +460,7 @@ test('of two cards the one that its run does not know loses its buttons when it 
 test('a click whose message died is out of the sweep’s list, and the question stays', async () => {
   const run = await asked();
   await press(bench, { user: 'U0000ROBIN', button: 'Approve' });
-  await deadStep(bench.world(), bench.queues.takeAt(0)?.message as ControlMessage);
+  await handleDeadStep(bench.world(), bench.queues.takeAt(0)?.message as ControlMessage);
   await bench.sweep();
   const delivery = bench.memory.items().find(({ pk }) => pk.startsWith('DELIVERY#'));
   expect(delivery).toMatchObject({ status: 'died' });

@@ -1,29 +1,29 @@
 import { isUnreadable, type Problem } from '../errors/error.ts';
 import { dropOpenRuns } from '../ledger/head.ts';
-import { reportOf } from './assemble.ts';
-import { close } from './ending.ts';
+import { buildReport } from './assemble.ts';
+import { endRun } from './ending.ts';
 import type { Run } from './items.ts';
-import { managedNow } from './managed.ts';
+import { countManagedResources } from './managed.ts';
 import { publish } from './publish.ts';
 import type { RunStatus } from './report.ts';
 import { storeReport } from './reports.ts';
 import { runScope } from './run-scope.ts';
-import { hasApplied, settleAs } from './settle-asked.ts';
-import type { ControlWorld } from './world.ts';
+import { finalizeAs, hasApplied } from './settle-asked.ts';
+import type { Ports } from './world.ts';
 
 /** Ends a run before any line of its round has started. If earlier rounds applied approved changes, finalizes the run so they get a receipt. */
-export async function closeEarly(world: ControlWorld, run: Run, status: RunStatus, why: string, problem?: Problem): Promise<void> {
+export async function closeEarly(ports: Ports, run: Run, status: RunStatus, why: string, problem?: Problem): Promise<void> {
   const reason: Problem | undefined = problem ?? (status === 'complete' ? undefined : { code: status === 'stale' ? 'STALE' : 'SUPERSEDED', message: why });
-  if (run.gated && !isUnreadable(problem?.code) && (await hasApplied(world, run))) return settleAs(world, run, status, reason ? { problem: reason } : {});
-  const report = reportOf(run, {
+  if (run.gated && !isUnreadable(problem?.code) && (await hasApplied(ports, run))) return finalizeAs(ports, run, status, reason ? { problem: reason } : {});
+  const report = buildReport(run, {
     status,
     lines: [],
-    managed: await managedNow(world, run),
-    finishedAt: new Date(world.clock.now()).toISOString(),
+    managed: await countManagedResources(ports, run),
+    finishedAt: new Date(ports.clock.now()).toISOString(),
     ...(reason ? { problem: reason } : {}),
   });
-  const key = await storeReport(world, report);
-  await publish(world, run, report);
-  if (run.question) await dropOpenRuns(world, runScope(run), [run.id]);
-  await close(world, run, report, key);
+  const key = await storeReport(ports, report);
+  await publish(ports, run, report);
+  if (run.question) await dropOpenRuns(ports, runScope(run), [run.id]);
+  await endRun(ports, run, report, key);
 }

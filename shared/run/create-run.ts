@@ -5,7 +5,7 @@ import { write } from '../table/write.ts';
 import type { Run } from './items.ts';
 import { queueStep } from './phase.ts';
 import { runLifetime } from './run-log.ts';
-import type { JobWorld } from './world.ts';
+import type { BasePorts } from './world.ts';
 
 export type NewRun = Pick<Run, 'intent' | 'repository' | 'plan' | 'environment' | 'scope' | 'commit' | 'branch' | 'options'> & {
   readonly pullRequest?: number;
@@ -24,17 +24,17 @@ export const runIdOf = (start: string, { plan, environment }: { readonly plan: {
  * Creates a run if it does not exist and queues its next step. Safe to repeat.
  * @param start the inbound event's id, or a fresh id for a user's command.
  */
-export async function createRun(world: Pick<JobWorld, 'table' | 'ids' | 'queues' | 'clock'>, start: string, run: NewRun): Promise<string> {
+export async function createRun(ports: Pick<BasePorts, 'table' | 'ids' | 'queues' | 'clock'>, start: string, run: NewRun): Promise<string> {
   const id = runIdOf(start, run);
-  const now = world.clock.now();
+  const now = ports.clock.now();
   const startedAt = new Date(now).toISOString();
   const due = { status: 'open', since: startedAt };
   // Scans are frequent, so they are indexed separately from other runs.
   const listed = { repo: run.repository.id, order: `${run.intent === 'drift' ? 'scan' : 'run'}#${startedAt}` };
   const format = run.options.restore ? 5 : formatOf(run);
   const fixed = { ...run, item: 'run', format, id, phase: 'preparing', round: 1, startedAt, ttl: Math.floor(now / 1000) + runLifetime };
-  await write(world, runKey(id), (writeId) => ({ put: { ...fixed, ...due, ...listed, version: writeId } }), absent);
-  await queueStep(world, { id, repository: run.repository });
+  await write(ports, runKey(id), (writeId) => ({ put: { ...fixed, ...due, ...listed, version: writeId } }), absent);
+  await queueStep(ports, { id, repository: run.repository });
   return id;
 }
 

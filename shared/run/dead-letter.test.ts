@@ -3,7 +3,7 @@ import { disagreements } from '../../test/ports/agreement.ts';
 import { exampleRegistry, things } from '../../test/ports/example-op.ts';
 import { openWorkbench, type Workbench } from '../../test/ports/workbench.ts';
 import type { Op } from '../engine/op.ts';
-import { deadLine, deadStep } from './dead-letter.ts';
+import { handleDeadLine, handleDeadStep } from './dead-letter.ts';
 import type { Run } from './items.ts';
 import { claimStep } from './run-store.ts';
 
@@ -105,7 +105,7 @@ describe('a line whose job dies more often than the queue allows (P1)', () => {
     const message = { format: 1 as const, run: id, round: 1, phase: 'applying' as const, line: 'a', group: '7101' };
     bench.provider.faults.before(
       (call) => call.method === 'POST',
-      () => expect(deadLine(bench.world(), message)).rejects.toMatchObject({ name: 'Again' }),
+      () => expect(handleDeadLine(bench.world(), message)).rejects.toMatchObject({ name: 'Again' }),
     );
     await bench.quiet();
     expect((await bench.run(id)).outcome).toBe('complete');
@@ -115,7 +115,7 @@ describe('a line whose job dies more often than the queue allows (P1)', () => {
     const bench = openWorkbench();
     const run = await bench.release(7, 'one', chain);
     const items = bench.memory.items();
-    await deadLine(bench.world(), { format: 1, run: run.id, round: 1, phase: 'applying', line: 'a', group: '7101' });
+    await handleDeadLine(bench.world(), { format: 1, run: run.id, round: 1, phase: 'applying', line: 'a', group: '7101' });
     expect(bench.memory.items()).toEqual(items);
   });
 });
@@ -129,7 +129,7 @@ describe('a control step that dies more often than the queue allows (P1)', () =>
     const id = await bench.event('opened', 7, 'one');
     await until(bench, id, 'preparing');
     bench.queues.take();
-    await deadStep(bench.world(), dies(id));
+    await handleDeadStep(bench.world(), dies(id));
     await bench.quiet();
     expect(await bench.run(id)).toMatchObject({ phase: 'done', outcome: 'failed', stopping: { cause: 'died' } });
     expect(bench.provider.writes).toEqual([]);
@@ -144,7 +144,7 @@ describe('a control step that dies more often than the queue allows (P1)', () =>
     const line = bench.queues.take('lines');
     if (!line) throw new Error('no line');
     await bench.deliver(line);
-    await deadStep(bench.world(), dies(id));
+    await handleDeadStep(bench.world(), dies(id));
     await bench.quiet();
     expect(await bench.run(id)).toMatchObject({ phase: 'done', outcome: 'failed' });
     expect(bench.provider.writes.map((one) => `${one.method} ${one.name}`)).toEqual(['POST a', 'DELETE a']);
@@ -158,8 +158,8 @@ describe('a control step that dies more often than the queue allows (P1)', () =>
     const id = await bench.event('opened', 7, 'one');
     await until(bench, id, 'applying');
     for (let line = bench.queues.take('lines'); line; line = bench.queues.take('lines')) await bench.deliver(line);
-    await deadStep(bench.world(), dies(id));
-    await deadStep(bench.world(), dies(id));
+    await handleDeadStep(bench.world(), dies(id));
+    await handleDeadStep(bench.world(), dies(id));
     await bench.quiet();
     expect(await bench.run(id)).toMatchObject({ phase: 'done', outcome: 'failed' });
     expect(bench.provider.names()).toEqual(['b=in the way']);
@@ -175,7 +175,7 @@ describe('a control step that dies more often than the queue allows (P1)', () =>
       bench.clock.advance(hours * 3_600_000);
       while (bench.queues.take());
       if (claimed) await claimStep({ ...bench.world(), clock: { ...bench.clock, now: () => bench.clock.now() - 60_000 } }, await bench.run(id));
-      await deadStep(bench.world(), dies(id));
+      await handleDeadStep(bench.world(), dies(id));
       requeued.push(bench.queues.waiting().length);
     }
     expect(requeued).toEqual([1, 1, 0]);
@@ -187,7 +187,7 @@ describe('a control step that dies more often than the queue allows (P1)', () =>
     const bench = openWorkbench();
     const run = await bench.release(7, 'one', chain);
     const items = bench.memory.items();
-    await deadStep(bench.world(), dies(run.id));
+    await handleDeadStep(bench.world(), dies(run.id));
     expect(bench.memory.items()).toEqual(items);
   });
 
@@ -197,7 +197,7 @@ describe('a control step that dies more often than the queue allows (P1)', () =>
     await bench.event('opened', 7, 'one');
     const queued = bench.queues.take();
     if (queued?.queue !== 'control') throw new Error('no intake');
-    await deadStep(bench.world(), queued.message);
+    await handleDeadStep(bench.world(), queued.message);
     await bench.sweep();
     expect(bench.memory.items().filter((item) => item['item'] === 'run')).toEqual([]);
     expect(bench.logged).toContainEqual(expect.objectContaining({ level: 'error', message: 'an intake died' }));

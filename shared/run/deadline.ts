@@ -1,6 +1,6 @@
 import type { WriteGuard } from '../engine/bind.ts';
 import type { Clock } from '../ports/clock.ts';
-import { Again } from './again.ts';
+import { RetryLater } from './again.ts';
 
 /** The earlier of the job claim's expiry and the lease deadline, on the local clock (P1.2). */
 export interface Deadline extends WriteGuard {
@@ -12,7 +12,7 @@ export function deadline(clock: Clock, ...instants: readonly number[]): Deadline
   const at = Math.min(...instants);
   return {
     beforeWrite(ms) {
-      if (clock.now() + ms > at) throw new Again('too little time is left to start a write', 1);
+      if (clock.now() + ms > at) throw new RetryLater('too little time is left to start a write', 1);
     },
   };
 }

@@ -2,7 +2,7 @@
 
 import type { LineResult, Run, RunLine } from './items.ts';
 import { readLinesOfRound, saveRun } from './run-store.ts';
-import type { JobWorld } from './world.ts';
+import type { BasePorts } from './world.ts';
 
 const HOURS = 2;
 /** In ms. Long enough for a queued build and a rebuild. */
@@ -37,9 +37,9 @@ export function limitDeployWait(run: Run, result: LineResult, now: number): Line
 }
 
 /** Starts polling and the deadline for a wait that an earlier version stored without them. */
-export async function timeStoredWait(world: JobWorld, run: Run): Promise<void> {
+export async function addDeadlineToStoredWait(ports: BasePorts, run: Run): Promise<void> {
   if (run.phase !== 'waiting' || run.deployWaits !== undefined) return;
-  const now = world.clock.now();
-  const deployWaits = deployWaitsOf(run, await readLinesOfRound(world.table, run), now);
-  if (Object.keys(deployWaits).length > 0) await saveRun(world, run, { deployWaits, since: new Date(now).toISOString() });
+  const now = ports.clock.now();
+  const deployWaits = deployWaitsOf(run, await readLinesOfRound(ports.table, run), now);
+  if (Object.keys(deployWaits).length > 0) await saveRun(ports, run, { deployWaits, since: new Date(now).toISOString() });
 }

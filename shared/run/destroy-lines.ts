@@ -8,22 +8,22 @@ import type { PhaseLine } from './phase.ts';
  */
 export function destroyLines(ledger: readonly LedgerLine[], holds: (line: LedgerLine) => boolean = (line) => line.entries.length > 0): PhaseLine[] {
   const held = ledger.filter(holds);
-  const standing = standingOn(held);
+  const dependants = dependantsByLine(held);
   return held.map((line, order) => {
-    const after = standing.get(line.line) ?? [];
+    const after = dependants.get(line.line) ?? [];
     return { spec: specOf(line, order, after), after };
   });
 }
 
-function standingOn(held: readonly LedgerLine[]): ReadonlyMap<string, readonly string[]> {
-  const needs = withoutCircles(new Map(held.map((line) => [line.line, line.needs])));
-  const standing = new Map<string, string[]>(held.map((line) => [line.line, []]));
-  for (const [line, needed] of needs) for (const one of needed) standing.get(one)?.push(line);
-  return standing;
+function dependantsByLine(held: readonly LedgerLine[]): ReadonlyMap<string, readonly string[]> {
+  const needs = withoutCycles(new Map(held.map((line) => [line.line, line.needs])));
+  const dependants = new Map<string, string[]>(held.map((line) => [line.line, []]));
+  for (const [line, needed] of needs) for (const one of needed) dependants.get(one)?.push(line);
+  return dependants;
 }
 
 /** Iterative depth-first search that drops back edges. */
-function withoutCircles(needs: ReadonlyMap<string, readonly string[]>): ReadonlyMap<string, readonly string[]> {
+function withoutCycles(needs: ReadonlyMap<string, readonly string[]>): ReadonlyMap<string, readonly string[]> {
   const kept = new Map<string, string[]>([...needs.keys()].map((line) => [line, []]));
   const state = new Map<string, 'open' | 'closed'>();
   for (const root of needs.keys()) {

@@ -10,16 +10,16 @@ export interface LineDrift {
 }
 
 /** Merges the drift of all lines. An unmanaged resource is listed once, and not at all if another line declares it. */
-export function driftOfLines(lines: readonly LineDrift[]): DriftItem[] {
+export function mergeLineDrift(lines: readonly LineDrift[]): DriftItem[] {
   const wanted = new Set(lines.flatMap(({ line, wants }) => wants.map((key) => identityIn(line, key))));
-  const told = new Set<string>();
+  const reported = new Set<string>();
   return lines.flatMap(({ line, drift }) =>
     drift.filter(({ kind, resource }) => {
       if (kind !== 'unmanaged') return true;
       const identity = identityIn(line, resource.key);
-      const isNews = !wanted.has(identity) && !told.has(identity);
-      told.add(identity);
-      return isNews;
+      const isNew = !wanted.has(identity) && !reported.has(identity);
+      reported.add(identity);
+      return isNew;
     }),
   );
 }

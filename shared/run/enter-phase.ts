@@ -2,14 +2,14 @@ import { absent, all, equal } from '../table/condition.ts';
 import { inBatches } from '../table/in-batches.ts';
 import { lineKey, openKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
-import { Again } from './again.ts';
+import { RetryLater } from './again.ts';
 import type { LinePhase, LineResult, LineSpec, Run, RunLine } from './items.ts';
 import { type PhaseLine, queueStep, swapPhase } from './phase.ts';
 import { runLifetime } from './run-log.ts';
 import { claimMargin, freeStep, type RunChange, readRunLines, saveRun } from './run-store.ts';
-import type { JobWorld } from './world.ts';
+import type { BasePorts } from './world.ts';
 
-export interface Entering {
+export interface PhaseEntry {
   readonly phase: LinePhase;
   readonly lines: readonly PhaseLine[];
   /** Other run fields to save with the phase. */
@@ -28,40 +28,40 @@ const batchSize = 16;
  * another step and returns undefined.
  * @throws RetryLater if the run changed meanwhile.
  */
-export async function enterPhase(world: JobWorld, run: Run, entering: Entering): Promise<Run | undefined> {
-  const { phase, fence, change } = entering;
+export async function enterPhase(ports: BasePorts, run: Run, entry: PhaseEntry): Promise<Run | undefined> {
+  const { phase, fence, change } = entry;
   const start = run.cursor?.phase === phase && run.cursor.fence === fence ? run.cursor.at : 0;
   // mutation-point: phase.put-items
-  const next = await putItems(world, run, entering, start);
+  const next = await putItems(ports, run, entry, start);
   if (next !== undefined) {
-    const saved = await saveRun(world, run, { cursor: { at: next, phase, fence } });
-    if (saved) await freeStep(world, saved);
-    await queueStep(world, run);
+    const saved = await saveRun(ports, run, { cursor: { at: next, phase, fence } });
+    if (saved) await freeStep(ports, saved);
+    await queueStep(ports, run);
     return undefined;
   }
   // mutation-point: phase.swap
-  const swapped = await swapPhase(world, run, phase, change);
+  const swapped = await swapPhase(ports, run, phase, change);
   // mutation-point: phase.swap-lost
-  if (!swapped) throw new Again('the run was changed by another step', 0);
+  if (!swapped) throw new RetryLater('the run was changed by another step', 0);
   // mutation-point: phase.wake-if-empty
-  if (entering.lines.length === 0) await queueStep(world, swapped);
+  if (entry.lines.length === 0) await queueStep(ports, swapped);
   return swapped;
 }
 
 /** Writes line items from index `start`. Returns the index to resume at if half the step's time is used. */
-async function putItems(world: JobWorld, run: Run, { phase, lines, alsoPut }: Entering, start: number): Promise<number | undefined> {
-  const halfTime = (run.step?.until ?? 0) - claimMargin - world.timing.functionTimeout / 2;
-  const known = new Map((await readRunLines(world.table, run.id)).map((line) => [line.spec.id, line]));
+async function putItems(ports: BasePorts, run: Run, { phase, lines, alsoPut }: PhaseEntry, start: number): Promise<number | undefined> {
+  const halfTime = (run.step?.until ?? 0) - claimMargin - ports.timing.functionTimeout / 2;
+  const known = new Map((await readRunLines(ports.table, run.id)).map((line) => [line.spec.id, line]));
   const dependants = dependantsOf(lines);
-  const ttl = Math.floor(world.clock.now() / 1000) + runLifetime;
+  const ttl = Math.floor(ports.clock.now() / 1000) + runLifetime;
   for (let at = start; at < lines.length; at += batchSize) {
-    if (at > start && world.clock.now() >= halfTime) return at;
+    if (at > start && ports.clock.now() >= halfTime) return at;
     // mutation-point: phase.items-deadline
-    refuseLate(world, run);
+    assertClaimCoversWrite(ports, run);
     await inBatches(lines.slice(at, at + batchSize), async (line) => {
       const spec = { ...line.spec, dependants: dependants.get(line.spec.id) ?? [] };
-      await putLine(world, run, spec, phase, known.get(line.spec.id), ttl);
-      await putOpen(world, run, line, phase, ttl);
+      await putLine(ports, run, spec, phase, known.get(line.spec.id), ttl);
+      await putOpen(ports, run, line, phase, ttl);
       await alsoPut?.(spec);
     });
   }
@@ -69,8 +69,8 @@ async function putItems(world: JobWorld, run: Run, { phase, lines, alsoPut }: En
 }
 
 /** Stops a slow step from overwriting the items of a later phase (P1.2). @throws RetryLater if its claim could expire during the write. */
-function refuseLate({ clock, timing }: JobWorld, { id, step }: Run): void {
-  if (step && clock.now() + timing.storeTimeout > step.until) throw new Again(`the step claim of run ${id} is about to expire`, 0);
+function assertClaimCoversWrite({ clock, timing }: BasePorts, { id, step }: Run): void {
+  if (step && clock.now() + timing.storeTimeout > step.until) throw new RetryLater(`the step claim of run ${id} is about to expire`, 0);
 }
 
 function dependantsOf(lines: readonly PhaseLine[]): ReadonlyMap<string, readonly string[]> {
@@ -79,11 +79,11 @@ function dependantsOf(lines: readonly PhaseLine[]): ReadonlyMap<string, readonly
   return dependants;
 }
 
-async function putLine(world: JobWorld, run: Run, spec: LineSpec, phase: LinePhase, known: RunLine | undefined, ttl: number): Promise<void> {
+async function putLine(ports: BasePorts, run: Run, spec: LineSpec, phase: LinePhase, known: RunLine | undefined, ttl: number): Promise<void> {
   const key = lineKey(run.id, spec.id);
   const { round } = run;
   if (!known) {
-    await write(world, key, { put: { format: 1, run: run.id, spec, round, phase, attempt: 0, until: 0, ttl } }, absent);
+    await write(ports, key, { put: { format: 1, run: run.id, spec, round, phase, attempt: 0, until: 0, ttl } }, absent);
     return;
   }
   // mutation-point: phase.line-exists
@@ -102,7 +102,7 @@ async function putLine(world: JobWorld, run: Run, spec: LineSpec, phase: LinePha
   ];
   // mutation-point: phase.reset-line
   const change = { set: { spec, round, phase, until: 0, ...applied }, remove };
-  await write(world, key, change, all(equal('round', known.round), equal('phase', known.phase)));
+  await write(ports, key, change, all(equal('round', known.round), equal('phase', known.phase)));
 }
 
 /** Copies the resolved account into the result, because the rollback spec is built from the ledger and lacks it. */
@@ -111,7 +111,7 @@ function withAccount({ spec }: RunLine, result: LineResult): LineResult {
   return account ? { ...result, account } : result;
 }
 
-async function putOpen(world: JobWorld, run: Run, line: PhaseLine, phase: LinePhase, ttl: number): Promise<void> {
+async function putOpen(ports: BasePorts, run: Run, line: PhaseLine, phase: LinePhase, ttl: number): Promise<void> {
   const after = line.after.length > 0 ? { after: new Set(line.after) } : {};
-  await write(world, openKey(run.id, run.round, phase, line.spec.id), { put: { line: line.spec.id, ttl, ...after } }, absent);
+  await write(ports, openKey(run.id, run.round, phase, line.spec.id), { put: { line: line.spec.id, ttl, ...after } }, absent);
 }

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { openWorkbench, repository, type Workbench } from '../../test/ports/workbench.ts';
 import { canonicalJson } from '../approvals/canonical-json.ts';
 import { type PlanDocument, planDigest, planKey } from '../approvals/plan-document.ts';
-import { openQuestion } from '../approvals/question.ts';
-import { questionKey, runKey } from '../table/keys.ts';
+import { openApprovalRequest } from '../approvals/question.ts';
+import { approvalRequestKey, runKey } from '../table/keys.ts';
 import { findPlan } from './find-plan.ts';
 import type { Run } from './items.ts';
 
@@ -40,7 +40,7 @@ it('one whose question is over is found by its run, and shown as it was asked', 
 it('one that an earlier version asked about has no values to show', async () => {
   const bench = openWorkbench();
   const { id, question } = await asking(bench);
-  await bench.memory.table.write(questionKey(question.digest, id, 1), { set: {}, remove: ['report'] }, { is: 'always' });
+  await bench.memory.table.write(approvalRequestKey(question.digest, id, 1), { set: {}, remove: ['report'] }, { is: 'always' });
   expect(await findPlan(bench.world(), repository.id, question.digest)).not.toHaveProperty('shown');
 });
 
@@ -51,7 +51,7 @@ it('several that begin alike are not guessed between: USAGE', async () => {
   const digest = `${first.question.digest.slice(0, 12)}${'0'.repeat(52)}`;
   const address = { repository: repository.id, environment: 'production', scope: 'branch-y' };
   await bench.memory.table.write(runKey(other.id), { set: { question: { ...other.question, digest } } }, { is: 'always' });
-  await openQuestion(bench.world(), { run: other.id, q: 1, digest, askedAt: '2026-01-01T00:00:00.000Z', expiresAt: 0 }, address);
+  await openApprovalRequest(bench.world(), { run: other.id, q: 1, digest, askedAt: '2026-01-01T00:00:00.000Z', expiresAt: 0 }, address);
   await expect(findPlan(bench.world(), repository.id, digest.slice(0, 12))).rejects.toMatchObject(code('USAGE'));
 });
 

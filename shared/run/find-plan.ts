@@ -1,29 +1,29 @@
 import { findPlanDocument, type PlanDocument } from '../approvals/plan-document.ts';
-import { type Question, questionsAbout, questionsWith } from '../approvals/question.ts';
+import { type ApprovalRequest, findOpenApprovalRequests, listRequestsForPlan } from '../approvals/question.ts';
 import { LockkeeperError } from '../errors/error.ts';
-import { readStops } from '../guard/stale.ts';
+import { readStaleRecords } from '../guard/stale.ts';
 import { latestRuns } from './latest-runs.ts';
 import { digestPrefix } from './questions.ts';
 import type { RunReport } from './report.ts';
-import type { ControlWorld } from './world.ts';
+import type { Ports } from './world.ts';
 
-export interface AskedPlan {
+export interface PlanWithRequests {
   readonly digest: string;
   readonly document: PlanDocument;
   /** Oldest first. */
-  readonly questions: readonly Question[];
+  readonly questions: readonly ApprovalRequest[];
   /** The masked report of the latest approval request. Absent after 90 days, or if an older version made the request. */
   readonly shown?: RunReport;
 }
 
-type Reads = Pick<ControlWorld, 'table' | 'objects'>;
+type Reads = Pick<Ports, 'table' | 'objects'>;
 
 /**
  * Finds a plan and verifies its digest. A prefix matches open approval requests and recent runs; a full digest matches any plan of the
  * repository.
  * @throws LockkeeperError USAGE for an invalid or ambiguous prefix; NOT_FOUND; PLAN_CORRUPT; RECEIPT_VERSION.
  */
-export async function findPlan(reads: Reads, repository: string, wanted: string): Promise<AskedPlan> {
+export async function findPlan(reads: Reads, repository: string, wanted: string): Promise<PlanWithRequests> {
   const prefix = digestPrefix(wanted);
   const [digest, another, ...more] = await digestsWith(reads, repository, prefix);
   if (digest === undefined) throw notFound(prefix);
@@ -33,10 +33,10 @@ export async function findPlan(reads: Reads, repository: string, wanted: string)
     throw new LockkeeperError({ code: 'USAGE', message, hint: 'Use a longer digest prefix.' });
   }
   const found = await findPlanDocument(reads.objects, digest);
-  const questions = await questionsAbout(reads.table, digest);
+  const questions = await listRequestsForPlan(reads.table, digest);
   if (!found.document) throw prefix.length === 64 && questions.length === 0 ? notFound(prefix) : new LockkeeperError(found.problem);
   if (found.document.repository !== repository) throw notFound(prefix);
-  const shown = await shownWith(reads, questions.at(-1));
+  const shown = await readRequestReport(reads, questions.at(-1));
   return { digest, document: found.document, questions, ...(shown ? { shown } : {}) };
 }
 
@@ -49,18 +49,18 @@ const notFound = (prefix: string): LockkeeperError =>
 
 async function digestsWith(reads: Reads, repository: string, prefix: string): Promise<string[]> {
   if (prefix.length === 64) return [prefix];
-  const open = (await questionsWith(reads.table, repository, prefix)).map((item) => String(item['digest']));
+  const open = (await findOpenApprovalRequests(reads.table, repository, prefix)).map((item) => String(item['digest']));
   const runs = await latestRuns(reads, repository);
   const asked = await Promise.all(
     runs.map(async ({ id, round, question }) => {
-      const stops = round > 1 ? await readStops(reads, id) : [];
+      const stops = round > 1 ? await readStaleRecords(reads, id) : [];
       return [question?.digest, ...stops.flatMap(({ approved, replanned }) => [approved, replanned])];
     }),
   );
   return [...new Set([...open, ...asked.flat()].filter((digest) => digest?.startsWith(prefix)))] as string[];
 }
 
-async function shownWith({ objects }: Reads, question: Question | undefined): Promise<RunReport | undefined> {
+async function readRequestReport({ objects }: Reads, question: ApprovalRequest | undefined): Promise<RunReport | undefined> {
   const stored = question?.report === undefined ? undefined : await objects.get(question.report);
   return stored && (JSON.parse(stored.body) as RunReport);
 }

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Queued } from '../../test/ports/memory-queues.ts';
 import { writeAnswer } from '../../test/ports/people.ts';
 import { openWorkbench } from '../../test/ports/workbench.ts';
-import { forgetSecrets } from './forget-secrets.ts';
+import { deleteRunSecrets } from './forget-secrets.ts';
 
 test('a step that parks a run and comes late takes no secret away from what was approved meanwhile (P1, R1.31)', async () => {
   const bench = openWorkbench();
@@ -14,7 +14,7 @@ test('a step that parks a run and comes late takes no secret away from what was 
   await writeAnswer(bench, parking, 'approve');
   await bench.queues.queues.control({ format: 1, run: id, group: parking.repository.id });
   while ((await bench.run(id)).phase !== 'applying') await bench.deliver(bench.queues.takeAt(0) as Queued);
-  await forgetSecrets(bench.world(), parking, 'plan');
+  await deleteRunSecrets(bench.world(), parking, 'plan');
   await bench.quiet();
   expect((await bench.run(id)).outcome).toBe('complete');
   expect(bench.provider.find('a')?.value).toBe('hunter2-and-more');

@@ -5,27 +5,27 @@ import { present } from '../table/condition.ts';
 import { runKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
 import type { Run } from './items.ts';
-import type { ControlWorld } from './world.ts';
+import type { Ports } from './world.ts';
 
 /** How long GitHub must be unavailable before break-glass approval is allowed. */
-export const silence = 5 * 60_000;
+export const breakGlassAfterMs = 5 * 60_000;
 /** Failed probes further apart than this count as separate outages. */
-const oneSilence = 3 * 60_000;
+const maxProbeGapMs = 3 * 60_000;
 
 /** Ports whose code host records whether its calls got a response. */
 export interface WatchedHost {
-  readonly world: ControlWorld;
+  readonly world: Ports;
   /** Refusals (403, 404, rate limits) are not outages. */
-  readonly away: (error: unknown) => boolean;
-  readonly wasSilent: () => boolean;
+  readonly isOutage: (error: unknown) => boolean;
+  readonly sawOutage: () => boolean;
   /** At least one call was made, and every call got a response. */
-  readonly hasAnswered: () => boolean;
+  readonly hasResponded: () => boolean;
   /** Undefined if the policy was not read. `text` is absent if the default branch has no policy file. */
   readonly policy: () => { readonly text?: string } | undefined;
 }
 
-export function watchedHost(world: ControlWorld): WatchedHost {
-  const silent = new Set<unknown>();
+export function watchCodeHost(ports: Ports): WatchedHost {
+  const outageErrors = new Set<unknown>();
   let [answered, policy]: [boolean, { readonly text?: string } | undefined] = [false, undefined];
   const watch = async (call: () => unknown): Promise<unknown> => {
     try {
@@ -33,7 +33,7 @@ export function watchedHost(world: ControlWorld): WatchedHost {
       answered = true;
       return found;
     } catch (error) {
-      if (['PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT'].includes(problemOf(error).code)) silent.add(error);
+      if (['PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT'].includes(problemOf(error).code)) outageErrors.add(error);
       else answered = true;
       throw error;
     }
@@ -60,29 +60,29 @@ export function watchedHost(world: ControlWorld): WatchedHost {
         return [name, name === 'surfaces' ? wrapped(one as object) : one];
       }),
     );
-  const watched = wrapped({ ...world.codeHost, ...readsPolicy(world.codeHost) });
+  const watched = wrapped({ ...ports.codeHost, ...readsPolicy(ports.codeHost) });
   return {
-    world: { ...world, codeHost: watched as CodeHost },
-    away: (error) => silent.has(error),
-    wasSilent: () => silent.size > 0,
-    hasAnswered: () => answered && silent.size === 0,
+    world: { ...ports, codeHost: watched as CodeHost },
+    isOutage: (error) => outageErrors.has(error),
+    sawOutage: () => outageErrors.size > 0,
+    hasResponded: () => answered && outageErrors.size === 0,
     policy: () => policy,
   };
 }
 
 /** Records a failed probe, extending the current outage or starting a new one. */
-export function silenceOf({ away }: Run, now: number): NonNullable<Run['away']> {
-  return away && now - away.last <= oneSilence ? { since: away.since, last: now } : { since: now, last: now };
+export function extendOutage({ away }: Run, now: number): NonNullable<Run['away']> {
+  return away && now - away.last <= maxProbeGapMs ? { since: away.since, last: now } : { since: now, last: now };
 }
 
-export const isLong = ({ since, last }: NonNullable<Run['away']>): boolean => last - since >= silence;
+export const allowsBreakGlass = ({ since, last }: NonNullable<Run['away']>): boolean => last - since >= breakGlassAfterMs;
 
-export const nextLook = 60;
+export const outageProbeSeconds = 60;
 
 /** Stops duplicate messages from each scheduling their own probe. */
-export const isNextLook = ({ away }: Run, now: number): boolean => away === undefined || now - away.last >= (nextLook * 1000) / 2;
+export const isProbeDue = ({ away }: Run, now: number): boolean => away === undefined || now - away.last >= (outageProbeSeconds * 1000) / 2;
 
 /** Resets the outage timer after a response. Leaves the run's version unchanged so concurrent steps can still save. A race can only delay break-glass. */
-export async function endSilence(world: ControlWorld, { id, away }: Run): Promise<void> {
-  if (away) await write(world, runKey(id), { remove: ['away'] }, present);
+export async function clearOutage(ports: Ports, { id, away }: Run): Promise<void> {
+  if (away) await write(ports, runKey(id), { remove: ['away'] }, present);
 }

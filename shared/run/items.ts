@@ -1,24 +1,24 @@
 import type { Decision } from '../approvals/decision.ts';
 import type { Effect } from '../approvals/effect.ts';
-import type { Accepted } from '../approvals/plan-document.ts';
+import type { AcceptedDrift } from '../approvals/plan-document.ts';
 import type { AsOf } from '../dashboard/row.ts';
 import type { ShownChange } from '../engine/op.ts';
 import type { Problem } from '../errors/error.ts';
 import type { Freeze } from '../freeze/freeze.ts';
 import type { Params, ProviderBlock, Scalar } from '../plan/types.ts';
-import type { ApprovalChannel, SlackPlace } from '../policy/types.ts';
+import type { ApprovalChannel, SlackTarget } from '../policy/types.ts';
 import type { Repository } from '../ports/code-host.ts';
 import type { Item } from '../ports/table.ts';
 import type { IgnoreRule } from '../scans/ignored.ts';
 import type { ScanOptions } from '../scans/scan-start.ts';
 import type { ScannedLine } from '../scans/scanned-line.ts';
 import type { Fingerprint } from '../secrets/fingerprint.ts';
-import type { Retried, ToolRecord } from '../stacks/tool-record.ts';
-import type { SealedObject } from '../stacks/tool-work.ts';
-import { isNumber, isRecord, isText, refuseDamaged } from '../table/damaged.ts';
-import type { Ticked } from '../ticks/ticked.ts';
+import type { RetryHistory, ToolRecord } from '../stacks/tool-record.ts';
+import type { EncryptedObjectRef } from '../stacks/tool-work.ts';
+import { assertReadableItem, isNumber, isRecord, isText } from '../table/damaged.ts';
+import type { RequestedChanges } from '../ticks/ticked.ts';
 import type { DriftItem, LineStatus, ManualTodo, RunKind, RunStatus } from './report.ts';
-import type { Waiting } from './tell-machine.ts';
+import type { TaskToken } from './tell-machine.ts';
 
 /** Changed only by compare-and-swap on the run item. */
 export type Phase = 'preparing' | 'planning' | 'awaiting' | 'guarding' | 'applying' | 'waiting' | 'rolling-back' | 'settling' | 'done';
@@ -61,7 +61,7 @@ export interface RunOptions {
   /** Scans only: the trigger and the lines to scan. */
   readonly scan?: ScanOptions;
   /** The dashboard request that started the run and limits its changes. */
-  readonly ticked?: Ticked;
+  readonly ticked?: RequestedChanges;
   /** What to do while another run holds the lease. */
   readonly busy: 'wait' | 'fail';
   /** The installation that this run bypassed with `--local`. */
@@ -123,7 +123,7 @@ export interface Run {
   /** Approvers at planning time, for display only. Decisions are validated against current policy. */
   readonly approvers?: readonly string[];
   /** Where to post approval requests, from policy at planning time. */
-  readonly slack?: SlackPlace;
+  readonly slack?: SlackTarget;
   /** `required` (number of approvals) and `allowSelf` are for display only. */
   readonly required?: number;
   readonly allowSelf?: boolean;
@@ -162,10 +162,10 @@ export interface Run {
   /** Name of the Step Functions execution that handles the run's approval requests. */
   readonly execution?: string;
   /** Task tokens of the Guard and Replan states. */
-  readonly guard?: Waiting;
-  readonly replan?: Waiting;
+  readonly guard?: TaskToken;
+  readonly replan?: TaskToken;
   /** Source archives for stack lines, by commit. */
-  readonly sources?: Readonly<Record<string, SourceOf>>;
+  readonly sources?: Readonly<Record<string, CommitSource>>;
   /** Scans only: see {@link AsOf}. */
   readonly asOf?: AsOf;
   /** Scans only: policy disables notifications of new drift. */
@@ -227,7 +227,7 @@ export interface LineSpec {
   /** Redeploy lines whose outputs this line needs. */
   readonly awaits?: readonly string[];
   /** Stack lines only. `saved` is the approved plan file. */
-  readonly stack?: StackSpec & { readonly saved?: KeptObject };
+  readonly stack?: StackSpec & { readonly saved?: EncryptedArtifact };
   readonly links?: StackLinks;
 }
 
@@ -258,7 +258,7 @@ export interface StackSpec {
 }
 
 /** An encrypted bucket object. `sealed` is its data key, encrypted with the long-lived key. */
-export interface KeptObject {
+export interface EncryptedArtifact {
   readonly object: string;
   readonly sealed: string;
   /** Hex SHA-256 of the plaintext. */
@@ -266,17 +266,17 @@ export interface KeptObject {
 }
 
 /** A commit's source archive, or the error that prevented creating it. */
-export type SourceOf = KeptObject | { readonly problem: Problem };
+export type CommitSource = EncryptedArtifact | { readonly problem: Problem };
 
 export interface StackResult {
   /** Path and workspace, which identify the stack in its repository. */
   readonly key: string;
   /** The saved plan, if the run requires approval. */
-  readonly saved?: KeptObject;
+  readonly saved?: EncryptedArtifact;
   /** Masked tool output and its key. Reading it requires access to both this item and the bucket. */
-  readonly words?: SealedObject;
+  readonly words?: EncryptedObjectRef;
   /** The complete diff of the plan, under the same access rule as `words`. */
-  readonly diff?: SealedObject;
+  readonly diff?: EncryptedObjectRef;
   readonly warnings?: readonly Problem[];
   /** The tool's version. */
   readonly version?: string;
@@ -307,7 +307,7 @@ export interface LineResult {
   /** Unchanged resources, for the plan document. */
   readonly seen?: readonly Effect[];
   /** Drift that a user has accepted, by resource. */
-  readonly accepted?: readonly Accepted[];
+  readonly accepted?: readonly AcceptedDrift[];
   /** Differences that policy ignores, as `key` or `key#path`. */
   readonly ignored?: readonly string[];
   /** Resources that the line declares, used to detect conflicts between lines. */
@@ -340,7 +340,7 @@ export interface NamedResource {
 }
 
 /** A line's result with the sensitive outputs that other lines need, or a request to retry after `later` seconds. */
-export type JobAnswer = { readonly result: LineResult; readonly secret?: Readonly<Record<string, Scalar>> | undefined } | Requeue;
+export type JobOutcome = { readonly result: LineResult; readonly secret?: Readonly<Record<string, Scalar>> | undefined } | Requeue;
 
 export interface Requeue {
   readonly later: number;
@@ -374,16 +374,16 @@ export interface RunLine {
   /** The tool job that plans the line in this round and phase (P9). */
   readonly tool?: ToolRecord;
   /** Retry state after a planning tool job gave no result. `tries` repeats the count for conditional writes. */
-  readonly again?: Retried;
+  readonly again?: RetryHistory;
   readonly tries?: number;
   /** Who holds its tool's lock, which job found that, and how long that job took. Empty once the wait is over. */
   readonly lockWait?: { readonly holder?: string; readonly token?: string; readonly attemptMs?: number };
   /** Scans only: the stack's activity before the scan began. */
-  readonly quiet?: Quietness;
+  readonly quiet?: LineActivity;
 }
 
 /** `quiet`: no run was working on the line. `mark` is compared later to detect activity in between. */
-export interface Quietness {
+export interface LineActivity {
   readonly quiet: boolean;
   readonly mark: string;
 }
@@ -392,18 +392,18 @@ export const isRechecking = ({ phase, round, recheck }: Pick<Run, 'phase' | 'rou
   (phase === 'preparing' || phase === 'planning') && recheck?.round === round && recheck.holds === undefined;
 
 /** Approval requests and dashboard checkboxes both need the lines' effects. */
-export const namesEffects = ({ gated, kind }: Pick<Run, 'gated' | 'kind'>): boolean => gated === true || kind === 'drift';
+export const needsEffects = ({ gated, kind }: Pick<Run, 'gated' | 'kind'>): boolean => gated === true || kind === 'drift';
 
 /** Only valid once the run has requested approval. */
-export const questionOf = (run: Run): NonNullable<Run['question']> => run.question as NonNullable<Run['question']>;
+export const approvalRequestOf = (run: Run): NonNullable<Run['question']> => run.question as NonNullable<Run['question']>;
 
 /**
  * Validates a run item. A higher format makes older code refuse a run that it would misread, so the message is retried until newer code takes
  * it. 2: prune and recover (read as apply). 3: undo (read as a full prune) and merge previews (would resolve secrets). 4: scans and dashboard
  * requests (read as a full apply). 5: `undo --restore` (would delete without restoring).
  */
-export function runOf(item: Item): Run {
-  refuseDamaged(
+export function parseRun(item: Item): Run {
+  assertReadableItem(
     item,
     `Item ${item.pk} ${item.sk}`,
     5,
@@ -412,7 +412,12 @@ export function runOf(item: Item): Run {
   return item as unknown as Run;
 }
 
-export function runLineOf(item: Item): RunLine {
-  refuseDamaged(item, `Item ${item.pk} ${item.sk}`, 1, ({ run, phase, spec, attempt }) => isText(run) && isText(phase) && isRecord(spec) && isNumber(attempt));
+export function parseRunLine(item: Item): RunLine {
+  assertReadableItem(
+    item,
+    `Item ${item.pk} ${item.sk}`,
+    1,
+    ({ run, phase, spec, attempt }) => isText(run) && isText(phase) && isRecord(spec) && isNumber(attempt),
+  );
   return item as unknown as RunLine;
 }

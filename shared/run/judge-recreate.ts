@@ -5,13 +5,13 @@ import type { ActiveLine } from '../plan/types.ts';
 import { unknownLine } from '../rulings/said.ts';
 import type { Run } from './items.ts';
 import { runScope } from './run-scope.ts';
-import type { ControlWorld } from './world.ts';
+import type { Ports } from './world.ts';
 
 /**
  * Only resources that Lockkeeper created in this scope can be recreated. An empty line is allowed, since an earlier attempt may have stopped
  * after the delete.
  */
-export async function judgeRecreate(world: Pick<ControlWorld, 'table'>, run: Run, lines: readonly Pick<ActiveLine, 'id'>[]): Promise<Problem | undefined> {
+export async function validateRecreate(ports: Pick<Ports, 'table'>, run: Run, lines: readonly Pick<ActiveLine, 'id'>[]): Promise<Problem | undefined> {
   const { recreate = [] } = run.options;
   if (recreate.length === 0) return undefined;
   const unknown = recreate.flatMap(
@@ -22,17 +22,17 @@ export async function judgeRecreate(world: Pick<ControlWorld, 'table'>, run: Run
       ) ?? [],
   )[0];
   if (unknown) return unknown;
-  const ledger = new Map((await readLedger(world.table, runScope(run))).map((line) => [line.line, line]));
+  const ledger = new Map((await readLedger(ports.table, runScope(run))).map((line) => [line.line, line]));
   const stack = recreate.find((id) => ledger.get(id)?.entries.some((entry) => entry.stack !== undefined));
   if (stack !== undefined) {
     const why = `Line ${stack} is a stack and cannot be recreated by Lockkeeper.`;
     return { code: 'USAGE', message: why, hint: 'Change the stack’s code so that its tool replaces the resource, then run `lockkeeper apply`.' };
   }
-  const line = recreate.find((id) => (ledger.get(id)?.entries.length ?? 0) > 0 && !hasOurs(ledger.get(id)));
+  const line = recreate.find((id) => (ledger.get(id)?.entries.length ?? 0) > 0 && !hasCreatedResource(ledger.get(id)));
   if (line === undefined) return undefined;
   const message = `Line ${line} cannot be recreated: Lockkeeper created none of its resources in ${run.environment}, scope ${run.scope}.`;
   return { code: 'USAGE', message, hint: 'Run `lockkeeper show` to list managed resources.' };
 }
 
-const hasOurs = (line: LedgerLine | undefined): boolean =>
+const hasCreatedResource = (line: LedgerLine | undefined): boolean =>
   line?.entries.some(({ createdBy, manual, action }) => createdBy !== 'adopted' && manual === undefined && action === undefined) === true;

@@ -5,16 +5,16 @@ import { planFileAt } from '../plan/plan-path.ts';
 import { readPlan } from '../plan/read.ts';
 import type { ActiveLine } from '../plan/types.ts';
 import { hostNameWarnings } from '../plan/url-warnings.ts';
-import { unknownLines } from '../policy/drift-rules.ts';
-import { judgeLines } from '../policy/judge-lines.ts';
+import { unknownLineWarnings } from '../policy/drift-rules.ts';
+import { authorizeLines } from '../policy/judge-lines.ts';
 import { isProtected } from '../policy/policy.ts';
 import type { Policy } from '../policy/types.ts';
 import { closeEarly } from './close-early.ts';
 import type { Run } from './items.ts';
-import { policyOfText, policyText } from './load-policy.ts';
-import { policyChanged } from './policy-changed.ts';
-import { variablesOf } from './seal-secrets.ts';
-import type { ControlWorld } from './world.ts';
+import { fetchPolicyText, parsePolicyText } from './load-policy.ts';
+import { policyChangeWarnings } from './policy-changed.ts';
+import { credentialVariables } from './seal-secrets.ts';
+import type { Ports } from './world.ts';
 
 export interface LoadedPlan {
   readonly hash: string;
@@ -27,61 +27,61 @@ export interface LoadedPlan {
   readonly source: { readonly plan: string; readonly policy?: string };
 }
 
-export type Planned = Pick<Run, 'repository' | 'plan' | 'environment' | 'scope' | 'commit' | 'branch' | 'pullRequest'>;
+export type PlanLocation = Pick<Run, 'repository' | 'plan' | 'environment' | 'scope' | 'commit' | 'branch' | 'pullRequest'>;
 
 /**
  * Reads the plan file at the run's commit, validates it against policy and returns its active lines.
  * @throws LockkeeperError with the first error; `details.problems` lists all.
  */
-export async function loadPlan(world: ControlWorld, run: Planned): Promise<LoadedPlan> {
-  const { bytes, hash, rollback, lines, warnings } = await readLines(world, run);
-  const text = await policyText(world, run.repository);
-  const policy = policyOfText(world, text);
-  const denied = judgeLines(
+export async function loadPlan(ports: Ports, run: PlanLocation): Promise<LoadedPlan> {
+  const { bytes, hash, rollback, lines, warnings } = await readPlanLines(ports, run);
+  const text = await fetchPolicyText(ports, run.repository);
+  const policy = parsePolicyText(ports, text);
+  const denied = authorizeLines(
     policy,
     run.environment,
     lines,
-    (line) => variablesOf(world, [line]),
-    (line) => isStack(world, line),
+    (line) => credentialVariables(ports, [line]),
+    (line) => isStack(ports, line),
   );
-  if (denied.length > 0) throw manyProblems(denied);
-  const doubts = unknownLines(
+  if (denied.length > 0) throw combineProblems(denied);
+  const policyWarnings = unknownLineWarnings(
     policy,
     run.environment,
     lines.map(({ id }) => id),
   );
   const source = { plan: Buffer.from(bytes).toString('utf8'), ...(text === undefined ? {} : { policy: text }) };
-  return { hash, rollback, lines, warnings: [...warnings, ...(await policyChanged(world, run)), ...doubts], policy, source };
+  return { hash, rollback, lines, warnings: [...warnings, ...(await policyChangeWarnings(ports, run)), ...policyWarnings], policy, source };
 }
 
 /** Like {@link loadPlan}, without the policy checks. */
-export async function readLines(
-  world: ControlWorld,
-  run: Planned,
+export async function readPlanLines(
+  ports: Ports,
+  run: PlanLocation,
 ): Promise<Pick<LoadedPlan, 'hash' | 'rollback' | 'lines' | 'warnings'> & { bytes: Uint8Array | string }> {
-  const bytes = await planBytes(world, run);
-  const { plan, problems, warnings } = readPlan(bytes, run.plan.path, world.registry);
-  if (!plan) throw manyProblems(problems);
-  const lines = activateLines(plan, contextOf(run), world.registry, world.variable);
+  const bytes = await planBytes(ports, run);
+  const { plan, problems, warnings } = readPlan(bytes, run.plan.path, ports.registry);
+  if (!plan) throw combineProblems(problems);
+  const lines = activateLines(plan, contextOf(run), ports.registry, ports.variable);
   refuseLargeLines(lines);
   return { bytes, hash: plan.hash, rollback: plan.rollback, lines, warnings: [...warnings, ...hostNameWarnings(plan, contextOf(run))] };
 }
 
 /** Leaves room for the result in the line's table item. */
-const largestParams = 200 * 1024;
+const maxParamsBytes = 200 * 1024;
 
 function refuseLargeLines(lines: readonly ActiveLine[]): void {
-  const large = lines.find((line) => Buffer.byteLength(JSON.stringify(line.params)) > largestParams);
+  const large = lines.find((line) => Buffer.byteLength(JSON.stringify(line.params)) > maxParamsBytes);
   if (!large) return;
-  throw new LockkeeperError({ code: 'LINE_TOO_LARGE', message: `The parameters of line ${large.id} take more than ${largestParams / 1024} KB.` });
+  throw new LockkeeperError({ code: 'LINE_TOO_LARGE', message: `The parameters of line ${large.id} take more than ${maxParamsBytes / 1024} KB.` });
 }
 
-async function planBytes(world: ControlWorld, run: Planned): Promise<Uint8Array | string> {
+async function planBytes(ports: Ports, run: PlanLocation): Promise<Uint8Array | string> {
   if (run.plan.object !== undefined) {
-    const object = await world.objects.get(run.plan.object);
+    const object = await ports.objects.get(run.plan.object);
     if (object) return object.body;
   } else {
-    const bytes = await planFileAt(world.codeHost, run.repository, run.plan.path, run.commit);
+    const bytes = await planFileAt(ports.codeHost, run.repository, run.plan.path, run.commit);
     if (bytes === 'not-a-file')
       throw new LockkeeperError({ code: 'PLAN_MISSING', message: `${run.plan.path} at commit ${run.commit.slice(0, 7)} is not a regular file.` });
     if (bytes) return bytes;
@@ -89,28 +89,28 @@ async function planBytes(world: ControlWorld, run: Planned): Promise<Uint8Array 
   throw new LockkeeperError({ code: 'PLAN_MISSING', message: `Commit ${run.commit.slice(0, 7)} has no ${run.plan.path}.` });
 }
 
-function manyProblems(problems: readonly Problem[]): LockkeeperError {
+function combineProblems(problems: readonly Problem[]): LockkeeperError {
   const [first, ...more] = problems as [Problem, ...Problem[]];
   return new LockkeeperError(more.length === 0 ? first : { ...first, details: { ...first.details, problems } });
 }
 
 /** The protected environments that the run or any of its lines writes to. If there are any, the run requires approval. */
-export function protectedBy(world: ControlWorld, run: Planned, { policy, lines }: LoadedPlan): string[] {
-  const writes = (line: ActiveLine) => world.registry.find(line.adapter, line.op)?.writesEnvironment(line.params, line.provider, contextOf(run));
+export function protectedEnvironments(ports: Ports, run: PlanLocation, { policy, lines }: LoadedPlan): string[] {
+  const writes = (line: ActiveLine) => ports.registry.find(line.adapter, line.op)?.writesEnvironment(line.params, line.provider, contextOf(run));
   const written = new Set([run.environment, ...lines.map((line) => writes(line) ?? run.environment)]);
   return [...written].filter((environment) => isProtected(policy, environment)).sort();
 }
 
 /** Loads the plan. If it is invalid or denied by policy, fails the run and returns undefined. */
-export async function loadOrEnd(world: ControlWorld, run: Run, end?: (problem: Problem) => Promise<void>): Promise<LoadedPlan | undefined> {
+export async function loadPlanOrEndRun(ports: Ports, run: Run, beforeEnd?: (problem: Problem) => Promise<void>): Promise<LoadedPlan | undefined> {
   try {
-    return await loadPlan(world, run);
+    return await loadPlan(ports, run);
   } catch (error) {
     const problem = problemOf(error);
     if (!endsTheRun(problem)) throw error;
-    const masked = maskProblem(world, problem);
-    await end?.(masked);
-    await closeEarly(world, run, 'failed', problem.message, masked);
+    const masked = maskProblem(ports, problem);
+    await beforeEnd?.(masked);
+    await closeEarly(ports, run, 'failed', problem.message, masked);
     return undefined;
   }
 }

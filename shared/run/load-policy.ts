@@ -1,34 +1,34 @@
 import { LockkeeperError } from '../errors/error.ts';
-import { usualLeastLeaseMs } from '../policy/number-rules.ts';
-import { misspeltPolicyPath, policyPath } from '../policy/policy-file.ts';
+import { defaultMinLeaseMs } from '../policy/number-rules.ts';
+import { misspelledPolicyPath, policyPath } from '../policy/policy-file.ts';
 import { policyFrom } from '../policy/read.ts';
 import type { Policy } from '../policy/types.ts';
 import type { Repository } from '../ports/code-host.ts';
-import type { ControlWorld } from './world.ts';
+import type { Ports } from './world.ts';
 
 /**
  * Loads `lockkeeper.yaml` from the tip of the default branch, never from a pull request. Defaults apply only if the file is absent, not if it
  * is invalid or unreadable.
  * @throws LockkeeperError POLICY_INVALID (`details.problems` lists all errors), or the code host's error.
  */
-export async function loadPolicy(world: PolicyWorld, repository: Repository): Promise<Policy> {
-  return policyOfText(world, await policyText(world, repository));
+export async function loadPolicy(ports: PolicyPorts, repository: Repository): Promise<Policy> {
+  return parsePolicyText(ports, await fetchPolicyText(ports, repository));
 }
 
-type PolicyWorld = Pick<ControlWorld, 'codeHost'> & Partial<Pick<ControlWorld, 'timing'>>;
+type PolicyPorts = Pick<Ports, 'codeHost'> & Partial<Pick<Ports, 'timing'>>;
 
 /** @throws LockkeeperError POLICY_INVALID. */
-export const policyOfText = ({ timing }: Pick<PolicyWorld, 'timing'>, text: string | undefined): Policy =>
-  policyFrom(text, timing ? { leastLeaseMs: timing.leastLeaseTtl ?? Math.min(usualLeastLeaseMs, timing.leaseTtl) } : {});
+export const parsePolicyText = ({ timing }: Pick<PolicyPorts, 'timing'>, text: string | undefined): Policy =>
+  policyFrom(text, timing ? { leastLeaseMs: timing.leastLeaseTtl ?? Math.min(defaultMinLeaseMs, timing.leaseTtl) } : {});
 
 /** Returns undefined if the default branch has no policy file. */
-export async function policyText({ codeHost }: PolicyWorld, repository: Repository): Promise<string | undefined> {
+export async function fetchPolicyText({ codeHost }: PolicyPorts, repository: Repository): Promise<string | undefined> {
   const tip = await codeHost.defaultTip(repository);
   if (tip === undefined) return undefined;
   const file = await codeHost.file(repository, policyPath, tip);
   if (file === 'not-a-file') throw invalid(`${policyPath} on ${repository.defaultBranch} must be a regular file, not a folder, link or submodule`);
-  if (file === undefined && (await codeHost.file(repository, misspeltPolicyPath, tip)) !== undefined) {
-    throw invalid(`The policy file on ${repository.defaultBranch} is named ${misspeltPolicyPath}. Rename it to ${policyPath}`);
+  if (file === undefined && (await codeHost.file(repository, misspelledPolicyPath, tip)) !== undefined) {
+    throw invalid(`The policy file on ${repository.defaultBranch} is named ${misspelledPolicyPath}. Rename it to ${policyPath}`);
   }
   return file === undefined ? undefined : Buffer.from(file).toString('utf8');
 }

@@ -1,46 +1,46 @@
 import type { WriteGuard } from '../engine/bind.ts';
-import { callFor, credentialsOf, opOf } from '../engine/line-call.ts';
+import { bindLineOp, credentialsOf, opOf } from '../engine/line-call.ts';
 import { resolveParams } from '../engine/resolve.ts';
 import { LockkeeperError } from '../errors/error.ts';
 import { outputsIn } from '../plan/references.ts';
-import { resolveSet } from '../secrets/sealed-set.ts';
+import { resolveSecretSet } from '../secrets/sealed-set.ts';
 import { awaitedFor, firstPollAfter, longestDeployWait } from './deploy-wait.ts';
 import type { Run, RunLine } from './items.ts';
 import { readLinesOfRound } from './run-store.ts';
-import type { ControlWorld } from './world.ts';
+import type { Ports } from './world.ts';
 
-export const readsOnly: WriteGuard = {
+export const readOnlyGuard: WriteGuard = {
   beforeWrite() {
     throw new Error('a read-only call tried to write to a provider');
   },
 };
 
 /** Whether a waiting run must start its next round: its deployment has ended, or its deadline has passed. */
-export async function isWaitOver(world: ControlWorld, run: Run): Promise<boolean> {
+export async function isWaitOver(ports: Ports, run: Run): Promise<boolean> {
   if (run.phase !== 'waiting') return false;
-  const hasWaited = (ms: number): boolean => awaitedFor(run, ms, world.clock.now()).length > 0;
+  const hasWaited = (ms: number): boolean => awaitedFor(run, ms, ports.clock.now()).length > 0;
   if (hasWaited(longestDeployWait)) return true;
-  return (world.stack === 'embedded' || hasWaited(firstPollAfter)) && eventHappened(world, run);
+  return (ports.stack === 'embedded' || hasWaited(firstPollAfter)) && eventHappened(ports, run);
 }
 
 /** Binds a line's op for polling, outside any round. */
-export async function readOnlyCall(world: ControlWorld, run: Run, line: RunLine): ReturnType<typeof callFor> {
-  const variables = credentialsOf(opOf(world, line.spec), line.spec.provider).map(({ variable }) => variable);
-  return callFor(world, run, line, await resolveSet(world.secrets, run.environment, [], variables, world.redactor), readsOnly);
+export async function readOnlyCall(ports: Ports, run: Run, line: RunLine): ReturnType<typeof bindLineOp> {
+  const variables = credentialsOf(opOf(ports, line.spec), line.spec.provider).map(({ variable }) => variable);
+  return bindLineOp(ports, run, line, await resolveSecretSet(ports.secrets, run.environment, [], variables, ports.redactor), readOnlyGuard);
 }
 
 /** Polls the provider once per awaited line. Provider errors are left to the next poll. */
-async function eventHappened(world: ControlWorld, run: Run): Promise<boolean> {
-  const lines = await readLinesOfRound(world.table, run);
+async function eventHappened(ports: Ports, run: Run): Promise<boolean> {
+  const lines = await readLinesOfRound(ports.table, run);
   const awaited = new Set(lines.flatMap(({ result }) => (result?.status === 'waiting' && result.waitingFor === 'deploy' ? (result.waitingOn ?? []) : [])));
   for (const line of lines.filter(({ spec }) => awaited.has(spec.id))) {
-    if (await hasTold(world, run, line, lines)) return true;
+    if (await hasDeploymentEnded(ports, run, line, lines)) return true;
   }
   return false;
 }
 
-async function hasTold(world: ControlWorld, run: Run, line: RunLine, lines: readonly RunLine[]): Promise<boolean> {
-  const op = opOf(world, line.spec);
+async function hasDeploymentEnded(ports: Ports, run: Run, line: RunLine, lines: readonly RunLine[]): Promise<boolean> {
+  const op = opOf(ports, line.spec);
   if (!op.awaitExternal) return false;
   const known = new Map(lines.map(({ spec, result }) => [spec.id, result?.outputs ?? {}]));
   const params = resolveParams(line.spec.params, {
@@ -48,7 +48,7 @@ async function hasTold(world: ControlWorld, run: Run, line: RunLine, lines: read
     secret: () => undefined,
   });
   try {
-    const { call } = await readOnlyCall(world, run, line);
+    const { call } = await readOnlyCall(ports, run, line);
     const outputs = await op.awaitExternal(params, call);
     const wanted = lines.flatMap(({ spec, result }) => (result?.status === 'waiting' ? outputsIn(spec.params) : [])).filter((one) => one.line === line.spec.id);
     return outputs !== undefined && wanted.some(({ output }) => outputs[output] !== undefined);

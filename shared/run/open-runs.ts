@@ -3,7 +3,7 @@ import type { Run } from './items.ts';
 import { isRemoval } from './report.ts';
 import { runScope } from './run-scope.ts';
 import { readRun } from './run-store.ts';
-import type { ControlWorld } from './world.ts';
+import type { Ports } from './world.ts';
 
 /** Orders runs by immutable fields, so every step gets the same result. */
 export const isNewer = (one: Run, other: Run): boolean => (one.startedAt === other.startedAt ? one.id > other.id : one.startedAt > other.startedAt);
@@ -12,29 +12,29 @@ export const isNewer = (one: Run, other: Run): boolean => (one.startedAt === oth
  * A dashboard request covers only part of a release, so it supersedes only a run of the same checkbox. A manual removal may still be rejected,
  * so it supersedes only a run of the same kind. If both runs stay open, applying one makes the other's plan stale.
  */
-export function canReplace(newer: Run, older: Run): boolean {
+export function canSupersede(newer: Run, older: Run): boolean {
   const { ticked } = newer.options;
   if (ticked) return older.options.ticked?.box === ticked.box;
   // mutation-point: request.superseded-by
   return !isRemoval(newer.kind) || newer.intent === 'follow' || newer.kind === older.kind;
 }
 
-export async function othersOf(world: ControlWorld, run: Run, openRuns: readonly string[]): Promise<Run[]> {
-  const others = await Promise.all(openRuns.filter((id) => id !== run.id).map((id) => readRun(world.table, id)));
+export async function otherOpenRuns(ports: Ports, run: Run, openRuns: readonly string[]): Promise<Run[]> {
+  const others = await Promise.all(openRuns.filter((id) => id !== run.id).map((id) => readRun(ports.table, id)));
   return others.flatMap((other) => (other && other.phase !== 'done' ? [other] : []));
 }
 
 /** A newer open run that supersedes this run. */
-export async function newerOpenRun(world: ControlWorld, run: Run): Promise<Run | undefined> {
-  const head = await readHead(world.table, runScope(run));
-  return (await othersOf(world, run, head?.openRuns ?? [])).find((other) => isNewer(other, run) && canReplace(other, run));
+export async function newerOpenRun(ports: Ports, run: Run): Promise<Run | undefined> {
+  const head = await readHead(ports.table, runScope(run));
+  return (await otherOpenRuns(ports, run, head?.openRuns ?? [])).find((other) => isNewer(other, run) && canSupersede(other, run));
 }
 
 /** The newest run awaiting approval that this run will supersede. */
-export async function olderAsking(world: ControlWorld, run: Run): Promise<Run | undefined> {
-  const head = await readHead(world.table, runScope(run));
-  const asking = (await othersOf(world, run, head?.openRuns ?? [])).filter(
-    (other) => other.phase === 'awaiting' && isNewer(run, other) && canReplace(run, other),
+export async function olderAwaitingRun(ports: Ports, run: Run): Promise<Run | undefined> {
+  const head = await readHead(ports.table, runScope(run));
+  const awaiting = (await otherOpenRuns(ports, run, head?.openRuns ?? [])).filter(
+    (other) => other.phase === 'awaiting' && isNewer(run, other) && canSupersede(run, other),
   );
-  return asking.reduce<Run | undefined>((newest, other) => (newest && isNewer(newest, other) ? newest : other), undefined);
+  return awaiting.reduce<Run | undefined>((newest, other) => (newest && isNewer(newest, other) ? newest : other), undefined);
 }

@@ -1,5 +1,5 @@
-import { typedWord } from '../engine/ways-on.ts';
-import { type Entry, isDeed, type LedgerLine } from '../ledger/entry.ts';
+import { shellQuote } from '../engine/ways-on.ts';
+import { type Entry, isOneTimeEntry, type LedgerLine } from '../ledger/entry.ts';
 import { identityHash } from '../ledger/identity.ts';
 import type { RunLine } from './items.ts';
 import type { DriftItem } from './report.ts';
@@ -17,7 +17,7 @@ const observed: ReadonlySet<string> = new Set(['applied', 'unchanged', 'create',
  * Finds ledger entries that the plan no longer declares. They become orphans and stay until explicitly removed. A line that did not run keeps
  * its entries. Pure.
  */
-export function orphansOf(ledger: readonly LedgerLine[], lines: readonly RunLine[]): Orphans {
+export function findOrphans(ledger: readonly LedgerLine[], lines: readonly RunLine[]): Orphans {
   const byId = new Map(lines.map((line) => [line.spec.id, line]));
   const entries = new Map<string, readonly Entry[]>();
   const drift: DriftItem[] = [];
@@ -48,7 +48,7 @@ function unwantedIn(line: LedgerLine, ran: RunLine | undefined): ReadonlySet<str
  */
 const orphaned = (entry: Entry): Entry[] => ((entry.createdBy === 'adopted' && !entry.original) || isFinal(entry) ? [] : [{ ...entry, orphan: true }]);
 
-const isFinal = (entry: Entry): boolean => isDeed(entry) && entry.manual?.undo === undefined && entry.action?.undo === undefined;
+const isFinal = (entry: Entry): boolean => isOneTimeEntry(entry) && entry.manual?.undo === undefined && entry.action?.undo === undefined;
 
 export function orphanDrift(line: Pick<LedgerLine, 'line'>, entry: Entry): DriftItem {
   const resource = { key: entry.key, label: entry.label, ...(entry.id === undefined ? {} : { id: entry.id }) };
@@ -58,6 +58,6 @@ export function orphanDrift(line: Pick<LedgerLine, 'line'>, entry: Entry): Drift
     op: entry.op,
     line: line.line,
     resource,
-    message: `${entry.label} is no longer in the plan. Run \`lockkeeper prune ${typedWord(line.line)}\` to remove it.`,
+    message: `${entry.label} is no longer in the plan. Run \`lockkeeper prune ${shellQuote(line.line)}\` to remove it.`,
   };
 }

@@ -5,7 +5,7 @@ import { openKey, openPrefix, runPartition } from '../table/keys.ts';
 import { write } from '../table/write.ts';
 import type { LinePhase, LineSpec, Run, RunLine } from './items.ts';
 import { freedStep, type RunChange, saveRun } from './run-store.ts';
-import type { JobWorld } from './world.ts';
+import type { BasePorts } from './world.ts';
 
 export interface PhaseLine {
   readonly spec: LineSpec;
@@ -14,10 +14,10 @@ export interface PhaseLine {
 }
 
 /** Swaps the phase and queues the ready lines. Returns undefined if another step changed the run first. */
-export async function swapPhase(world: JobWorld, run: Run, phase: LinePhase, change: RunChange): Promise<Run | undefined> {
-  const now = new Date(world.clock.now()).toISOString();
-  const swapped = await saveRun(world, run, { ...change, phase, step: freedStep(run), since: now }, ['cursor']);
-  if (swapped) await queueReady(world, swapped);
+export async function swapPhase(ports: BasePorts, run: Run, phase: LinePhase, change: RunChange): Promise<Run | undefined> {
+  const now = new Date(ports.clock.now()).toISOString();
+  const swapped = await saveRun(ports, run, { ...change, phase, step: freedStep(run), since: now }, ['cursor']);
+  if (swapped) await queueReady(ports, swapped);
   return swapped;
 }
 
@@ -27,24 +27,24 @@ interface OpenWork {
   readonly after: readonly string[];
 }
 
-export async function readOpenWork(world: JobWorld, run: Run): Promise<OpenWork[]> {
-  const items = await world.table.query(runPartition(run.id), openPrefix(run.round, run.phase));
+export async function readOpenWork(ports: BasePorts, run: Run): Promise<OpenWork[]> {
+  const items = await ports.table.query(runPartition(run.id), openPrefix(run.round, run.phase));
   return items.map((item) => ({ line: item['line'] as string, after: [...((item['after'] as Set<string> | undefined) ?? [])] }));
 }
 
-async function queueReady(world: JobWorld, run: Run): Promise<void> {
-  const ready = (await readOpenWork(world, run)).filter((open) => open.after.length === 0);
+async function queueReady(ports: BasePorts, run: Run): Promise<void> {
+  const ready = (await readOpenWork(ports, run)).filter((open) => open.after.length === 0);
   await queueLines(
-    world,
+    ports,
     run,
     ready.map((open) => open.line),
   );
 }
 
-export async function queueLines(world: JobWorld, run: Run, lines: readonly string[], delaySeconds = 0): Promise<void> {
+export async function queueLines(ports: BasePorts, run: Run, lines: readonly string[], delaySeconds = 0): Promise<void> {
   // mutation-point: line.queue
   if (lines.length > 0)
-    await world.queues.lines(
+    await ports.queues.lines(
       lines.map((line) => lineMessageOf(run, line)),
       delaySeconds,
     );
@@ -54,35 +54,35 @@ export function lineMessageOf(run: Run, line: string): LineMessage {
   return { format: 1, run: run.id, round: run.round, phase: run.phase as LinePhase, line, group: run.repository.id };
 }
 
-export async function queueStep(world: Pick<JobWorld, 'queues'>, run: Pick<Run, 'id' | 'repository'>, delaySeconds = 0): Promise<void> {
+export async function queueStep(ports: Pick<BasePorts, 'queues'>, run: Pick<Run, 'id' | 'repository'>, delaySeconds = 0): Promise<void> {
   // mutation-point: step.queue
-  await world.queues.control({ format: 1, run: run.id, group: run.repository.id }, delaySeconds);
+  await ports.queues.control({ format: 1, run: run.id, group: run.repository.id }, delaySeconds);
 }
 
 /**
  * Unblocks and queues a finished line's dependants, deletes its open-work item, and wakes the controller if it was the last. Idempotent: a
  * redelivered job repeats it (P1.5).
  */
-export async function tail(world: JobWorld, run: Run, line: RunLine): Promise<void> {
-  const freed = await inBatches(line.spec.dependants, (dependant) => freeDependant(world, run, line.spec.id, dependant));
+export async function completeLine(ports: BasePorts, run: Run, line: RunLine): Promise<void> {
+  const freed = await inBatches(line.spec.dependants, (dependant) => freeDependant(ports, run, line.spec.id, dependant));
   await queueLines(
-    world,
+    ports,
     run,
     freed.filter((id) => id !== undefined),
   );
   // mutation-point: line.close-work
-  await write(world, openKey(run.id, line.round, line.phase, line.spec.id), { delete: true }, present);
-  const left = await world.table.query(runPartition(run.id), openPrefix(line.round, line.phase), 1);
-  if (left.length === 0) await queueStep(world, run);
+  await write(ports, openKey(run.id, line.round, line.phase, line.spec.id), { delete: true }, present);
+  const left = await ports.table.query(runPartition(run.id), openPrefix(line.round, line.phase), 1);
+  if (left.length === 0) await queueStep(ports, run);
 }
 
 /** Returns the dependant's id if it is now ready. A missing item means it has finished and must not be recreated. */
-async function freeDependant(world: JobWorld, run: Run, line: string, dependant: string): Promise<string | undefined> {
+async function freeDependant(ports: BasePorts, run: Run, line: string, dependant: string): Promise<string | undefined> {
   const key = openKey(run.id, run.round, run.phase, dependant);
   // mutation-point: line.unblock-dependent
-  const result = await write(world, key, { drop: { after: [line] } }, present);
+  const result = await write(ports, key, { drop: { after: [line] } }, present);
   if (!result.won) return undefined;
-  const item = result.before ?? (await world.table.get(key));
+  const item = result.before ?? (await ports.table.get(key));
   if (!item) return undefined;
   const after = new Set(item['after'] as Set<string> | undefined);
   // mutation-point: line.remove-dependency

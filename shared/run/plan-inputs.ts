@@ -4,26 +4,26 @@ import { splitReference } from '../plan/references.ts';
 import { isFrom, isKeep, isSecret, isText, type Params, type PlanValue, type Scalar } from '../plan/types.ts';
 import type { RunLine } from './items.ts';
 import type { InputState } from './report.ts';
-import type { World } from './world.ts';
+import type { WorkerPorts } from './world.ts';
 
 /** The inputs of each line of a plan, by line and dotted path. */
 export type Inputs = Readonly<Record<string, InputState>>;
 
 /** Describes the source and state of each line input. Sensitive outputs are stored as null and plan values are masked, so the result contains no secret. */
-export function planInputs(world: World, lines: readonly RunLine[]): ReadonlyMap<string, Inputs> {
+export function planInputs(ports: WorkerPorts, lines: readonly RunLine[]): ReadonlyMap<string, Inputs> {
   const byId = new Map(lines.map((line) => [line.spec.id, line]));
-  return new Map(lines.map(({ spec }) => [spec.id, world.redactor.maskJson(inputsOf(world, spec.params, byId))]));
+  return new Map(lines.map(({ spec }) => [spec.id, ports.redactor.maskJson(inputsOf(ports, spec.params, byId))]));
 }
 
-function inputsOf(world: World, params: Params, lines: ReadonlyMap<string, RunLine>): Inputs {
+function inputsOf(ports: WorkerPorts, params: Params, lines: ReadonlyMap<string, RunLine>): Inputs {
   const found: Record<string, InputState> = {};
   const walk = (value: PlanValue, path: string): void => {
     if (isText(value))
       found[path] = textState(
         value.from,
-        value.parts.map((part) => (typeof part === 'string' ? part : outputState(world, part.from, lines))),
+        value.parts.map((part) => (typeof part === 'string' ? part : outputState(ports, part.from, lines))),
       );
-    else if (isFrom(value)) found[path] = outputState(world, value.from, lines);
+    else if (isFrom(value)) found[path] = outputState(ports, value.from, lines);
     else if (isSecret(value)) found[path] = { state: 'secret', value: null, ref: value.secret, sensitive: true };
     else if (isKeep(value)) found[path] = { state: 'kept', value: null };
     else if (typeof value === 'object') for (const [name, inside] of Object.entries(value)) walk(inside as PlanValue, path === '' ? name : `${path}.${name}`);
@@ -35,10 +35,10 @@ function inputsOf(world: World, params: Params, lines: ReadonlyMap<string, RunLi
 
 type OutputState = Exclude<InputState, { readonly state: 'literal' | 'secret' }>;
 
-function outputState(world: World, ref: string, lines: ReadonlyMap<string, RunLine>): OutputState {
+function outputState(ports: WorkerPorts, ref: string, lines: ReadonlyMap<string, RunLine>): OutputState {
   const { line: id, output } = splitReference(ref);
   const line = lines.get(id);
-  const spec = line && declaredOutputs(opOf(world, line.spec), line.spec.params)[output];
+  const spec = line && declaredOutputs(opOf(ports, line.spec), line.spec.params)[output];
   const value = line?.result?.outputs[output];
   const sensitive = spec?.sensitive === true || spec?.once === true || value === null;
   const where = { ref, dependsOn: [id], sensitive };

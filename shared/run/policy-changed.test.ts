@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { putPolicy } from '../../test/ports/people.ts';
 import { commitOf, openWorkbench, repository } from '../../test/ports/workbench.ts';
 import { policyPath } from '../policy/policy-file.ts';
-import { policyChanged } from './policy-changed.ts';
+import { policyChangeWarnings } from './policy-changed.ts';
 
 const one = commitOf('one');
 const release = { repository, plan: { name: 'main', path: 'release.plan.yaml' }, environment: 'preview', scope: 'pr-7', commit: one, branch: 'feat' } as const;
@@ -18,8 +18,8 @@ function bench({ standing, proposed, parted }: { readonly standing?: string; rea
   return { codeHost: code.host };
 }
 
-const said = async (files: Parameters<typeof bench>[0], run: Parameters<typeof policyChanged>[1] = onPull) =>
-  (await policyChanged(bench(files), run)).map(({ code, message }) => `${code} ${message}`);
+const said = async (files: Parameters<typeof bench>[0], run: Parameters<typeof policyChangeWarnings>[1] = onPull) =>
+  (await policyChangeWarnings(bench(files), run)).map(({ code, message }) => `${code} ${message}`);
 
 describe('a pull request', () => {
   test('that leaves the policy alone says nothing of it', async () => {

@@ -1,11 +1,11 @@
-import type { Chat, ChatMessage, ChatPlace, Within } from '../ports/chat.ts';
+import type { Chat, ChatMessage, ChatMessageRef, TimeRange } from '../ports/chat.ts';
 import type { Item } from '../ports/table.ts';
 import { absent, present } from '../table/condition.ts';
 import { chatKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
 import type { Run } from './items.ts';
 import { runLifetime } from './run-log.ts';
-import type { ControlWorld } from './world.ts';
+import type { Ports } from './world.ts';
 
 /** The item `RUN#<id>` / `CHAT#<purpose>`. Without `ts`, the outcome of the post is unknown. */
 export interface PostedMessage {
@@ -24,26 +24,26 @@ export interface PostedMessage {
 /** The block id used to find a message after a lost response. */
 export const blockIdOf = (run: Pick<Run, 'id'>, purpose: string): string => `lockkeeper:${run.id}:${purpose}`;
 
-export async function readPosted(world: Pick<ControlWorld, 'table'>, run: Pick<Run, 'id'>, purpose: string): Promise<PostedMessage | undefined> {
-  return postedOf(await world.table.get(chatKey(run.id, purpose)));
+export async function readPosted(ports: Pick<Ports, 'table'>, run: Pick<Run, 'id'>, purpose: string): Promise<PostedMessage | undefined> {
+  return postedOf(await ports.table.get(chatKey(run.id, purpose)));
 }
 
 const postedOf = (item: Item | undefined): PostedMessage | undefined => item as unknown as PostedMessage | undefined;
 
 /** A run has one card for all its approval requests. */
-export const postedCard = 'card';
+export const cardPurpose = 'card';
 
-export const startPost = (world: Pick<ControlWorld, 'clock'>, run: Pick<Run, 'id'>, channel: string) => {
-  const at = world.clock.now();
+export const pendingPost = (ports: Pick<Ports, 'clock'>, run: Pick<Run, 'id'>, channel: string) => {
+  const at = ports.clock.now();
   return { format: 1, run: run.id, channel, at, ttl: Math.floor(at / 1000) + runLifetime };
 };
 
-const apart = 60_000;
+const slackClockSkewMs = 60_000;
 
 /** The period in which a post attempt can have reached Slack. Limits the search in busy channels. */
-export const attemptOf = ({ timing }: Pick<ControlWorld, 'timing'>, { at }: Pick<PostedMessage, 'at'>): Within => ({
-  since: at - apart,
-  until: at + timing.functionTimeout + apart,
+export const postWindow = ({ timing }: Pick<Ports, 'timing'>, { at }: Pick<PostedMessage, 'at'>): TimeRange => ({
+  since: at - slackClockSkewMs,
+  until: at + timing.functionTimeout + slackClockSkewMs,
 });
 
 /**
@@ -52,27 +52,27 @@ export const attemptOf = ({ timing }: Pick<ControlWorld, 'timing'>, { at }: Pick
  * buttons work.
  */
 export async function postOnce(
-  world: ControlWorld,
+  ports: Ports,
   chat: Chat,
   run: Run,
   purpose: string,
   channel: string,
   message: ChatMessage,
   thread?: string,
-): Promise<ChatPlace> {
+): Promise<ChatMessageRef> {
   const key = chatKey(run.id, purpose);
-  const known = postedOf(await world.table.get(key));
+  const known = postedOf(await ports.table.get(key));
   const begun = known ?? postedOf(await begin());
   if (begun?.ts !== undefined) return { channel: begun.channel, ts: begun.ts };
-  const lost = begun && (await chat.find(begun.channel, blockIdOf(run, purpose), attemptOf(world, begun), thread));
-  if (begun && !lost) await write(world, key, { set: { at: world.clock.now() } }, present);
+  const lost = begun && (await chat.find(begun.channel, blockIdOf(run, purpose), postWindow(ports, begun), thread));
+  if (begun && !lost) await write(ports, key, { set: { at: ports.clock.now() } }, present);
   const place = lost ?? (await chat.post(begun?.channel ?? channel, message, thread));
-  await write(world, key, { set: { channel: place.channel, ts: place.ts } }, present);
+  await write(ports, key, { set: { channel: place.channel, ts: place.ts } }, present);
   return place;
 
   /** Records the attempt. Returns the existing item if another step was first. */
   async function begin(): Promise<Item | undefined> {
-    const first = await write(world, key, { put: startPost(world, run, channel) }, absent);
+    const first = await write(ports, key, { put: pendingPost(ports, run, channel) }, absent);
     return first.won ? undefined : first.found;
   }
 }

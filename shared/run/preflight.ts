@@ -1,4 +1,4 @@
-import { callFor, maskProblem, opOf } from '../engine/line-call.ts';
+import { bindLineOp, maskProblem, opOf } from '../engine/line-call.ts';
 import type { PreflightFinding } from '../engine/op.ts';
 import { LockkeeperError } from '../errors/error.ts';
 import { isProtected } from '../policy/policy.ts';
@@ -6,27 +6,21 @@ import type { Policy } from '../policy/types.ts';
 import { sameProvider } from '../redeploys/with-redeploys.ts';
 import type { SecretSet } from '../secrets/sealed-set.ts';
 import type { LineSpec, Run } from './items.ts';
-import { readsOnly } from './look-for-event.ts';
+import { readOnlyGuard } from './look-for-event.ts';
 import type { PhaseLine } from './phase.ts';
-import type { ControlWorld } from './world.ts';
+import type { Ports } from './world.ts';
 
 /** Adds to each line what its op's preflight finds. If a provider cannot be reached, the line's own job reports that. */
-export async function withPreflight(
-  world: ControlWorld,
-  run: Run,
-  lines: readonly PhaseLine[],
-  policy: Policy,
-  secrets: SecretSet,
-): Promise<readonly PhaseLine[]> {
+export async function withPreflight(ports: Ports, run: Run, lines: readonly PhaseLine[], policy: Policy, secrets: SecretSet): Promise<readonly PhaseLine[]> {
   if (run.intent === 'drift') return lines;
   const specs = lines.map(({ spec }) => spec);
-  const checked = specs.filter((spec) => spec.account && opOf(world, spec).preflight);
+  const checked = specs.filter((spec) => spec.account && opOf(ports, spec).preflight);
   const check = async (group: readonly LineSpec[]): Promise<readonly PreflightFinding[]> => {
     const spec = group[0] as LineSpec;
-    const promoted = specs.some((other) => opOf(world, other).promotes !== undefined && sameProvider(spec, other));
-    const preflight = { lines: group, promoted, isProtected: (name: string) => isProtected(policy, name), isUnpushed: () => isUnpushed(world, run) };
+    const promoted = specs.some((other) => opOf(ports, other).promotes !== undefined && sameProvider(spec, other));
+    const preflight = { lines: group, promoted, isProtected: (name: string) => isProtected(policy, name), isUnpushed: () => isUnpushed(ports, run) };
     try {
-      const { op, call } = await callFor(world, run, { spec }, secrets, readsOnly);
+      const { op, call } = await bindLineOp(ports, run, { spec }, secrets, readOnlyGuard);
       return (await op.preflight?.(preflight, call)) ?? [];
     } catch (error) {
       if (!(error instanceof LockkeeperError)) throw error;
@@ -41,13 +35,13 @@ export async function withPreflight(
   const distinct = found.filter((one) => !one.warning || one === found.find(({ warning }) => warning?.message === one.warning?.message));
   return lines.map((line) => {
     const own = distinct.filter((one) => one.line === line.spec.id);
-    const [refusal] = own.flatMap((one) => (one.refusal ? [maskProblem(world, one.refusal)] : []));
-    const warnings = own.flatMap((one) => (one.warning ? [maskProblem(world, one.warning)] : []));
+    const [refusal] = own.flatMap((one) => (one.refusal ? [maskProblem(ports, one.refusal)] : []));
+    const warnings = own.flatMap((one) => (one.warning ? [maskProblem(ports, one.warning)] : []));
     return { ...line, spec: { ...line.spec, ...(refusal ? { refusal } : {}), ...(warnings.length > 0 ? { warnings } : {}) } };
   });
 }
 
 /** Only a local run can be unpushed: an installation refuses such a command when it arrives. */
-async function isUnpushed({ codeHost }: ControlWorld, { branch, pullRequest }: Run): Promise<boolean> {
+async function isUnpushed({ codeHost }: Ports, { branch, pullRequest }: Run): Promise<boolean> {
   return pullRequest === undefined && (await codeHost.isUnpushed?.(branch)) === true;
 }

@@ -1,19 +1,19 @@
 import type { Effect } from '../approvals/effect.ts';
-import { noteOpen } from '../dashboard/note-run.ts';
+import { recordOpenRun } from '../dashboard/note-run.ts';
 import { contextOf, isStack, opOf } from '../engine/line-call.ts';
-import { placeOf } from '../engine/unmanaged.ts';
+import { listCacheKey } from '../engine/unmanaged.ts';
 import type { Problem } from '../errors/error.ts';
 import type { Tenure } from '../lease/lease.ts';
-import { type Entry, everWritten, type LedgerLine } from '../ledger/entry.ts';
+import { type Entry, type LedgerLine, writtenEnvironments } from '../ledger/entry.ts';
 import { createLedgerLine, readLedger, saveLedgerLine } from '../ledger/ledger-line.ts';
 import { mainScope } from '../plan/scope.ts';
 import type { ActiveLine } from '../plan/types.ts';
-import { whyDeferred } from '../policy/after-merge.ts';
-import { hasDashboard, inEnvironment, isProtected } from '../policy/policy.ts';
+import { deferralReason } from '../policy/after-merge.ts';
+import { environmentPolicy, hasDashboard, isProtected } from '../policy/policy.ts';
 import type { Policy } from '../policy/types.ts';
 import { orderPromotions } from '../redeploys/promotions.ts';
 import { withRedeploys } from '../redeploys/with-redeploys.ts';
-import { rulesAbout } from '../scans/ignored.ts';
+import { ignoreRulesForLine } from '../scans/ignored.ts';
 import { shownPaths } from '../scans/shown-paths.ts';
 import type { SecretSet } from '../secrets/sealed-set.ts';
 import { resolveAccounts } from './accounts.ts';
@@ -26,22 +26,22 @@ import { withPreflight } from './preflight.ts';
 import type { RunKind } from './report.ts';
 import { logEvent } from './run-log.ts';
 import { environmentsOf, runScope } from './run-scope.ts';
-import { sealForScan, sealReadCredentials, sealSecrets, variablesOf } from './seal-secrets.ts';
+import { credentialVariables, storeReadCredentials, storeRunSecrets, storeScanSecrets } from './seal-secrets.ts';
 import { stackLinks } from './stack-links.ts';
 import { stackSecrets, storeSources, withStacks } from './with-stacks.ts';
-import type { ControlWorld } from './world.ts';
+import type { Ports } from './world.ts';
 
 /**
  * Resolves secrets and accounts, builds the line specs, and enters `applying` (with `tenure`) or `planning` (without). Returns false if a
  * preflight check ended the run, or if time ran out and another step continues.
  */
 export async function prepareLines(
-  world: ControlWorld,
+  ports: Ports,
   run: Run,
   loaded: LoadedPlan,
   {
     approved,
-    ...as
+    ...settings
   }: Pick<Run, 'gated' | 'protects' | 'expiresMs' | 'approvers' | 'required' | 'allowSelf' | 'channels' | 'slack' | 'leaseTtlMs' | 'predecessor' | 'seen'> & {
     kind: RunKind;
     warnings: readonly Problem[];
@@ -51,100 +51,106 @@ export async function prepareLines(
   },
   tenure?: Tenure,
 ): Promise<boolean> {
-  const ledger = tenure ? await readLedger(world.table, runScope(run)) : [];
+  const ledger = tenure ? await readLedger(ports.table, runScope(run)) : [];
   const entries = ledger.flatMap((line) => line.entries);
-  const deferred = deferredLines(world, run, loaded);
-  const looked = loaded.lines.filter(({ id }) => !deferred.has(id));
-  const secrets = await secretsFor(world, run, looked, loaded.policy, entries);
-  const accounts = await resolveAccounts(world, run, looked, secrets);
-  const links = stackLinks(world, loaded.lines);
+  const deferred = deferredLines(ports, run, loaded);
+  const inspected = loaded.lines.filter(({ id }) => !deferred.has(id));
+  const secrets = await secretsFor(ports, run, inspected, loaded.policy, entries);
+  const accounts = await resolveAccounts(ports, run, inspected, secrets);
+  const links = stackLinks(ports, loaded.lines);
   const places = new Set<string>();
   const lines = loaded.lines.map((line, order): PhaseLine => {
     const why = deferred.get(line.id);
-    const shows = shownPaths(inEnvironment(loaded.policy, run.environment).drift, line);
-    const ignores = rulesAbout(line.id, inEnvironment(loaded.policy, run.environment).drift.ignore);
+    const shows = shownPaths(environmentPolicy(loaded.policy, run.environment).drift, line);
+    const ignores = ignoreRulesForLine(line.id, environmentPolicy(loaded.policy, run.environment).drift.ignore);
     const spec = {
-      ...specOf(world, run, line, order, accounts.get(line.id)),
+      ...specOf(ports, run, line, order, accounts.get(line.id)),
       ...links.get(line.id),
       ...(why === undefined ? {} : { deferred: why }),
       ...(ignores.length > 0 ? { ignores } : {}),
       ...(shows.length > 0 ? { shows } : {}),
     };
-    const place = why === undefined ? placeOf(opOf(world, line), spec) : undefined;
+    const place = why === undefined ? listCacheKey(opOf(ports, line), spec) : undefined;
     const lists = place !== undefined && places.size < places.add(place).size;
     return { spec: { ...spec, ...(lists ? { lists } : {}), ...(approved ? { approved: approved.get(line.id) ?? [] } : {}) }, after: line.needs };
   });
-  const checked = await withPreflight(world, run, orderPromotions(world, run, lines), loaded.policy, secrets);
+  const checked = await withPreflight(ports, run, orderPromotions(ports, run, lines), loaded.policy, secrets);
   const refusal = checked.find(({ spec }) => spec.refusal)?.spec.refusal;
   if (refusal && tenure && run.round === 1) {
-    await closeEarly(world, run, 'failed', refusal.message, refusal);
+    await closeEarly(ports, run, 'failed', refusal.message, refusal);
     return false;
   }
-  const all = await withStacks(world, run, tenure ? withRedeploys(world, run, checked) : checked, loaded.policy);
-  const sources = await storeSources(world, run, looked.some((line) => isStack(world, line)) ? [run.commit] : []);
-  const told = { ...onBoard(world, run, loaded.policy), ...watched(run, loaded.policy), ...(loaded.rollback && { rollback: loaded.rollback }) };
-  const change = { ...as, ...told, ...sources, warnings: [...as.warnings, ...tooShort(world)], plan: { ...run.plan, hash: loaded.hash } };
+  const all = await withStacks(ports, run, tenure ? withRedeploys(ports, run, checked) : checked, loaded.policy);
+  const sources = await storeSources(ports, run, inspected.some((line) => isStack(ports, line)) ? [run.commit] : []);
+  const flags = { ...dashboardFlag(ports, run, loaded.policy), ...scannedFlag(run, loaded.policy), ...(loaded.rollback && { rollback: loaded.rollback }) };
+  const change = {
+    ...settings,
+    ...flags,
+    ...sources,
+    warnings: [...settings.warnings, ...shortSecretWarnings(ports)],
+    plan: { ...run.plan, hash: loaded.hash },
+  };
   const phase = tenure ? 'applying' : 'planning';
-  const ledgers = tenure ? { alsoPut: ledgerLines(world, run, tenure, ledger, loaded.policy) } : {};
-  const entered = await enterPhase(world, run, { phase, lines: all, change, fence: tenure?.fence ?? 0, ...ledgers });
-  if (entered) await noteOpen(world, entered);
-  if (entered) await logEvent(world, entered, entered.tookOver ? 'took over' : 'prepared', { detail: `${lines.length} lines` });
+  const ledgers = tenure ? { alsoPut: ledgerLineWriter(ports, run, tenure, ledger, loaded.policy) } : {};
+  const entered = await enterPhase(ports, run, { phase, lines: all, change, fence: tenure?.fence ?? 0, ...ledgers });
+  if (entered) await recordOpenRun(ports, entered);
+  if (entered) await logEvent(ports, entered, entered.tookOver ? 'took over' : 'prepared', { detail: `${lines.length} lines` });
   return entered !== undefined;
 }
 
 /** Only runs of the default branch appear on the dashboard. */
-const onBoard = ({ codeHost }: Pick<ControlWorld, 'codeHost'>, run: Run, policy: Policy): Pick<Run, 'board'> =>
+const dashboardFlag = ({ codeHost }: Pick<Ports, 'codeHost'>, run: Run, policy: Policy): Pick<Run, 'board'> =>
   run.scope === mainScope && codeHost.issues !== undefined && hasDashboard(policy) ? { board: true } : {};
 
-function secretsFor(world: ControlWorld, run: Run, lines: readonly ActiveLine[], policy: Policy, entries: readonly Entry[]): Promise<SecretSet> {
-  if (run.options.afterMerge) return sealReadCredentials(world, run, lines, policy);
-  const tools = lines.some((line) => isStack(world, line)) ? stackSecrets(policy, run) : [];
-  return run.intent === 'drift' ? sealForScan(world, run, lines, policy, tools) : sealSecrets(world, run, lines, entries, tools);
+function secretsFor(ports: Ports, run: Run, lines: readonly ActiveLine[], policy: Policy, entries: readonly Entry[]): Promise<SecretSet> {
+  if (run.options.afterMerge) return storeReadCredentials(ports, run, lines, policy);
+  const tools = lines.some((line) => isStack(ports, line)) ? stackSecrets(policy, run) : [];
+  return run.intent === 'drift' ? storeScanSecrets(ports, run, lines, policy, tools) : storeRunSecrets(ports, run, lines, entries, tools);
 }
 
 /** Runs in a scanned scope update the scan results themselves, which saves a scan. */
-const watched = (run: Run, policy: Policy): Pick<Run, 'watched'> =>
-  run.scope === mainScope && inEnvironment(policy, run.environment).drift.enabled ? { watched: true } : {};
+const scannedFlag = (run: Run, policy: Policy): Pick<Run, 'watched'> =>
+  run.scope === mainScope && environmentPolicy(policy, run.environment).drift.enabled ? { watched: true } : {};
 
 /** The lines that a merge preview skips, with reasons. */
-function deferredLines(world: ControlWorld, run: Run, { policy, lines }: LoadedPlan): ReadonlyMap<string, string> {
+function deferredLines(ports: Ports, run: Run, { policy, lines }: LoadedPlan): ReadonlyMap<string, string> {
   if (!run.options.afterMerge) return new Map();
   return new Map(
     lines.flatMap((line): [string, string][] => {
-      const why = whyDeferred(policy, run.environment, line, variablesOf(world, [line]), isStack(world, line));
+      const why = deferralReason(policy, run.environment, line, credentialVariables(ports, [line]), isStack(ports, line));
       return why === undefined ? [] : [[line.id, why]];
     }),
   );
 }
 
-const tooShort = (world: ControlWorld): Problem[] =>
-  world.redactor.shortNames().map((name) => ({ code: 'SECRET_SHORT', message: `${name} is shorter than four characters: it cannot be masked.` }));
+const shortSecretWarnings = (ports: Ports): Problem[] =>
+  ports.redactor.shortNames().map((name) => ({ code: 'SECRET_SHORT', message: `${name} is shorter than four characters: it cannot be masked.` }));
 
 /**
  * Creates or updates each line's ledger item before the line starts, so fencing covers it (P4). `wrote` keeps the environments that the line
  * targeted earlier, so removing those resources still requires approval.
  */
-function ledgerLines(world: ControlWorld, run: Run, tenure: Tenure, ledger: readonly LedgerLine[], policy: Policy): (spec: LineSpec) => Promise<void> {
+function ledgerLineWriter(ports: Ports, run: Run, tenure: Tenure, ledger: readonly LedgerLine[], policy: Policy): (spec: LineSpec) => Promise<void> {
   const known = new Map(ledger.map((line) => [line.line, line]));
   return async ({ id, adapter, op, needs, writes, redeploy }) => {
     if (redeploy) return;
     const scope = runScope(run);
     const found = known.get(id);
     const written = writes === undefined ? {} : { writes };
-    const wrote = found && found.entries.length > 0 ? everWritten(found).filter((environment) => environment !== writes) : [];
+    const wrote = found && found.entries.length > 0 ? writtenEnvironments(found).filter((environment) => environment !== writes) : [];
     const guarded = environmentsOf(run, { ...written, wrote }).some((environment) => isProtected(policy, environment));
     const facts = { adapter, op, needs, ...written, ...(wrote.length > 0 || found?.wrote ? { wrote } : {}) };
     const all = { ...facts, ...(guarded || found?.protected ? { protected: guarded } : {}) };
-    if (!found) return createLedgerLine(world, scope, tenure, run.id, { line: id, ...all });
+    if (!found) return createLedgerLine(ports, scope, tenure, run.id, { line: id, ...all });
     const before = [found.needs, found.writes, found.wrote ?? [], found.protected === true];
     const same = JSON.stringify(before) === JSON.stringify([needs, writes ?? found.writes, wrote, guarded]);
-    if (!same) await saveLedgerLine(world, scope, tenure, run.id, found, all);
+    if (!same) await saveLedgerLine(ports, scope, tenure, run.id, found, all);
   };
 }
 
-function specOf(world: ControlWorld, run: Run, line: ActiveLine, order: number, account: Readonly<Record<string, string>> | undefined): LineSpec {
+function specOf(ports: Ports, run: Run, line: ActiveLine, order: number, account: Readonly<Record<string, string>> | undefined): LineSpec {
   const { id, adapter, op, params, provider, needs } = line;
-  const writes = opOf(world, line).writesEnvironment(params, provider, contextOf(run));
+  const writes = opOf(ports, line).writesEnvironment(params, provider, contextOf(run));
   const spec = { id, order, adapter, op, params, provider: provider as LineSpec['provider'], needs, dependants: [] };
   return { ...spec, ...(account === undefined ? {} : { account }), ...(writes === undefined ? {} : { writes }) };
 }

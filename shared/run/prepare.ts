@@ -1,77 +1,77 @@
 import type { Problem } from '../errors/error.ts';
-import { frozen, frozenProblem } from '../freeze/frozen.ts';
+import { findActiveFreeze, frozenProblem } from '../freeze/frozen.ts';
 import { resumeRecheck } from '../guard/recheck.ts';
 import { readHead } from '../ledger/head.ts';
 import { recover } from '../recover/recover.ts';
-import { noteScans } from '../scans/note-scans.ts';
+import { syncScanSchedules } from '../scans/note-scans.ts';
 import { prepareScan } from '../scans/prepare-scan.ts';
 import { predecessorOf } from '../succession/predecessor.ts';
 import { scopeKey } from '../table/keys.ts';
-import { prepareTicked } from '../ticks/prepare-ticked.ts';
+import { prepareRequestedRun } from '../ticks/prepare-ticked.ts';
 import { closeEarly } from './close-early.ts';
 import { isRechecking, type Run } from './items.ts';
-import { judgeRecreate } from './judge-recreate.ts';
-import { judgeStored } from './judge-stored.ts';
-import { type LoadedPlan, loadOrEnd, protectedBy } from './load-plan.ts';
+import { validateRecreate } from './judge-recreate.ts';
+import { verifyScopeReadable } from './judge-stored.ts';
+import { type LoadedPlan, loadPlanOrEndRun, protectedEnvironments } from './load-plan.ts';
 import { prepareApply } from './prepare-apply.ts';
 import { prepareDestroy } from './prepare-destroy.ts';
-import { prepareGated } from './prepare-gated.ts';
+import { prepareForApproval } from './prepare-gated.ts';
 import { prepareLines } from './prepare-lines.ts';
 import { preparePrune } from './prepare-prune.ts';
 import { runScope } from './run-scope.ts';
-import type { ControlWorld } from './world.ts';
-import { judgeAge, judgeHead, judgeWorld } from './world-judgement.ts';
+import type { Ports } from './world.ts';
+import { checkBranchState, checkCommitAge, checkScopeHistory } from './world-judgement.ts';
 
 /** The first control step of a round. Checks made before taking the lease are repeated under it (P3). */
-export async function prepare(world: ControlWorld, run: Run): Promise<void> {
-  if (run.intent === 'recover') return recover(world, run);
-  if (run.intent === 'drift') return prepareScan(world, run);
-  if (isRechecking(run)) return resumeRecheck(world, run);
-  await judgeStored(world, run);
+export async function prepare(ports: Ports, run: Run): Promise<void> {
+  if (run.intent === 'recover') return recover(ports, run);
+  if (run.intent === 'drift') return prepareScan(ports, run);
+  if (isRechecking(run)) return resumeRecheck(ports, run);
+  await verifyScopeReadable(ports, run);
   // mutation-point: plan.read-only
-  if (run.intent === 'plan') return preparePlan(world, run);
-  if (run.intent === 'prune') return preparePrune(world, run);
-  const early = await judgeWorld(world, run);
-  if (early.is === 'superseded' || early.is === 'stale') return closeEarly(world, run, early.is, early.why);
-  if (early.is === 'destroy') return prepareDestroy(world, run);
-  if (run.options.ticked) return prepareTicked(world, run);
-  const loaded = await loadForRun(world, run);
+  if (run.intent === 'plan') return preparePlan(ports, run);
+  if (run.intent === 'prune') return preparePrune(ports, run);
+  const early = await checkBranchState(ports, run);
+  if (early.is === 'superseded' || early.is === 'stale') return closeEarly(ports, run, early.is, early.why);
+  if (early.is === 'destroy') return prepareDestroy(ports, run);
+  if (run.options.ticked) return prepareRequestedRun(ports, run);
+  const loaded = await loadForRun(ports, run);
   if (!loaded) return;
   // A run that once required approval still does, even if policy has been relaxed.
-  const protects = [...new Set([...(run.protects ?? []), ...protectedBy(world, run, loaded)])].sort();
-  if (protects.length === 0) return prepareApply(world, run, loaded);
+  const protects = [...new Set([...(run.protects ?? []), ...protectedEnvironments(ports, run, loaded)])].sort();
+  if (protects.length === 0) return prepareApply(ports, run, loaded);
   // Do not request approval, or supersede other runs, for a commit that the approval check would refuse.
-  const past = await judgeHead(world, run, await readHead(world.table, runScope(run)));
-  await (past ? closeEarly(world, run, past.is, past.why) : prepareGated(world, run, loaded, protects));
+  const outdated = await checkScopeHistory(ports, run, await readHead(ports.table, runScope(run)));
+  await (outdated ? closeEarly(ports, run, outdated.is, outdated.why) : prepareForApproval(ports, run, loaded, protects));
 }
 
 /** Loads the plan and validates the run's options. Returns undefined if that ended the run. */
-async function loadForRun(world: ControlWorld, run: Run): Promise<LoadedPlan | undefined> {
-  const loaded = await loadOrEnd(world, run);
+async function loadForRun(ports: Ports, run: Run): Promise<LoadedPlan | undefined> {
+  const loaded = await loadPlanOrEndRun(ports, run);
   if (!loaded) return undefined;
-  await noteScans(world, run.repository, loaded.policy);
-  const problem = await judgeRecreate(world, run, loaded.lines);
-  if (problem) await closeEarly(world, run, 'failed', problem.message, problem);
+  await syncScanSchedules(ports, run.repository, loaded.policy);
+  const problem = await validateRecreate(ports, run, loaded.lines);
+  if (problem) await closeEarly(ports, run, 'failed', problem.message, problem);
   return problem ? undefined : loaded;
 }
 
 /** A plan takes no lease. An outdated commit is planned with a warning. */
-async function preparePlan(world: ControlWorld, run: Run): Promise<void> {
-  const loaded = await loadForRun(world, run);
+async function preparePlan(ports: Ports, run: Run): Promise<void> {
+  const loaded = await loadForRun(ports, run);
   if (!loaded) return;
-  const head = await readHead(world.table, runScope(run));
-  const age = head ? await judgeAge(world, run, head) : undefined;
+  const head = await readHead(ports.table, runScope(run));
+  const age = head ? await checkCommitAge(ports, run, head) : undefined;
   const stale: Problem[] = age?.is === 'stale' ? [{ code: 'STALE', message: age.why }] : [];
-  const predecessor = await predecessorOf(world, run);
+  const predecessor = await predecessorOf(ports, run);
   // Show the approvals that an apply would require.
-  const protects = protectedBy(world, run, loaded);
-  const freeze = await frozen(world, { ...run, protects });
+  const protects = protectedEnvironments(ports, run, loaded);
+  const freeze = await findActiveFreeze(ports, { ...run, protects });
   const before = predecessor ? { predecessor: scopeKey(predecessor) } : {};
-  const asks = protects.length > 0 ? { protects } : {};
-  await prepareLines(world, run, loaded, {
+  const protection = protects.length > 0 ? { protects } : {};
+  await prepareLines(ports, run, loaded, {
     kind: 'plan',
     warnings: [...loaded.warnings, ...stale, ...(freeze ? [frozenProblem(freeze)] : [])],
     ...before,
-    ...asks,
+    ...protection,
   });
 }

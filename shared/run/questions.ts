@@ -1,14 +1,14 @@
 import { type Decision, readDecisions } from '../approvals/decision.ts';
-import { questionsWith, readQuestion } from '../approvals/question.ts';
+import { findOpenApprovalRequests, readApprovalRequest } from '../approvals/question.ts';
 import { LockkeeperError } from '../errors/error.ts';
 import type { Run } from './items.ts';
 import { latestRuns } from './latest-runs.ts';
 import { readRun } from './run-store.ts';
-import { becameInRun, whatBecame } from './what-became.ts';
-import type { JobWorld } from './world.ts';
+import { explainClosedRequest, explainClosedRequestInRun } from './what-became.ts';
+import type { BasePorts } from './world.ts';
 
 /** An open approval request and its run. */
-export interface OpenQuestion {
+export interface PendingApproval {
   readonly digest: string;
   readonly q: number;
   /** Epoch ms. */
@@ -16,61 +16,64 @@ export interface OpenQuestion {
   readonly run: Run;
 }
 
-type Reads = Pick<JobWorld, 'table'>;
+type Reads = Pick<BasePorts, 'table'>;
 
-const shortest = 12;
+const minPrefixLength = 12;
 
-export async function openQuestions(store: Reads, repository: string): Promise<OpenQuestion[]> {
-  return (await answerable(store, repository)).filter(({ run }) => run.phase === 'awaiting');
+export async function listPendingApprovals(store: Reads, repository: string): Promise<PendingApproval[]> {
+  return (await listOpenRequests(store, repository)).filter(({ run }) => run.phase === 'awaiting');
 }
 
 /**
  * Lists open requests by digest prefix, re-reading each because the index may lag. A request stays open during the approval check, so a late
  * rejection still counts (P7).
  */
-async function answerable({ table }: Reads, repository: string, prefix = ''): Promise<OpenQuestion[]> {
-  const listed = await questionsWith(table, repository, prefix);
+async function listOpenRequests({ table }: Reads, repository: string, prefix = ''): Promise<PendingApproval[]> {
+  const listed = await findOpenApprovalRequests(table, repository, prefix);
   const found = await Promise.all(
-    listed.map(async (item): Promise<OpenQuestion | undefined> => {
+    listed.map(async (item): Promise<PendingApproval | undefined> => {
       const run = await readRun(table, item['run'] as string);
-      const question = run && (await openOf({ table }, run));
+      const question = run && (await openRequestOf({ table }, run));
       return question && question.digest === item['digest'] && question.q === item['q'] ? { ...question, run } : undefined;
     }),
   );
   return found.filter((one) => one !== undefined);
 }
 
-export async function openOf({ table }: Reads, { id, phase, question: asked }: Run): Promise<Pick<OpenQuestion, 'digest' | 'q' | 'expiresAt'> | undefined> {
+export async function openRequestOf(
+  { table }: Reads,
+  { id, phase, question: asked }: Run,
+): Promise<Pick<PendingApproval, 'digest' | 'q' | 'expiresAt'> | undefined> {
   if (!asked || phase === 'done') return undefined;
   const { digest, q } = asked;
-  const question = await readQuestion(table, digest, id, q);
+  const question = await readApprovalRequest(table, digest, id, q);
   return question?.state === 'open' ? { digest, q, expiresAt: question.expiresAt } : undefined;
 }
 
 /** Validates and lowercases a digest prefix. @throws LockkeeperError USAGE. */
 export function digestPrefix(wanted: string): string {
   const prefix = wanted.toLowerCase();
-  if (/^[0-9a-f]{1,64}$/.test(prefix) && prefix.length >= shortest) return prefix;
-  const message = `${JSON.stringify(wanted)} is not a plan digest. Give at least the first ${shortest} of its 64 hexadecimal digits.`;
+  if (/^[0-9a-f]{1,64}$/.test(prefix) && prefix.length >= minPrefixLength) return prefix;
+  const message = `${JSON.stringify(wanted)} is not a plan digest. Give at least the first ${minPrefixLength} of its 64 hexadecimal digits.`;
   throw new LockkeeperError({ code: 'USAGE', message, hint: 'Run `lockkeeper runs` to list pending approvals.' });
 }
 
 /** Finds the open approval request with this digest prefix. @throws LockkeeperError USAGE for an invalid or ambiguous prefix; QUESTION_UNKNOWN. */
-export async function findQuestion(store: Reads, repository: string, wanted: string): Promise<OpenQuestion> {
+export async function findPendingApproval(store: Reads, repository: string, wanted: string): Promise<PendingApproval> {
   const prefix = digestPrefix(wanted);
-  const found = await answerable(store, repository, prefix);
+  const found = await listOpenRequests(store, repository, prefix);
   const [question, another] = found;
   if (question && !another) return question;
-  if (!question) throw await unknown(store, repository, prefix);
+  if (!question) throw await requestNotFound(store, repository, prefix);
   const runs = found.map(({ run, digest }) => `${digest.slice(0, prefix.length + 4)} of run ${run.id.slice(0, 12)} (${run.environment}, ${run.scope})`);
   const message = `${found.length} plans waiting for approval begin with ${prefix}: ${runs.join('; ')}.`;
   throw new LockkeeperError({ code: 'USAGE', message, hint: 'Use a longer digest prefix.' });
 }
 
 /** Like {@link findPendingApproval}, but also finds the closed request of an unfinished run. */
-export async function findAsked(store: Reads, repository: string, wanted: string): Promise<Pick<OpenQuestion, 'digest' | 'q' | 'run'>> {
+export async function findWithdrawableRequest(store: Reads, repository: string, wanted: string): Promise<Pick<PendingApproval, 'digest' | 'q' | 'run'>> {
   try {
-    return await findQuestion(store, repository, wanted);
+    return await findPendingApproval(store, repository, wanted);
   } catch (error) {
     if (!(error instanceof LockkeeperError) || error.code !== 'QUESTION_UNKNOWN') throw error;
     const runs = await latestRuns(store, repository);
@@ -81,7 +84,7 @@ export async function findAsked(store: Reads, repository: string, wanted: string
 }
 
 /** A user's decision on a closed request. Lets a repeated command report the outcome. */
-export interface Answered {
+export interface PreviousDecision {
   readonly digest: string;
   readonly q: number;
   readonly run: Run;
@@ -89,17 +92,17 @@ export interface Answered {
 }
 
 /** Finds the user's decision on the latest request for this plan. Older runs with the same digest are ignored. */
-export async function answeredBefore(
+export async function findPreviousDecision(
   { table }: Reads,
   repository: string,
   wanted: string,
   { person }: Pick<Decision, 'person'>,
-): Promise<Answered | undefined> {
+): Promise<PreviousDecision | undefined> {
   const prefix = wanted.toLowerCase();
   for (const run of await latestRuns({ table }, repository)) {
     const { digest, q } = run.question ?? { digest: '', q: 0 };
     if (!digest.startsWith(prefix)) {
-      if ((await becameInRun({ table }, run, prefix)) !== undefined) return undefined;
+      if ((await explainClosedRequestInRun({ table }, run, prefix)) !== undefined) return undefined;
       continue;
     }
     const decisions = await readDecisions(table, { digest, run: run.id, q });
@@ -109,16 +112,16 @@ export async function answeredBefore(
   return undefined;
 }
 
-async function unknown(store: Reads, repository: string, prefix: string): Promise<LockkeeperError> {
-  const became = await whatBecame(store, repository, prefix);
-  if (became) return new LockkeeperError({ code: 'QUESTION_UNKNOWN', ...became });
+async function requestNotFound(store: Reads, repository: string, prefix: string): Promise<LockkeeperError> {
+  const explanation = await explainClosedRequest(store, repository, prefix);
+  if (explanation) return new LockkeeperError({ code: 'QUESTION_UNKNOWN', ...explanation });
   const named = (await latestRuns(store, repository)).find(({ id }) => id.startsWith(prefix));
   if (named?.question) {
-    const message = `${prefix.slice(0, shortest)} is a run id, not a plan digest. The latest plan of that run is ${named.question.digest.slice(0, shortest)}.`;
+    const message = `${prefix.slice(0, minPrefixLength)} is a run id, not a plan digest. The latest plan of that run is ${named.question.digest.slice(0, minPrefixLength)}.`;
     return new LockkeeperError({ code: 'QUESTION_UNKNOWN', message, hint: 'Review the plan, then use its digest.' });
   }
-  const open = await openQuestions(store, repository);
-  const names = open.map(({ digest, run }) => `${digest.slice(0, shortest)} (${run.environment}, ${run.scope})`).join(', ');
+  const open = await listPendingApprovals(store, repository);
+  const names = open.map(({ digest, run }) => `${digest.slice(0, minPrefixLength)} (${run.environment}, ${run.scope})`).join(', ');
   const message = `No pending approval in this repository matches ${prefix}. ${names === '' ? 'No plans are waiting for approval.' : `Waiting for approval: ${names}.`}`;
   return new LockkeeperError({ code: 'QUESTION_UNKNOWN', message, ...(names === '' ? {} : { hint: 'Use one of these digests.' }) });
 }

@@ -1,17 +1,17 @@
 import { LockkeeperError } from '../errors/error.ts';
 import type { Run } from './items.ts';
 import type { RunReport } from './report.ts';
-import type { ControlWorld } from './world.ts';
+import type { Ports } from './world.ts';
 
 /** Reads the run's latest masked report, with its approval progress. @throws LockkeeperError RECEIPT_CORRUPT if it is missing. */
-export async function readAsked({ objects }: Pick<ControlWorld, 'objects'>, run: Run): Promise<RunReport> {
+export async function readCurrentReport({ objects }: Pick<Ports, 'objects'>, run: Run): Promise<RunReport> {
   const stored = run.report === undefined ? undefined : await objects.get(run.report);
   if (!stored) throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: `The report of run ${run.id} is missing from the bucket.` });
-  return asItStands(JSON.parse(stored.body) as RunReport, run);
+  return withApprovalProgress(JSON.parse(stored.body) as RunReport, run);
 }
 
 /** Adds partial approvals and any blocking freeze to an approval request's report. */
-export function asItStands(report: RunReport, run: Pick<Run, 'approvals' | 'question' | 'frozen'>): RunReport {
+export function withApprovalProgress(report: RunReport, run: Pick<Run, 'approvals' | 'question' | 'frozen'>): RunReport {
   const { approvals, question } = run;
   if (report.status !== 'awaiting' || !report.question) return report;
   const approved = approvals && approvals.q === question?.q && approvals.by.length > 0 ? { required: approvals.required, approvedBy: approvals.by } : {};

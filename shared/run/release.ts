@@ -4,25 +4,25 @@ import type { Run } from './items.ts';
 import { queueStep } from './phase.ts';
 import { runScope } from './run-scope.ts';
 import { readRun } from './run-store.ts';
-import type { JobWorld } from './world.ts';
+import type { BasePorts } from './world.ts';
 
 /** Releases the lease and wakes the newest waiting run. The others wake through their own delayed messages (P3). */
-export async function releaseAndWake(world: JobWorld, run: Run, scope: string = runScope(run)): Promise<void> {
-  const waiters = await waitersOf(world, run, scope);
-  const runs = await Promise.all(waiters.map((id) => readRun(world.table, id)));
+export async function releaseAndWake(ports: BasePorts, run: Run, scope: string = runScope(run)): Promise<void> {
+  const waiters = await releaseIfReadable(ports, run, scope);
+  const runs = await Promise.all(waiters.map((id) => readRun(ports.table, id)));
   const waiting = runs.filter((one) => one?.phase === 'preparing' || one?.phase === 'guarding' || one?.phase === 'settling');
   const newest = waiting.sort((a, b) => ((a as Run).startedAt < (b as Run).startedAt ? 1 : -1))[0];
-  if (newest) await queueStep(world, newest);
+  if (newest) await queueStep(ports, newest);
 }
 
 /** A damaged lease cannot be released. Later runs report the damage. */
-async function waitersOf(world: JobWorld, run: Run, scope: string): Promise<readonly string[]> {
+async function releaseIfReadable(ports: BasePorts, run: Run, scope: string): Promise<readonly string[]> {
   try {
-    return await releaseLease(world, scope, run.id);
+    return await releaseLease(ports, scope, run.id);
   } catch (error) {
     const { code, message } = problemOf(error);
     if (!isUnreadable(code)) throw error;
-    world.log.error('could not release the lease', { run: run.id, code, why: message });
+    ports.log.error('could not release the lease', { run: run.id, code, why: message });
     return [];
   }
 }

@@ -4,20 +4,20 @@ import type { LedgerLine } from '../ledger/entry.ts';
 import { alwaysProtected, isProtected } from '../policy/policy.ts';
 import type { Policy } from '../policy/types.ts';
 import type { Run } from './items.ts';
-import { policyOfText, policyText } from './load-policy.ts';
+import { fetchPolicyText, parsePolicyText } from './load-policy.ts';
 import { environmentsOf } from './run-scope.ts';
-import type { ControlWorld } from './world.ts';
+import type { Ports } from './world.ts';
 
 /** Whether a removal may proceed (`free`), requires approval (`asked`) or is refused. */
-export type RemovalGate = { readonly is: 'free' } | AskedRemoval | Refused;
-export interface AskedRemoval {
+export type RemovalGate = { readonly is: 'free' } | ProtectedRemoval | RefusedRemoval;
+export interface ProtectedRemoval {
   readonly is: 'asked';
   readonly policy: Policy;
   /** The policy file's text, if the file exists. */
   readonly text?: string;
   readonly protects: readonly string[];
 }
-interface Refused {
+interface RefusedRemoval {
   readonly is: 'refused';
   readonly problem: Problem;
 }
@@ -28,18 +28,18 @@ interface Refused {
  * If the policy is invalid, lines recorded as protected are refused and others may be removed, so one bad commit cannot keep every preview
  * alive. Code host errors are thrown and retried.
  */
-export async function removalGate(world: ControlWorld, run: Run, ledger: readonly LedgerLine[]): Promise<RemovalGate> {
+export async function removalGate(ports: Ports, run: Run, ledger: readonly LedgerLine[]): Promise<RemovalGate> {
   const held = ledger.filter((line) => line.entries.length > 0);
   if (held.length === 0 && run.protects === undefined) return { is: 'free' };
-  const known = await policyNow(world, run);
-  if (known === undefined) return underBrokenPolicy(run, held);
+  const known = await loadPolicyIfValid(ports, run);
+  if (known === undefined) return gateWithoutPolicy(run, held);
   const { policy } = known;
   const written = held.flatMap((line) => environmentsOf(run, line)).filter((environment) => isProtected(policy, environment));
   const protects = [...new Set([...(run.protects ?? []), ...written])].sort();
   return protects.length === 0 ? { is: 'free' } : { is: 'asked', ...known, protects };
 }
 
-function underBrokenPolicy(run: Run, held: readonly LedgerLine[]): RemovalGate {
+function gateWithoutPolicy(run: Run, held: readonly LedgerLine[]): RemovalGate {
   const guarded = held.filter((line) => line.protected === true || environmentsOf(run, line).includes(alwaysProtected)).map(({ line }) => line);
   if (guarded.length === 0 && run.protects === undefined) return { is: 'free' };
   const what = guarded.length === 0 ? 'it' : `${guarded.length === 1 ? 'line' : 'lines'} ${listed(guarded)}`;
@@ -50,10 +50,10 @@ function underBrokenPolicy(run: Run, held: readonly LedgerLine[]): RemovalGate {
   };
 }
 
-async function policyNow(world: ControlWorld, run: Run): Promise<Pick<AskedRemoval, 'policy' | 'text'> | undefined> {
+async function loadPolicyIfValid(ports: Ports, run: Run): Promise<Pick<ProtectedRemoval, 'policy' | 'text'> | undefined> {
   try {
-    const text = await policyText(world, run.repository);
-    return { policy: policyOfText(world, text), ...(text === undefined ? {} : { text }) };
+    const text = await fetchPolicyText(ports, run.repository);
+    return { policy: parsePolicyText(ports, text), ...(text === undefined ? {} : { text }) };
   } catch (error) {
     if (problemOf(error).code !== 'POLICY_INVALID') throw error;
     return undefined;

@@ -1,10 +1,10 @@
-import type { MovedValues, PlanDifference } from '../approvals/differences.ts';
+import type { ChangedValues, PlanDifference } from '../approvals/differences.ts';
 import type { ShownChange } from '../engine/op.ts';
 import type { Side } from '../engine/value.ts';
 import type { Problem } from '../errors/error.ts';
 import type { Freeze } from '../freeze/freeze.ts';
 import type { ApprovalChannel } from '../policy/types.ts';
-import type { Ticked } from '../ticks/ticked.ts';
+import type { RequestedChanges } from '../ticks/ticked.ts';
 
 export type RunKind = 'plan' | 'apply' | 'destroy' | 'prune' | 'recover' | 'drift';
 
@@ -122,7 +122,7 @@ export interface PlanStale {
   /** The first 20 resources that differ. */
   readonly different?: readonly PlanDifference[];
   /** The first 20 resources with the same action but different values. Lists attribute names, never values. */
-  readonly moved?: readonly MovedValues[];
+  readonly moved?: readonly ChangedValues[];
 }
 
 /** The result or preview of `lockkeeper recover`. */
@@ -145,7 +145,7 @@ export interface Recovery {
   readonly head: 'restore' | 'keep';
 }
 
-export interface ReportedQuestion {
+export interface ReportedApprovalRequest {
   readonly digest: string;
   /** Sequence number within the run. Absent in older reports. */
   readonly q?: number;
@@ -161,11 +161,11 @@ export interface ReportedQuestion {
   /** Approvers so far, while the run is still waiting. */
   readonly approvedBy?: readonly string[];
   /** The previous request's digest and the first 20 plain-text values that changed since. */
-  readonly earlier?: { readonly digest: string; readonly literals: readonly MovedLiteral[] };
+  readonly earlier?: { readonly digest: string; readonly literals: readonly ChangedLiteral[] };
 }
 
 /** An attribute whose value differs between two consecutive plans. At least one side is plain text. */
-export interface MovedLiteral {
+export interface ChangedLiteral {
   readonly line: string;
   readonly label: string;
   readonly path: string;
@@ -200,7 +200,7 @@ export interface RunReport {
   /** Resources that a destroy or rollback stopped managing but did not delete, with reasons. */
   readonly kept: readonly string[];
   /** The approval request. */
-  readonly question?: ReportedQuestion;
+  readonly question?: ReportedApprovalRequest;
   /** The freeze that blocks the plan, even if approved. */
   readonly frozen?: Freeze;
   readonly decisions?: readonly ReportedDecision[];
@@ -218,7 +218,7 @@ export interface RunReport {
   readonly restores?: true;
   readonly recovery?: Recovery;
   /** The dashboard request that started the run: checkbox, digest and first requester. */
-  readonly ticked?: Pick<Ticked, 'box' | 'digest' | 'by' | 'at'>;
+  readonly ticked?: Pick<RequestedChanges, 'box' | 'digest' | 'by' | 'at'>;
   /** How many resources the scope manages after the run. */
   readonly managed: number;
 }

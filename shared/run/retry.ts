@@ -2,7 +2,7 @@ import { LockkeeperError } from '../errors/error.ts';
 import { createRun } from './create-run.ts';
 import type { Run } from './items.ts';
 import { resumeRun } from './resume.ts';
-import type { JobWorld } from './world.ts';
+import type { BasePorts } from './world.ts';
 
 /**
  * Creates a new run with the same commit, plan, scope and options. It checks current state under its own lease, so retrying an old commit
@@ -12,17 +12,17 @@ import type { JobWorld } from './world.ts';
  * @returns the active run's id.
  * @throws LockkeeperError RUN_NOT_OVER; USAGE for a dashboard request.
  */
-export async function retryRun(world: JobWorld, run: Run, start: string = world.ids.fresh(), triggeredBy?: string): Promise<string> {
-  if (await resumeRun(world, run)) return run.id;
-  if (run.options.ticked) throw tickAgain();
-  if (run.phase !== 'done') throw notOver(run);
+export async function retryRun(ports: BasePorts, run: Run, start: string = ports.ids.fresh(), triggeredBy?: string): Promise<string> {
+  if (await resumeRun(ports, run)) return run.id;
+  if (run.options.ticked) throw dashboardRunNotRetryable();
+  if (run.phase !== 'done') throw runNotOver(run);
   const { intent, repository, plan, environment, scope, commit, branch, pullRequest } = run;
   // `--recreate` is destructive, so a retry never repeats it.
   const { recreate: _said, ...options } = run.options;
   const { name, path, object } = plan;
   // Overrides apply only to the run they started.
   const { adopt: _lift, accept: _acceptance, ...kept } = options;
-  return createRun(world, start, {
+  return createRun(ports, start, {
     intent,
     repository,
     plan: { name, path, ...(object === undefined ? {} : { object }) },
@@ -37,7 +37,7 @@ export async function retryRun(world: JobWorld, run: Run, start: string = world.
   });
 }
 
-function tickAgain(): LockkeeperError {
+function dashboardRunNotRetryable(): LockkeeperError {
   return new LockkeeperError({
     code: 'USAGE',
     message: 'A run started from the dashboard cannot be retried.',
@@ -45,7 +45,7 @@ function tickAgain(): LockkeeperError {
   });
 }
 
-function notOver(run: Run): LockkeeperError {
+function runNotOver(run: Run): LockkeeperError {
   const short = run.id.slice(0, 12);
   if (run.phase !== 'awaiting') return new LockkeeperError({ code: 'RUN_NOT_OVER', message: `Run ${short} is still running (${run.phase}).` });
   const digest = run.question?.digest.slice(0, 12) ?? '';

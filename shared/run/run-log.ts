@@ -2,7 +2,7 @@ import type { Problem } from '../errors/error.ts';
 import { absent } from '../table/condition.ts';
 import { logKey, logPrefix, runPartition } from '../table/keys.ts';
 import { type Writer, write } from '../table/write.ts';
-import type { JobWorld } from './world.ts';
+import type { BasePorts } from './world.ts';
 
 /** How long run items are kept, seconds: 90 days. */
 export const runLifetime = 90 * 24 * 3600;
@@ -40,18 +40,18 @@ export interface RunEvent {
 
 /** Appends to the run's log, which is informational only. */
 export async function logEvent(
-  world: Writer & Pick<JobWorld, 'clock'>,
+  ports: Writer & Pick<BasePorts, 'clock'>,
   run: { id: string; round: number },
   event: RunEvent['event'],
   more: Pick<RunEvent, 'problem' | 'detail'> = {},
 ): Promise<void> {
-  const now = world.clock.now();
+  const now = ports.clock.now();
   const entry = { at: new Date(now).toISOString(), event, round: run.round, ...more };
-  await write(world, logKey(run.id, world.ids.fresh()), { put: { ...entry, ttl: Math.floor(now / 1000) + runLifetime } }, absent);
+  await write(ports, logKey(run.id, ports.ids.fresh()), { put: { ...entry, ttl: Math.floor(now / 1000) + runLifetime } }, absent);
 }
 
 /** A run's log, oldest first. */
-export async function readLog(world: Pick<JobWorld, 'table'>, run: string): Promise<RunEvent[]> {
-  const items = await world.table.query(runPartition(run), logPrefix);
+export async function readLog(ports: Pick<BasePorts, 'table'>, run: string): Promise<RunEvent[]> {
+  const items = await ports.table.query(runPartition(run), logPrefix);
   return items.map(({ pk: _pk, sk: _sk, writeId: _writeId, ttl: _ttl, ...event }) => event as unknown as RunEvent);
 }

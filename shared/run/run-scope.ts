@@ -1,4 +1,4 @@
-import { everWritten, type LedgerLine } from '../ledger/entry.ts';
+import { type LedgerLine, writtenEnvironments } from '../ledger/entry.ts';
 import { type ScopeAddress, scopeKey } from '../table/keys.ts';
 import type { Run } from './items.ts';
 
@@ -13,4 +13,7 @@ export const runAddress = (run: Pick<Run, 'repository' | 'plan' | 'environment' 
 export const runScope = (run: Pick<Run, 'repository' | 'plan' | 'environment' | 'scope'>): string => scopeKey(runAddress(run));
 
 /** The run's environment, plus every environment that the line writes to or wrote to earlier. */
-export const environmentsOf = (run: Pick<Run, 'environment'>, line: Pick<LedgerLine, 'writes' | 'wrote'>): string[] => [run.environment, ...everWritten(line)];
+export const environmentsOf = (run: Pick<Run, 'environment'>, line: Pick<LedgerLine, 'writes' | 'wrote'>): string[] => [
+  run.environment,
+  ...writtenEnvironments(line),
+];

@@ -2,23 +2,23 @@ import type { Table } from '../ports/table.ts';
 import { all, any, below, equal, lacks, present } from '../table/condition.ts';
 import { lineKey, linePrefix, runKey, runPartition } from '../table/keys.ts';
 import { type Writer, write } from '../table/write.ts';
-import { Again } from './again.ts';
-import { type Run, type RunLine, runLineOf, runOf } from './items.ts';
-import type { JobWorld } from './world.ts';
+import { RetryLater } from './again.ts';
+import { parseRun, parseRunLine, type Run, type RunLine } from './items.ts';
+import type { BasePorts } from './world.ts';
 
 // mutation-point: run.read
 export async function readRun(table: Table, id: string): Promise<Run | undefined> {
   const item = await table.get(runKey(id));
-  return item?.['item'] === 'run' ? runOf(item) : undefined;
+  return item?.['item'] === 'run' ? parseRun(item) : undefined;
 }
 
 export async function readRunLine(table: Table, run: string, line: string): Promise<RunLine | undefined> {
   const item = await table.get(lineKey(run, line));
-  return item && runLineOf(item);
+  return item && parseRunLine(item);
 }
 
 export async function readRunLines(table: Table, run: string): Promise<RunLine[]> {
-  return (await table.query(runPartition(run), linePrefix)).map(runLineOf);
+  return (await table.query(runPartition(run), linePrefix)).map(parseRunLine);
 }
 
 /** The lines of the current round, in plan order. */
@@ -45,9 +45,9 @@ export async function saveRun(writer: Writer, run: Run, change: RunChange, remov
 }
 
 /** Like {@link saveRun}, but throws RetryLater on conflict. */
-export async function saveOrAgain(writer: Writer, run: Run, change: RunChange, remove: readonly (keyof Run | 'since')[] = []): Promise<Run> {
+export async function saveRunOrRetry(writer: Writer, run: Run, change: RunChange, remove: readonly (keyof Run | 'since')[] = []): Promise<Run> {
   const saved = await saveRun(writer, run, change, remove);
-  if (!saved) throw new Again(`run ${run.id} was changed by another step`, 0);
+  if (!saved) throw new RetryLater(`run ${run.id} was changed by another step`, 0);
   return saved;
 }
 
@@ -59,13 +59,13 @@ export const freedStep = (run: Run): NonNullable<Run['step']> => ({ attempt: run
  * @param remove fields to delete in the same write.
  * @throws RetryLater while another claim is live.
  */
-export async function claimStep(world: JobWorld, run: Run, remove: readonly (keyof Run)[] = []): Promise<Run> {
-  const now = world.clock.now();
-  const free = (run.step?.until ?? 0) + 2 * world.timing.skew;
+export async function claimStep(ports: BasePorts, run: Run, remove: readonly (keyof Run)[] = []): Promise<Run> {
+  const now = ports.clock.now();
+  const free = (run.step?.until ?? 0) + 2 * ports.timing.skew;
   // mutation-point: step.claim
-  if (run.step && now <= free) throw new Again(`another step of run ${run.id} is running`, (free - now) / 1000, 'claimed');
-  const step = { attempt: (run.step?.attempt ?? 0) + 1, until: now + world.timing.functionTimeout + claimMargin };
-  return saveOrAgain(world, run, { step }, remove);
+  if (run.step && now <= free) throw new RetryLater(`another step of run ${run.id} is running`, (free - now) / 1000, 'claimed');
+  const step = { attempt: (run.step?.attempt ?? 0) + 1, until: now + ports.timing.functionTimeout + claimMargin };
+  return saveRunOrRetry(ports, run, { step }, remove);
 }
 
 /** How long a claim outlives the function that made it, ms (P1.1). */
@@ -78,18 +78,18 @@ export async function freeStep(writer: Writer, run: Run): Promise<void> {
 }
 
 /** Claims a line job. Returns `live` with the expiry of another worker's claim, or `moved` if the line is finished or in another round or phase. */
-export async function claimLine(world: JobWorld, line: RunLine): Promise<{ claimed: RunLine } | { live: number } | 'moved'> {
-  const now = world.clock.now();
+export async function claimLine(ports: BasePorts, line: RunLine): Promise<{ claimed: RunLine } | { live: number } | 'moved'> {
+  const now = ports.clock.now();
   const attempt = line.attempt + 1;
-  const until = now + world.timing.functionTimeout + claimMargin;
+  const until = now + ports.timing.functionTimeout + claimMargin;
   const sameWork = all(equal('round', line.round), equal('phase', line.phase), lacks('result'), equal('attempt', line.attempt));
   // mutation-point: line.claim-condition
-  const unclaimed = any(lacks('until'), below('until', now - 2 * world.timing.skew));
-  const result = await write(world, lineKey(line.run, line.spec.id), { set: { attempt, until } }, all(sameWork, unclaimed));
+  const unclaimed = any(lacks('until'), below('until', now - 2 * ports.timing.skew));
+  const result = await write(ports, lineKey(line.run, line.spec.id), { set: { attempt, until } }, all(sameWork, unclaimed));
   if (result.won) return { claimed: { ...line, attempt, until } };
-  const found = result.found && runLineOf(result.found);
+  const found = result.found && parseRunLine(result.found);
   if (!found || found.result || found.round !== line.round || found.phase !== line.phase) return 'moved';
-  return { live: found.until + 2 * world.timing.skew };
+  return { live: found.until + 2 * ports.timing.skew };
 }
 
 /** Updates a claimed line (P1.4). Returns false if a later attempt has claimed it. */

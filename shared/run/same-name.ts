@@ -1,4 +1,4 @@
-import { sharedName } from '../engine/owned-by-other.ts';
+import { duplicateResourceProblem } from '../engine/owned-by-other.ts';
 import type { Problem } from '../errors/error.ts';
 import type { NamedResource, RunLine } from './items.ts';
 
@@ -6,12 +6,12 @@ import type { NamedResource, RunLine } from './items.ts';
  * If two lines declare the same resource and one would write it, blocks the later line and its dependants, as an apply would. If the later
  * line already owns the resource, blocks the earlier one.
  */
-export function withoutSharedNames(lines: readonly RunLine[]): readonly RunLine[] {
+export function blockConflictingLines(lines: readonly RunLine[]): readonly RunLine[] {
   const refused = new Map<string, Problem>();
   for (const [at, later] of lines.entries()) {
     for (const earlier of lines.slice(0, at)) {
-      const found = sharedBy(earlier, later);
-      if (found) refused.set(found.loser.spec.id, refused.get(found.loser.spec.id) ?? problemOf(found.label, earlier, later));
+      const found = findConflict(earlier, later);
+      if (found) refused.set(found.loser.spec.id, refused.get(found.loser.spec.id) ?? conflictProblem(found.label, earlier, later));
     }
   }
   if (refused.size === 0) return lines;
@@ -19,7 +19,7 @@ export function withoutSharedNames(lines: readonly RunLine[]): readonly RunLine[
   return lines.map((line) => blocked(line, refused.get(line.spec.id)));
 }
 
-function sharedBy(earlier: RunLine, later: RunLine): { label: string; loser: RunLine } | undefined {
+function findConflict(earlier: RunLine, later: RunLine): { label: string; loser: RunLine } | undefined {
   const known = new Map((earlier.result?.names ?? []).map((name) => [name.identity, name]));
   for (const name of later.result?.names ?? []) {
     const other = known.get(name.identity);
@@ -31,7 +31,8 @@ function sharedBy(earlier: RunLine, later: RunLine): { label: string; loser: Run
 /** There is no conflict if neither line writes, or if one uses `keep`. */
 const clash = (one: NamedResource, other: NamedResource): boolean => (one.writes || other.writes) === true && !one.keeps && !other.keeps;
 
-const problemOf = (label: string, earlier: RunLine, later: RunLine): Problem => sharedName(later.spec.adapter, label, [earlier.spec.id, later.spec.id]);
+const conflictProblem = (label: string, earlier: RunLine, later: RunLine): Problem =>
+  duplicateResourceProblem(later.spec.adapter, label, [earlier.spec.id, later.spec.id]);
 
 /** Blocks dependants transitively. `lines` may be in any order. */
 function blockDependants(lines: readonly RunLine[], refused: Map<string, Problem>): void {

@@ -1,28 +1,28 @@
-import { openEverySecret } from '../engine/run-secrets.ts';
+import { decryptSecretsAndOutputs } from '../engine/run-secrets.ts';
 import { type Problem, problemOf } from '../errors/error.ts';
-import { readStops } from '../guard/stale.ts';
+import { readStaleRecords } from '../guard/stale.ts';
 import { enterLease, type Tenure } from '../lease/lease.ts';
 import type { LedgerLine } from '../ledger/entry.ts';
-import { dropNotes, dropOpenRuns, ensureHead, type Head, readHead, saveHead, settledBy, withCommit } from '../ledger/head.ts';
+import { dropNotes, dropOpenRuns, ensureHead, finalizedBy, type Head, readHead, saveHead, withCommit } from '../ledger/head.ts';
 import { readLedger } from '../ledger/ledger-line.ts';
 import { withoutKeptValues } from '../ledger/previous-value.ts';
 import { writtenByLine } from '../ledger/written-by.ts';
 import { receiptKey, storeReceipt } from '../receipts/chain.ts';
 import { danglingValues, supersededUpdates } from '../restore/report.ts';
-import { noteWritten } from '../scans/note-written.ts';
+import { clearAppliedDrift } from '../scans/note-written.ts';
 import type { SecretSet } from '../secrets/sealed-set.ts';
-import { endRecorded } from '../stacks/end-recorded.ts';
-import { isOpen } from '../stacks/tool-record.ts';
+import { stopRecordedJobs } from '../stacks/end-recorded.ts';
+import { isJobOpen } from '../stacks/tool-record.ts';
 import { scopePath } from '../table/keys.ts';
-import { reportOf, statusOf } from './assemble.ts';
+import { buildReport, roundStatus } from './assemble.ts';
 import { awaitLease } from './await-lease.ts';
 import { isCancelled } from './cancel.ts';
 import { reportedDecisions } from './decided.ts';
-import { close, wait } from './ending.ts';
+import { endRun, pauseRun } from './ending.ts';
 import type { Run, RunLine } from './items.ts';
-import { managedNow } from './managed.ts';
+import { countManagedResources } from './managed.ts';
 import { maskLines } from './mask-lines.ts';
-import { orphansOf } from './orphans.ts';
+import { findOrphans } from './orphans.ts';
 import { planInputs } from './plan-inputs.ts';
 import { publish, publishFencedOut } from './publish.ts';
 import { isRemoval, type RunReport } from './report.ts';
@@ -30,77 +30,78 @@ import { storeReport } from './reports.ts';
 import { logEvent } from './run-log.ts';
 import { runAddress, runScope } from './run-scope.ts';
 import { readLinesOfRound } from './run-store.ts';
-import { withoutSharedNames } from './same-name.ts';
-import { clearEmptyLines, settleIntents, settleOrphans } from './settle-ledger.ts';
-import type { ControlWorld } from './world.ts';
+import { blockConflictingLines } from './same-name.ts';
+import { clearEmptyLines, markOrphans, resolveScopeIntents } from './settle-ledger.ts';
+import type { Ports } from './world.ts';
 
 /** Stores and publishes a plan's report. Takes no lease and writes no receipt. */
-export async function settlePlan(world: ControlWorld, run: Run): Promise<void> {
-  const { lines: planned } = await openRun(world, run);
-  const lines = withoutSharedNames(planned);
-  const { drift } = orphansOf(await readLedger(world.table, runScope(run)), lines);
-  const report = world.redactor.maskJson(
-    reportOf(run, { status: statusOf(run, lines), lines, inputs: planInputs(world, lines), managed: 0, finishedAt: iso(world), drift }),
+export async function finalizePlan(ports: Ports, run: Run): Promise<void> {
+  const { lines: planned } = await loadMaskedLines(ports, run);
+  const lines = blockConflictingLines(planned);
+  const { drift } = findOrphans(await readLedger(ports.table, runScope(run)), lines);
+  const report = ports.redactor.maskJson(
+    buildReport(run, { status: roundStatus(run, lines), lines, inputs: planInputs(ports, lines), managed: 0, finishedAt: iso(ports), drift }),
   );
-  const key = await storeReport(world, report);
-  await publish(world, run, report);
-  await close(world, run, report, key);
+  const key = await storeReport(ports, report);
+  await publish(ports, run, report);
+  await endRun(ports, run, report, key);
 }
 
 /**
  * Finalizes a round of an apply or removal under its lease: resolves intents, marks orphans, writes the receipt and head, publishes, and
  * releases the lease (P4, P5). Idempotent.
  */
-export async function settle(world: ControlWorld, run: Run): Promise<void> {
+export async function finalizeRun(ports: Ports, run: Run): Promise<void> {
   const scope = runScope(run);
-  const entry = await enterLease(world, scope, run.id);
-  if (!entry.ours && run.ending === undefined) return fencedOut(world, run, entry.lease?.holder ?? 'another run');
+  const entry = await enterLease(ports, scope, run.id);
+  if (!entry.ours && run.ending === undefined) return endFencedOut(ports, run, entry.lease?.holder ?? 'another run');
   // A run that ended while parked released its lease on purpose, so it waits for the lease rather than ending as fenced out.
-  const tenure = entry.ours ? entry.tenure : (await awaitLease(world, run))?.tenure;
+  const tenure = entry.ours ? entry.tenure : (await awaitLease(ports, run))?.tenure;
   if (!tenure) return;
-  const head = run.ending === undefined ? await readHead(world.table, scope) : await ensureHead(world, runAddress(run), tenure);
-  if (!head) return fencedOut(world, run, 'no run (the scope’s head record is missing)');
-  const { secrets, lines } = await openRun(world, run);
-  const { ledger, unresolved } = await settleIntents(world, run, tenure, secrets);
-  const atWork = ownJobs(run, ledger);
-  if (atWork.length > 0) {
-    await endRecorded(world, scope, tenure.fence, atWork);
-    return settle(world, run);
+  const head = run.ending === undefined ? await readHead(ports.table, scope) : await ensureHead(ports, runAddress(run), tenure);
+  if (!head) return endFencedOut(ports, run, 'no run (the scope’s head record is missing)');
+  const { secrets, lines } = await loadMaskedLines(ports, run);
+  const { ledger, unresolved } = await resolveScopeIntents(ports, run, tenure, secrets);
+  const running = runningToolJobs(run, ledger);
+  if (running.length > 0) {
+    await stopRecordedJobs(ports, scope, tenure.fence, running);
+    return finalizeRun(ports, run);
   }
   // Only an apply of the whole plan that was not stopped can orphan resources.
-  const asIs = isRemoval(run.kind) || run.ending !== undefined || isCancelled(run) || run.options.ticked !== undefined;
+  const skipsOrphans = isRemoval(run.kind) || run.ending !== undefined || isCancelled(run) || run.options.ticked !== undefined;
   // Restored values may point at what the failed plan no longer names, so nothing becomes an orphan.
   const restored = run.rollback === 'restore' && lines.some(({ phase }) => phase === 'rolling-back');
-  const orphans = asIs || restored ? { ledger, drift: [] } : await settleOrphans(world, run, tenure, ledger, lines);
-  const decided = { stops: await readStops(world, run.id), ...approvalOf(run) };
-  const report = settledReport(world, run, lines, { ...orphans, ...decided }, unresolved);
-  await record(
-    world,
+  const orphans = skipsOrphans || restored ? { ledger, drift: [] } : await markOrphans(ports, run, tenure, ledger, lines);
+  const decided = { stops: await readStaleRecords(ports, run.id), ...approvalOf(run) };
+  const report = buildFinalReport(ports, run, lines, { ...orphans, ...decided }, unresolved);
+  await recordReceiptAndEnd(
+    ports,
     run,
     tenure,
     head,
     orphans.ledger,
-    { ...report, notUndone: [...report.notUndone, ...(await supersededUpdates(world, run, ledger))] },
+    { ...report, notUndone: [...report.notUndone, ...(await supersededUpdates(ports, run, ledger))] },
     lines,
   );
 }
 
 /** Ledger lines with an unfinished tool job of this run. These must stop before the run is finalized (P9). */
-export const ownJobs = (run: Run, ledger: readonly LedgerLine[]): LedgerLine[] => ledger.filter(({ external }) => isOpen(external) && external.run === run.id);
+export const runningToolJobs = (run: Run, ledger: readonly LedgerLine[]): LedgerLine[] =>
+  ledger.filter(({ external }) => isJobOpen(external) && external.run === run.id);
 
 /**
  * Registers the run's secrets with the redactor and returns the round's masked lines. If decryption fails, continues without secrets so the
  * run can still end; results were already masked when stored.
  */
-export async function openRun(world: ControlWorld, run: Run): Promise<{ secrets: SecretSet; lines: readonly RunLine[] }> {
-  const lines = await readLinesOfRound(world.table, run);
+export async function loadMaskedLines(ports: Ports, run: Run): Promise<{ secrets: SecretSet; lines: readonly RunLine[] }> {
+  const lines = await readLinesOfRound(ports.table, run);
   try {
-    const secrets = await openEverySecret(world, run, lines);
-    return { secrets, lines: await maskLines(world, lines) };
+    const secrets = await decryptSecretsAndOutputs(ports, run, lines);
+    return { secrets, lines: await maskLines(ports, lines) };
   } catch (error) {
     const problem = problemOf(error);
     if (problem.code !== 'SEAL_UNREADABLE') throw error;
-    world.log.error('run is finalized without its secrets, which cannot be decrypted', { run: run.id, code: problem.code });
+    ports.log.error('run is finalized without its secrets, which cannot be decrypted', { run: run.id, code: problem.code });
     return { secrets: { references: {}, failures: {}, credentials: {} }, lines };
   }
 }
@@ -112,28 +113,28 @@ function approvalOf({ honoured, answers, question }: Run): Pick<RunReport, 'ques
   return { question: { digest: asked.digest, expiresAt: new Date(asked.expiresAt).toISOString() }, decisions: reportedDecisions(decisions) };
 }
 
-function settledReport(
-  world: ControlWorld,
+function buildFinalReport(
+  ports: Ports,
   run: Run,
   lines: readonly RunLine[],
-  { ledger, drift, ...gate }: Awaited<ReturnType<typeof settleOrphans>> & Pick<RunReport, 'stops' | 'question' | 'decisions'>,
+  { ledger, drift, ...gate }: Awaited<ReturnType<typeof markOrphans>> & Pick<RunReport, 'stops' | 'question' | 'decisions'>,
   unresolved?: Problem,
 ): RunReport {
   const managed = ledger.reduce((count, line) => count + line.entries.length, 0);
-  const judged = unresolved ? 'failed' : (run.ending ?? statusOf(run, lines));
-  const status = run.kind === 'destroy' && managed > 0 && judged === 'complete' ? 'failed' : judged;
+  const outcome = unresolved ? 'failed' : (run.ending ?? roundStatus(run, lines));
+  const status = run.kind === 'destroy' && managed > 0 && outcome === 'complete' ? 'failed' : outcome;
   const problem = unresolved ? { problem: unresolved } : {};
   const removed = lines.filter(({ result }) => result?.status === 'destroyed').map(({ spec }) => spec.id);
   const left = {
     notUndone: [...notUndone(run, ledger), ...danglingValues(run, ledger, removed)],
-    stays: stays(run, ledger),
+    stays: keptChanges(run, ledger),
     ...(run.round > 1 && !isRemoval(run.kind) ? { earlier: writtenByLine(run.id, ledger) } : {}),
   };
-  return reportOf(run, { status, lines, managed, finishedAt: iso(world), drift, ...left, ...gate, ...problem });
+  return buildReport(run, { status, lines, managed, finishedAt: iso(ports), drift, ...left, ...gate, ...problem });
 }
 
 /** Resources that an apply wrote before it was cancelled, rejected or otherwise stopped (P7). */
-function stays(run: Run, ledger: readonly LedgerLine[]): string[] {
+function keptChanges(run: Run, ledger: readonly LedgerLine[]): string[] {
   if (run.kind !== 'apply' || (run.ending === undefined && !isCancelled(run))) return [];
   const entries = ledger.flatMap((line) => line.entries);
   const written = entries.filter((entry) => (entry.run === run.id && entry.createdBy === 'lockkeeper') || entry.updatedBy === run.id);
@@ -152,8 +153,8 @@ function notUndone(run: Run, ledger: readonly LedgerLine[]): string[] {
   ];
 }
 
-async function record(
-  world: ControlWorld,
+async function recordReceiptAndEnd(
+  ports: Ports,
   run: Run,
   tenure: Tenure,
   head: Head,
@@ -162,7 +163,7 @@ async function record(
   lines: readonly RunLine[],
 ): Promise<void> {
   const scope = runScope(run);
-  const report = world.redactor.maskJson(unmasked);
+  const report = ports.redactor.maskJson(unmasked);
   const history =
     isRemoval(run.kind) || run.options.ticked?.box === 'repair' || isOvertaken(run, head)
       ? head.history
@@ -170,20 +171,20 @@ async function record(
   const path = scopePath(runAddress(run));
   const snapshot = ledger.map((line) => ({ ...line, entries: line.entries.map(withoutKeptValues) }));
   const stored = await storeReceipt(
-    world,
+    ports,
     { path, scope },
     { ...report, fence: tenure.fence, ledger: snapshot, history, ...(head.tombstone ? { tombstone: head.tombstone } : {}) },
   );
-  if (stored === 'lost') return fencedOut(world, run, 'another run');
+  if (stored === 'lost') return endFencedOut(ports, run, 'another run');
   const key = receiptKey(path, run.id, run.round);
-  await saveHead(world, scope, tenure, head, { history, ...settledBy(head, run.id, tenure.fence), receipt: key });
-  await clearEmptyLines(world, run, tenure, ledger, report);
-  await publish(world, run, report);
-  if (report.status === 'partial') return wait(world, run, report, key);
-  await dropNotes(world, scope, head.notes);
-  await dropOpenRuns(world, scope, [run.id]);
-  await noteWritten(world, run, report, ledger);
-  await close(world, run, report, key, lines);
+  await saveHead(ports, scope, tenure, head, { history, ...finalizedBy(head, run.id, tenure.fence), receipt: key });
+  await clearEmptyLines(ports, run, tenure, ledger, report);
+  await publish(ports, run, report);
+  if (report.status === 'partial') return pauseRun(ports, run, report, key);
+  await dropNotes(ports, scope, head.notes);
+  await dropOpenRuns(ports, scope, [run.id]);
+  await clearAppliedDrift(ports, run, report, ledger);
+  await endRun(ports, run, report, key, lines);
 }
 
 /** Whether another run has finalized since this run last wrote, making that run's commit the latest applied. */
@@ -192,14 +193,14 @@ function isOvertaken({ id, ending, honoured, appliedUnder }: Run, { settled }: H
 }
 
 /** Ends a run that lost its lease. Its intents and entries are left for the new holder (P3). */
-async function fencedOut(world: ControlWorld, run: Run, holder: string): Promise<void> {
-  const { lines } = await openRun(world, run);
+async function endFencedOut(ports: Ports, run: Run, holder: string): Promise<void> {
+  const { lines } = await loadMaskedLines(ports, run);
   const problem: Problem = { code: 'LOCK_LOST', message: `The lease expired and is now held by ${holder}.` };
-  const managed = await managedNow(world, run);
-  const report = reportOf(run, { status: 'fenced-out', lines, managed, finishedAt: iso(world), problem });
-  await logEvent(world, run, 'fenced out', { problem });
-  await publishFencedOut(world, run, report, holder);
-  await close(world, run, report, await storeReport(world, report));
+  const managed = await countManagedResources(ports, run);
+  const report = buildReport(run, { status: 'fenced-out', lines, managed, finishedAt: iso(ports), problem });
+  await logEvent(ports, run, 'fenced out', { problem });
+  await publishFencedOut(ports, run, report, holder);
+  await endRun(ports, run, report, await storeReport(ports, report));
 }
 
-const iso = (world: ControlWorld): string => new Date(world.clock.now()).toISOString();
+const iso = (ports: Ports): string => new Date(ports.clock.now()).toISOString();

@@ -1,6 +1,6 @@
 import type { ShownReport } from '../surfaces/shown-report.ts';
 import type { RunReport } from './report.ts';
-import type { ControlWorld } from './world.ts';
+import type { Ports } from './world.ts';
 
-export const shownBy = ({ stackName }: Pick<ControlWorld, 'stackName'>, report: RunReport): ShownReport =>
+export const withInstallationName = ({ stackName }: Pick<Ports, 'stackName'>, report: RunReport): ShownReport =>
   stackName === undefined ? report : { ...report, stack: stackName };

@@ -2,11 +2,11 @@ import { isStack } from '../engine/line-call.ts';
 import { outputsIn } from '../plan/references.ts';
 import type { ActiveLine } from '../plan/types.ts';
 import type { LineSpec } from './items.ts';
-import type { World } from './world.ts';
+import type { WorkerPorts } from './world.ts';
 
 /** The links of each stack, by line id. */
-export function stackLinks(world: World, lines: readonly ActiveLine[]): ReadonlyMap<string, Pick<LineSpec, 'links'>> {
-  const stacks = lines.filter((line) => isStack(world, line));
+export function stackLinks(ports: WorkerPorts, lines: readonly ActiveLine[]): ReadonlyMap<string, Pick<LineSpec, 'links'>> {
+  const stacks = lines.filter((line) => isStack(ports, line));
   const needs = new Map(lines.map((line) => [line.id, line.needs]));
   const references = lines.flatMap(({ params }) => outputsIn(params));
   const linked = stacks.map(({ id, dependsOn }) => {

@@ -2,16 +2,16 @@ import { all, lacks, present } from '../table/condition.ts';
 import { runKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
 import type { LineResult, Run } from './items.ts';
-import type { JobWorld } from './world.ts';
+import type { BasePorts } from './world.ts';
 
 /** A failed or blocked line stops an apply: running lines finish, then the run rolls back. */
 const stopsTheRun = (run: Run, result: LineResult): boolean =>
   run.phase === 'applying' && run.kind === 'apply' && (result.status === 'failed' || result.status === 'blocked');
 
 /** Idempotent, and repeated on redelivery in case a crash interrupted it. */
-export async function stopIfFailed(world: JobWorld, run: Run, line: string, result: LineResult): Promise<void> {
+export async function stopIfFailed(ports: BasePorts, run: Run, line: string, result: LineResult): Promise<void> {
   if (run.stopping || !stopsTheRun(run, result)) return;
   const stopping = { cause: 'failed', round: run.round, ...(result.problem ? { problem: result.problem } : {}) };
-  await write(world, runKey(run.id), { set: { stopping } }, all(present, lacks('stopping')));
-  world.log.warn('line failed, stopping the run', { run: run.id, line, code: result.problem?.code });
+  await write(ports, runKey(run.id), { set: { stopping } }, all(present, lacks('stopping')));
+  ports.log.warn('line failed, stopping the run', { run: run.id, line, code: result.problem?.code });
 }

@@ -1,8 +1,8 @@
 import { sweepDashboards } from '../dashboard/sweep-dashboards.ts';
-import type { World } from './world.ts';
+import type { WorkerPorts } from './world.ts';
 
 /** Numbers of items woken. `still` counts stalled events and runs. */
-export interface Swept {
+export interface SweepCounts {
   readonly still: number;
   readonly due: number;
   /** Runs waiting for approval. */
@@ -12,24 +12,24 @@ export interface Swept {
 }
 
 /** Waking too early is harmless, because every step is idempotent. */
-const patience = 60_000;
+const stalledAfterMs = 60_000;
 
 /**
  * Queues a control step for stalled events and runs, runs whose timer is due, and runs waiting for approval (P2). Reads only the eventually
  * consistent index and writes no item; each step re-reads the real state.
  */
-export async function sweep(world: Pick<World, 'table' | 'queues' | 'clock'>): Promise<Swept> {
-  const now = world.clock.now();
+export async function sweep(ports: Pick<WorkerPorts, 'table' | 'queues' | 'clock'>): Promise<SweepCounts> {
+  const now = ports.clock.now();
   const wake = async (status: string, before?: number): Promise<number> => {
-    const items = await world.table.list({ index: 'due', partition: status, ...(before === undefined ? {} : { atMost: new Date(before).toISOString() }) });
-    for (const item of items) await world.queues.control({ format: 1, run: item['id'] as string, group: (item['repository'] as { id: string }).id });
+    const items = await ports.table.list({ index: 'due', partition: status, ...(before === undefined ? {} : { atMost: new Date(before).toISOString() }) });
+    for (const item of items) await ports.queues.control({ format: 1, run: item['id'] as string, group: (item['repository'] as { id: string }).id });
     return items.length;
   };
   // mutation-point: sweep.stalled
-  const still = (await wake('recorded', now - patience)) + (await wake('open', now - patience));
+  const still = (await wake('recorded', now - stalledAfterMs)) + (await wake('open', now - stalledAfterMs));
   const due = (await wake('waiting', now)) + (await wake('failed', now)) + (await wake('untold', now)) + (await wake('deploying', now));
   // Wake all of them: only a run's own step can detect a missed decision, stop or expiry.
   // mutation-point: sweep.awaiting
   const parked = await wake('awaiting');
-  return { still, due, parked, ...(await sweepDashboards(world, now - patience)) };
+  return { still, due, parked, ...(await sweepDashboards(ports, now - stalledAfterMs)) };
 }

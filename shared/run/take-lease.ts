@@ -1,25 +1,25 @@
 import type { Problem } from '../errors/error.ts';
 import { grantLease, type Lease } from '../lease/lease.ts';
-import { inEnvironment } from '../policy/policy.ts';
+import { environmentPolicy } from '../policy/policy.ts';
 import type { Policy } from '../policy/types.ts';
-import { awaitLease, type Held, heldBy } from './await-lease.ts';
+import { awaitLease, type HeldLease, toHeldLease } from './await-lease.ts';
 import { closeEarly } from './close-early.ts';
 import type { Run } from './items.ts';
 import { runScope } from './run-scope.ts';
-import type { ControlWorld } from './world.ts';
+import type { Ports } from './world.ts';
 
 /** Acquires the lease. If it is held, the run waits or fails according to its `busy` option, and the result is undefined. */
-export async function takeLease(world: ControlWorld, run: Run): Promise<Held | undefined> {
-  if (run.options.busy === 'wait') return awaitLease(world, run);
-  const grant = await grantLease(world, runScope(run), run.id, { ttl: run.leaseTtlMs });
-  if (grant.granted) return heldBy(grant);
-  await closeEarly(world, run, 'failed', 'Another run holds the lease.', leaseHeld(grant.lease));
+export async function takeLease(ports: Ports, run: Run): Promise<HeldLease | undefined> {
+  if (run.options.busy === 'wait') return awaitLease(ports, run);
+  const grant = await grantLease(ports, runScope(run), run.id, { ttl: run.leaseTtlMs });
+  if (grant.granted) return toHeldLease(grant);
+  await closeEarly(ports, run, 'failed', 'Another run holds the lease.', leaseHeld(grant.lease));
   return undefined;
 }
 
 /** Applies the lease duration from policy. */
 export function withLeaseTtl(run: Run, policy: Policy): Run {
-  const { leaseTtlMs } = inEnvironment(policy, run.environment);
+  const { leaseTtlMs } = environmentPolicy(policy, run.environment);
   return leaseTtlMs === undefined ? run : { ...run, leaseTtlMs };
 }
 

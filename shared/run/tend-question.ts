@@ -1,139 +1,140 @@
-import { freeAnswers } from '../approvals/decision.ts';
-import type { Approvals, Judged } from '../approvals/judge-decisions.ts';
-import { type Question, readQuestion, storeToken } from '../approvals/question.ts';
+import { releaseDecisions } from '../approvals/decision.ts';
+import type { Approvals, DecisionOutcome } from '../approvals/judge-decisions.ts';
+import { type ApprovalRequest, readApprovalRequest, storeToken } from '../approvals/question.ts';
 import { problemOf } from '../errors/error.ts';
 import type { Freeze } from '../freeze/freeze.ts';
-import { frozen } from '../freeze/frozen.ts';
-import { announceStops } from '../guard/stale.ts';
+import { findActiveFreeze } from '../freeze/frozen.ts';
+import { announceStalePlans } from '../guard/stale.ts';
 import { readHead } from '../ledger/head.ts';
-import { decideAsTicked } from '../ticks/tickers.ts';
+import { recordRequesterApprovals } from '../ticks/tickers.ts';
 import { isCancelled } from './cancel.ts';
 import { showCard } from './card.ts';
-import { judgeAsked, sureOf } from './decided.ts';
-import { endAsked, ranOut } from './end-asked.ts';
-import { endSilence, isLong, isNextLook, nextLook, silenceOf, type WatchedHost, watchedHost } from './host-away.ts';
-import { questionOf, type Run } from './items.ts';
+import { evaluateApprovalRequest, lockCountedDecisions } from './decided.ts';
+import { approvalExpiredProblem, endAwaitingRun } from './end-asked.ts';
+import { allowsBreakGlass, clearOutage, extendOutage, isProbeDue, outageProbeSeconds, type WatchedHost, watchCodeHost } from './host-away.ts';
+import { approvalRequestOf, type Run } from './items.ts';
 import { newerOpenRun } from './open-runs.ts';
 import { queueStep } from './phase.ts';
 import { publish } from './publish.ts';
-import { askAgain, putQuestion, startExecution } from './put-question.ts';
-import { readAsked } from './read-asked.ts';
+import { publishApprovalRequest, reopenForDecisions, startExecution } from './put-question.ts';
+import { readCurrentReport } from './read-asked.ts';
 import { runScope } from './run-scope.ts';
-import { freedStep, freeStep, saveOrAgain } from './run-store.ts';
-import { hostAsSeen, keepPolicy } from './seen.ts';
-import { tookItsPlace } from './supersede.ts';
-import type { ControlWorld } from './world.ts';
-import { judgeAskedWorld } from './world-judgement.ts';
+import { freedStep, freeStep, saveRunOrRetry } from './run-store.ts';
+import { snapshotCodeHost, updateSnapshotPolicy } from './seen.ts';
+import { supersededProblem } from './supersede.ts';
+import type { Ports } from './world.ts';
+import { checkStillCurrent } from './world-judgement.ts';
 
 /**
  * The control step of a run waiting for approval. Stores the task token first, then evaluates decisions and expiry. With enough approvals it
  * completes the token, or starts the approval check itself if no task is waiting (P7). GitHub errors leave the request open for the sweep to
  * retry.
  */
-export async function tendQuestion(world: ControlWorld, asked: Run, arrival?: { token: string; entered: string }): Promise<void> {
-  const { q, digest, expiresAt } = questionOf(asked);
-  const found = await readQuestion(world.table, digest, asked.id, q);
+export async function processApprovalRequest(ports: Ports, parked: Run, task?: { token: string; entered: string }): Promise<void> {
+  const { q, digest, expiresAt } = approvalRequestOf(parked);
+  const found = await readApprovalRequest(ports.table, digest, parked.id, q);
   // mutation-point: request.store-token
-  const question = arrival && found ? await storeToken(world, found, arrival.token, arrival.entered) : found;
+  const question = task && found ? await storeToken(ports, found, task.token, task.entered) : found;
   // mutation-point: request.stop-check
-  if (asked.stopping) return endAsked(world, asked, isCancelled(asked) ? 'cancelled' : asked.stopping.cause === 'died' ? 'failed' : 'superseded');
+  if (parked.stopping) return endAwaitingRun(ports, parked, isCancelled(parked) ? 'cancelled' : parked.stopping.cause === 'died' ? 'failed' : 'superseded');
   // Create the request if a crash after the phase swap prevented it.
-  if (!question) return (await putQuestion(world, asked)) ? tendQuestion(world, asked, arrival) : undefined;
-  if (asked.options.ticked) await decideAsTicked(world, asked, { q, digest });
-  const newer = await newerOpenRun(world, asked);
+  if (!question) return (await publishApprovalRequest(ports, parked)) ? processApprovalRequest(ports, parked, task) : undefined;
+  if (parked.options.ticked) await recordRequesterApprovals(ports, parked, { q, digest });
+  const newer = await newerOpenRun(ports, parked);
   // mutation-point: request.newer-run
-  if (newer) return endAsked(world, asked, 'superseded', { problem: tookItsPlace(newer) });
-  const watched = watchedHost(world);
-  const { run, verdict, counted, approvals } = await judgedOrAway(world, asked, watched);
+  if (newer) return endAwaitingRun(ports, parked, 'superseded', { problem: supersededProblem(newer) });
+  const watched = watchCodeHost(ports);
+  const { run, verdict, counted, approvals } = await evaluateOrTrackOutage(ports, parked, watched);
   // mutation-point: request.rejected
-  if (verdict === 'reject') return endAsked(world, run, 'rejected', { answers: await sureOf(world, run, counted) });
-  const freeze = await frozen(world, run);
+  if (verdict === 'reject') return endAwaitingRun(ports, run, 'rejected', { answers: await lockCountedDecisions(ports, run, counted) });
+  const freeze = await findActiveFreeze(ports, run);
   // An approved plan waits out a freeze without needing a new approval.
   const waits = verdict === undefined || freeze !== undefined;
   // mutation-point: request.expiry
-  if (waits && expiresAt <= world.clock.now()) {
-    const kept = verdict === undefined ? {} : { problem: ranOut(run, freeze) };
-    return endAsked(world, run, 'expired', { answers: await sureOf(world, run, counted), ...kept });
+  if (waits && expiresAt <= ports.clock.now()) {
+    const kept = verdict === undefined ? {} : { problem: approvalExpiredProblem(run, freeze) };
+    return endAwaitingRun(ports, run, 'expired', { answers: await lockCountedDecisions(ports, run, counted), ...kept });
   }
   // Skip this for approved plans (the approval check does it) and new requests (just done).
-  const past = waits && !arrival ? await whileHostAnswers(world, run, () => pastOf(watched.world, run)) : undefined;
-  if (watched.hasAnswered()) await endSilence(world, run);
+  const outdated = waits && !task ? await ignoreHostErrors(ports, run, () => checkOutdated(watched.world, run)) : undefined;
+  if (watched.hasResponded()) await clearOutage(ports, run);
   // A newer commit supersedes this run only once it requests approval, which may never happen (P7).
-  if (past && !past.newer) return endAsked(world, run, past.is, { problem: { code: past.is === 'stale' ? 'STALE' : 'SUPERSEDED', message: past.why } });
+  if (outdated && !outdated.newer)
+    return endAwaitingRun(ports, run, outdated.is, { problem: { code: outdated.is === 'stale' ? 'STALE' : 'SUPERSEDED', message: outdated.why } });
   // mutation-point: request.continue-without-token
-  if (!waits && !(await tellGuard(world, run, question))) return guardUntold(world, run);
+  if (!waits && !(await signalApproved(ports, run, question))) return startCheckWithoutToken(ports, run);
   // A restarted local emulator has lost its executions. Starting an existing one does nothing.
-  if (waits && !arrival) await startExecution(world, run);
-  if (!waits) return freeStep(world, run);
-  if (question.state === 'closed' && !(await askAgain(world, run))) return freeStep(world, run);
+  if (waits && !task) await startExecution(ports, run);
+  if (!waits) return freeStep(ports, run);
+  if (question.state === 'closed' && !(await reopenForDecisions(ports, run))) return freeStep(ports, run);
   // mutation-point: request.release-decisions
-  await freeAnswers(world, { q, digest, run: run.id }, run.step?.attempt ?? 0);
-  if (run.round > 1) await announceStops(world, run);
-  const told = await tellStanding(world, run, approvals, freeze);
-  await showCard(world, told);
-  return freeStep(world, told);
+  await releaseDecisions(ports, { q, digest, run: run.id }, run.step?.attempt ?? 0);
+  if (run.round > 1) await announceStalePlans(ports, run);
+  const published = await publishApprovalProgress(ports, run, approvals, freeze);
+  await showCard(ports, published);
+  return freeStep(ports, published);
 }
 
 /** Evaluates the decisions. During a GitHub outage, polls every minute until break-glass is allowed, then evaluates AWS principals against the snapshot. */
-async function judgedOrAway(
-  world: ControlWorld,
-  asked: Run,
+async function evaluateOrTrackOutage(
+  ports: Ports,
+  parked: Run,
   watched: WatchedHost,
-): Promise<Pick<Judged, 'verdict' | 'counted' | 'approvals'> & { readonly run: Run }> {
-  let silent: unknown;
-  const judged = await whileHostAnswers(world, asked, () =>
-    judgeAsked(watched.world, asked).catch((error: unknown) => {
-      if (watched.away(error)) silent = error;
+): Promise<Pick<DecisionOutcome, 'verdict' | 'counted' | 'approvals'> & { readonly run: Run }> {
+  let outageError: unknown;
+  const evaluation = await ignoreHostErrors(ports, parked, () =>
+    evaluateApprovalRequest(watched.world, parked).catch((error: unknown) => {
+      if (watched.isOutage(error)) outageError = error;
       throw error;
     }),
   );
-  const run = await keepPolicy(world, asked, watched.policy());
-  if (judged) return { run, ...judged };
-  if (silent === undefined || world.stack === 'embedded') return { run, counted: [] };
-  const now = world.clock.now();
-  const away = silenceOf(run, now);
-  const noted = await saveOrAgain(world, run, { away });
-  if (!isLong(away) && isNextLook(run, now)) await queueStep(world, noted, nextLook);
-  const codeHost = isLong(away) ? await hostAsSeen(world, noted, silent) : undefined;
+  const run = await updateSnapshotPolicy(ports, parked, watched.policy());
+  if (evaluation) return { run, ...evaluation };
+  if (outageError === undefined || ports.stack === 'embedded') return { run, counted: [] };
+  const now = ports.clock.now();
+  const away = extendOutage(run, now);
+  const noted = await saveRunOrRetry(ports, run, { away });
+  if (!allowsBreakGlass(away) && isProbeDue(run, now)) await queueStep(ports, noted, outageProbeSeconds);
+  const codeHost = allowsBreakGlass(away) ? await snapshotCodeHost(ports, noted, outageError) : undefined;
   if (!codeHost) return { run: noted, counted: [] };
-  const { verdict, counted } = await judgeAsked({ ...world, codeHost }, noted);
+  const { verdict, counted } = await evaluateApprovalRequest({ ...ports, codeHost }, noted);
   return { run: noted, counted, ...(verdict === undefined ? {} : { verdict }) };
 }
 
 /** Publishes partial approvals and any blocking freeze when they change. */
-async function tellStanding(world: ControlWorld, run: Run, approvals: Approvals | undefined, freeze: Freeze | undefined): Promise<Run> {
-  const { q } = questionOf(run);
-  const told = run.approvals?.q === q ? run.approvals.by : [];
+async function publishApprovalProgress(ports: Ports, run: Run, approvals: Approvals | undefined, freeze: Freeze | undefined): Promise<Run> {
+  const { q } = approvalRequestOf(run);
+  const published = run.approvals?.q === q ? run.approvals.by : [];
   const shown = run.frozen?.q === q ? run.frozen : undefined;
-  if (String(approvals?.by ?? told) === String(told) && freeze?.until === shown?.until && freeze?.reason === shown?.reason) return run;
+  if (String(approvals?.by ?? published) === String(published) && freeze?.until === shown?.until && freeze?.reason === shown?.reason) return run;
   const { frozen: _ended, ...thawed } = run;
   const next = { ...(approvals && { approvals: { q, ...approvals } }), ...(freeze && { frozen: { ...freeze, q } }) };
-  await publish(world, run, await readAsked(world, { ...thawed, ...next }));
-  return saveOrAgain(world, run, next, freeze ? [] : ['frozen']);
+  await publish(ports, run, await readCurrentReport(ports, { ...thawed, ...next }));
+  return saveRunOrRetry(ports, run, next, freeze ? [] : ['frozen']);
 }
 
-const pastOf = async (world: ControlWorld, run: Run) => judgeAskedWorld(world, run, await readHead(world.table, runScope(run)));
+const checkOutdated = async (ports: Ports, run: Run) => checkStillCurrent(ports, run, await readHead(ports.table, runScope(run)));
 
 /** Returns undefined on a code host error. */
-async function whileHostAnswers<T>(world: ControlWorld, run: Run, ask: () => Promise<T>): Promise<T | undefined> {
+async function ignoreHostErrors<T>(ports: Ports, run: Run, call: () => Promise<T>): Promise<T | undefined> {
   try {
-    return await ask();
+    return await call();
   } catch (error) {
     const { code, message } = problemOf(error);
     if (code !== 'CODE_HOST' && code !== 'GIT_FAILED' && !code.startsWith('PROVIDER_')) throw error;
-    world.log.warn('approval request delayed because GitHub is unavailable', { run: run.id, code, why: world.redactor.mask(message) });
+    ports.log.warn('approval request delayed because GitHub is unavailable', { run: run.id, code, why: ports.redactor.mask(message) });
     return undefined;
   }
 }
 
 /** Sends the execution to the Guard state. Returns false if no task is waiting. */
-async function tellGuard(world: ControlWorld, run: Run, { token }: Question): Promise<boolean> {
-  if (token === undefined) return (await startExecution(world, run)) === 'started';
-  return (await world.machine.succeed(token, { next: 'guard' })) === 'done';
+async function signalApproved(ports: Ports, run: Run, { token }: ApprovalRequest): Promise<boolean> {
+  if (token === undefined) return (await startExecution(ports, run)) === 'started';
+  return (await ports.machine.succeed(token, { next: 'guard' })) === 'done';
 }
 
-async function guardUntold(world: ControlWorld, run: Run): Promise<void> {
-  const since = new Date(world.clock.now()).toISOString();
-  await saveOrAgain(world, run, { phase: 'guarding', status: 'open', since, step: freedStep(run) });
-  await queueStep(world, run);
+async function startCheckWithoutToken(ports: Ports, run: Run): Promise<void> {
+  const since = new Date(ports.clock.now()).toISOString();
+  await saveRunOrRetry(ports, run, { phase: 'guarding', status: 'open', since, step: freedStep(run) });
+  await queueStep(ports, run);
 }

@@ -1,8 +1,8 @@
 import { LockkeeperError } from '../errors/error.ts';
-import { type Entry, isDeed, isOrphan } from '../ledger/entry.ts';
+import { type Entry, isOneTimeEntry, isOrphan } from '../ledger/entry.ts';
 import { createRun, type NewRun } from './create-run.ts';
 import type { Run, RunOptions } from './items.ts';
-import type { JobWorld } from './world.ts';
+import type { BasePorts } from './world.ts';
 
 interface UndoOptions {
   readonly busy?: RunOptions['busy'];
@@ -15,7 +15,7 @@ interface UndoOptions {
  * unless `restore` is set. Protected environments require approval.
  * @throws LockkeeperError RUN_NOT_OVER; USAGE if `run` is not an apply.
  */
-export function runThatUndoes(run: Run, { busy = 'wait', restore }: UndoOptions = {}): NewRun {
+export function buildUndoRun(run: Run, { busy = 'wait', restore }: UndoOptions = {}): NewRun {
   const short = run.id.slice(0, 12);
   if (run.phase !== 'done') {
     const message = `Run ${short} cannot be undone because it has not ended (${run.phase === 'waiting' ? 'waiting for an event' : run.phase}).`;
@@ -34,15 +34,15 @@ export function runThatUndoes(run: Run, { busy = 'wait', restore }: UndoOptions 
 
 /** Creates and queues an undo run and returns its id. `start` is the command or event id, used to deduplicate. @throws LockkeeperError RUN_NOT_OVER, USAGE. */
 export async function undoRun(
-  world: Pick<JobWorld, 'table' | 'ids' | 'queues' | 'clock'>,
+  ports: Pick<BasePorts, 'table' | 'ids' | 'queues' | 'clock'>,
   run: Run,
-  { start = world.ids.fresh(), triggeredBy, ...options }: UndoOptions & { readonly start?: string; readonly triggeredBy?: string | undefined } = {},
+  { start = ports.ids.fresh(), triggeredBy, ...options }: UndoOptions & { readonly start?: string; readonly triggeredBy?: string | undefined } = {},
 ): Promise<string> {
-  return createRun(world, start, { ...runThatUndoes(run, options), ...(triggeredBy === undefined ? {} : { triggeredBy }) });
+  return createRun(ports, start, { ...buildUndoRun(run, options), ...(triggeredBy === undefined ? {} : { triggeredBy }) });
 }
 
 /** Selects orphans or, for an undo, the entries that the run created. Replacements from `--recreate` are kept, since the resource existed before that run. */
-export function prunes({ options: { undo } }: Pick<Run, 'options'>): (entry: Entry) => boolean {
+export function pruneFilter({ options: { undo } }: Pick<Run, 'options'>): (entry: Entry) => boolean {
   if (undo === undefined) return isOrphan;
-  return (entry) => entry.run === undo && entry.createdBy !== 'adopted' && entry.replaces?.run !== undo && !isDeed(entry);
+  return (entry) => entry.run === undo && entry.createdBy !== 'adopted' && entry.replaces?.run !== undo && !isOneTimeEntry(entry);
 }

@@ -1,44 +1,44 @@
-import { readStops } from '../guard/stale.ts';
+import { readStaleRecords } from '../guard/stale.ts';
 import type { Run } from './items.ts';
 import { latestRuns } from './latest-runs.ts';
-import type { JobWorld } from './world.ts';
+import type { BasePorts } from './world.ts';
 
-type Reads = Pick<JobWorld, 'table'>;
+type Reads = Pick<BasePorts, 'table'>;
 
 const short = (id: string): string => id.slice(0, 12);
 
 /** Explains why a recent approval request is closed and what to do next. Returns undefined if no recent run made it. */
-export async function whatBecame(store: Reads, repository: string, prefix: string): Promise<{ message: string; hint?: string } | undefined> {
+export async function explainClosedRequest(store: Reads, repository: string, prefix: string): Promise<{ message: string; hint?: string } | undefined> {
   for (const run of await latestRuns(store, repository)) {
-    const message = await becameInRun(store, run, prefix);
+    const message = await explainClosedRequestInRun(store, run, prefix);
     if (message === undefined) continue;
-    const hint = wayOnFrom(run);
+    const hint = nextStepHint(run);
     return { message, ...(hint === undefined ? {} : { hint }) };
   }
   return undefined;
 }
 
-export async function becameInRun(store: Reads, run: Run, prefix: string): Promise<string | undefined> {
+export async function explainClosedRequestInRun(store: Reads, run: Run, prefix: string): Promise<string | undefined> {
   if (run.question?.digest.startsWith(prefix)) {
     const name = short(run.question.digest);
-    return isAtRest(run)
-      ? `Plan ${name} is no longer waiting for approval: run ${short(run.id)} has ended as ${run.outcome}.${tookPlace(run)}`
+    return isPausedOrDone(run)
+      ? `Plan ${name} is no longer waiting for approval: run ${short(run.id)} has ended as ${run.outcome}.${supersededReason(run)}`
       : `Plan ${name} has already been decided: run ${short(run.id)} is running (${run.phase}).`;
   }
-  const stop = run.round > 1 ? (await readStops(store, run.id)).find(({ approved }) => approved.startsWith(prefix)) : undefined;
+  const stop = run.round > 1 ? (await readStaleRecords(store, run.id)).find(({ approved }) => approved.startsWith(prefix)) : undefined;
   if (!stop) return undefined;
   const next = stop.replanned === null ? 'and is being planned again' : `and was planned again as ${short(stop.replanned)}`;
   return `Plan ${short(stop.approved)} became stale ${next}: run ${short(run.id)} is ${run.outcome ?? run.phase}.`;
 }
 
-const isAtRest = ({ phase }: Pick<Run, 'phase'>): boolean => phase === 'done' || phase === 'waiting';
+const isPausedOrDone = ({ phase }: Pick<Run, 'phase'>): boolean => phase === 'done' || phase === 'waiting';
 
-function tookPlace({ outcome, problem, stopping }: Run): string {
+function supersededReason({ outcome, problem, stopping }: Run): string {
   const why = problem ?? stopping?.problem;
   return outcome === 'superseded' && why ? ` ${why.message}` : '';
 }
 
-export function wayOnFrom(run: Pick<Run, 'id' | 'phase' | 'outcome' | 'options'>): string | undefined {
+export function nextStepHint(run: Pick<Run, 'id' | 'phase' | 'outcome' | 'options'>): string | undefined {
   const id = short(run.id);
   if (run.phase === 'awaiting') return undefined;
   if (run.phase !== 'done') return `Run \`lockkeeper cancel ${id}\` to stop the run before its next write.`;

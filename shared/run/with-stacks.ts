@@ -1,21 +1,21 @@
 import { isStack } from '../engine/line-call.ts';
-import { savedIn } from '../engine/stack-effects.ts';
+import { savedPlanOf } from '../engine/stack-effects.ts';
 import { LockkeeperError } from '../errors/error.ts';
 import type { LedgerLine } from '../ledger/entry.ts';
-import { inEnvironment, policyOf } from '../policy/policy.ts';
+import { environmentPolicy, policyOf } from '../policy/policy.ts';
 import type { Policy } from '../policy/types.ts';
-import { keepObject, sourcesPrefix } from '../stacks/kept-object.ts';
+import { sourcesPrefix, storeEncryptedObject } from '../stacks/kept-object.ts';
 import { backendId, splitInitArgs } from '../stacks/terraform/backend.ts';
-import type { KeptObject, LineSpec, Run, SourceOf, StackSpec } from './items.ts';
+import type { CommitSource, EncryptedArtifact, LineSpec, Run, StackSpec } from './items.ts';
 import { loadPolicy } from './load-policy.ts';
 import type { PhaseLine } from './phase.ts';
 import { readRunLines } from './run-store.ts';
-import type { ControlWorld } from './world.ts';
+import type { Ports } from './world.ts';
 
 /** The environment's tool settings from policy. Empty if policy has no `stacks` section, so older stacks can still be destroyed. */
 export function stackSpec(policy: Policy, run: Pick<Run, 'environment' | 'options'>): StackSpec {
-  const { stacks, drift } = inEnvironment(policy, run.environment);
-  const { env = {}, secrets = {}, planRole, applyRole, timeLimitMs = usualTimeLimitMs } = stacks ?? {};
+  const { stacks, drift } = environmentPolicy(policy, run.environment);
+  const { env = {}, secrets = {}, planRole, applyRole, timeLimitMs = defaultTimeLimitMs } = stacks ?? {};
   return {
     env,
     ...policyBackends(policy),
@@ -33,7 +33,7 @@ function policyBackends({ environments }: Policy): Pick<StackSpec, 'backends'> {
   return ids.some(([, id]) => id !== undefined) ? { backends: Object.fromEntries(ids.map(([name, id]) => [name, id ?? 'default'])) } : {};
 }
 
-const usualTimeLimitMs = 3_600_000;
+const defaultTimeLimitMs = 3_600_000;
 
 /** Addresses of the secrets that an environment's tools are given. */
 export const stackSecrets = (policy: Policy, run: Pick<Run, 'environment' | 'options'>): readonly string[] => Object.values(stackSpec(policy, run).secrets);
@@ -45,20 +45,20 @@ export const holdsStack = ({ entries }: Pick<LedgerLine, 'entries'>): boolean =>
  * plan replaces it only if that plan is approved.
  */
 export async function withStacks(
-  world: ControlWorld,
+  ports: Ports,
   run: Run,
   lines: readonly PhaseLine[],
   policy: Policy,
-  isStackLine: (spec: LineSpec) => boolean = (spec) => isStack(world, spec),
+  isStackLine: (spec: LineSpec) => boolean = (spec) => isStack(ports, spec),
 ): Promise<PhaseLine[]> {
   if (!lines.some(({ spec }) => isStackLine(spec))) return [...lines];
-  const given = stackSpec(policy, run);
-  const known = new Map((await readRunLines(world.table, run.id)).map(({ spec, result }) => [spec.id, [result?.stack?.saved, spec.stack?.saved]]));
+  const settings = stackSpec(policy, run);
+  const known = new Map((await readRunLines(ports.table, run.id)).map(({ spec, result }) => [spec.id, [result?.stack?.saved, spec.stack?.saved]]));
   return lines.map(({ spec, after }) => {
     if (!isStackLine(spec)) return { spec, after };
-    const wanted = spec.approved && savedIn(spec.approved)?.sha256;
-    const saved = (known.get(spec.id) ?? []).find((one): one is KeptObject => one !== undefined && (wanted === undefined || one.sha256 === wanted));
-    return { spec: { ...spec, stack: { ...given, ...(saved ? { saved } : {}) } }, after };
+    const wanted = spec.approved && savedPlanOf(spec.approved)?.sha256;
+    const saved = (known.get(spec.id) ?? []).find((one): one is EncryptedArtifact => one !== undefined && (wanted === undefined || one.sha256 === wanted));
+    return { spec: { ...spec, stack: { ...settings, ...(saved ? { saved } : {}) } }, after };
   });
 }
 
@@ -66,29 +66,29 @@ export async function withStacks(
  * Stores encrypted source archives, so tool jobs need no repository access. A missing or oversized commit fails only the lines that need it;
  * other code host errors are thrown.
  */
-export async function storeSources(world: ControlWorld, run: Run, commits: readonly string[]): Promise<Pick<Run, 'sources'>> {
+export async function storeSources(ports: Ports, run: Run, commits: readonly string[]): Promise<Pick<Run, 'sources'>> {
   const wanted = [...new Set(commits)];
   if (wanted.length === 0) return {};
-  const stored: [string, SourceOf][] = [];
-  for (const commit of wanted) stored.push([commit, await storeSource(world, run, commit)]);
+  const stored: [string, CommitSource][] = [];
+  for (const commit of wanted) stored.push([commit, await storeSource(ports, run, commit)]);
   return { sources: { ...run.sources, ...Object.fromEntries(stored) } };
 }
 
-const ofTheLine: ReadonlySet<string> = new Set(['SOURCE_TOO_LARGE', 'PROVIDER_NOT_FOUND', 'PLAN_MISSING']);
+const lineErrorCodes: ReadonlySet<string> = new Set(['SOURCE_TOO_LARGE', 'PROVIDER_NOT_FOUND', 'PLAN_MISSING']);
 
-async function storeSource(world: ControlWorld, run: Run, commit: string): Promise<SourceOf> {
+async function storeSource(ports: Ports, run: Run, commit: string): Promise<CommitSource> {
   try {
-    const bytes = await world.codeHost.archive(run.repository, commit);
-    return await keepObject(world, `${sourcesPrefix}${run.id}/`, world.ids.fresh(), bytes);
+    const bytes = await ports.codeHost.archive(run.repository, commit);
+    return await storeEncryptedObject(ports, `${sourcesPrefix}${run.id}/`, ports.ids.fresh(), bytes);
   } catch (error) {
-    if (!(error instanceof LockkeeperError) || !ofTheLine.has(error.code)) throw error;
+    if (!(error instanceof LockkeeperError) || !lineErrorCodes.has(error.code)) throw error;
     return { problem: error.problem };
   }
 }
 
 /** Collects the sources, secret addresses and tool settings for the stacks of a removal, from the ledger and policy. */
 export async function stacksOfRemoval(
-  world: ControlWorld,
+  ports: Ports,
   run: Run,
   taken: readonly LedgerLine[],
   policy?: Policy,
@@ -96,15 +96,15 @@ export async function stacksOfRemoval(
   const holding = new Set(taken.filter(holdsStack).map(({ line }) => line));
   if (holding.size === 0) return { sources: {}, tools: [], give: async (lines) => [...lines] };
   // An invalid policy must not keep previews alive, so fall back to the defaults.
-  const known = policy ?? (await loadPolicy(world, run.repository).catch(() => policyOf()));
+  const known = policy ?? (await loadPolicy(ports, run.repository).catch(() => policyOf()));
   const entries = taken.flatMap((line) => line.entries).filter(({ createdBy }) => createdBy !== 'adopted');
   return {
     sources: await storeSources(
-      world,
+      ports,
       run,
       entries.flatMap(({ stack }) => stack?.commit ?? []),
     ),
     tools: stackSecrets(known, run),
-    give: (lines) => withStacks(world, run, lines, known, ({ id }) => holding.has(id)),
+    give: (lines) => withStacks(ports, run, lines, known, ({ id }) => holding.has(id)),
   };
 }

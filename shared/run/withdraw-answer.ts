@@ -1,9 +1,9 @@
-import { type GivenBefore, type Person, withdraw } from '../approvals/decision.ts';
+import { type Person, type WithdrawalCutoff, withdrawDecision } from '../approvals/decision.ts';
 import { LockkeeperError } from '../errors/error.ts';
 import type { Run } from './items.ts';
 import { queueStep } from './phase.ts';
-import { findAsked, type OpenQuestion } from './questions.ts';
-import type { JobWorld } from './world.ts';
+import { findWithdrawableRequest, type PendingApproval } from './questions.ts';
+import type { BasePorts } from './world.ts';
 
 /** The resolution of GitHub timestamps. */
 const second = 1000;
@@ -13,7 +13,7 @@ const second = 1000;
  * kept, so nothing unwanted is applied.
  * @param written the comment's time, epoch ms.
  */
-export const givenBefore = (written: number, { skew }: { readonly skew: number }): GivenBefore => ({
+export const givenBefore = (written: number, { skew }: { readonly skew: number }): WithdrawalCutoff => ({
   approve: new Date(written + second + skew).toISOString(),
   reject: new Date(written - skew).toISOString(),
 });
@@ -24,40 +24,40 @@ export const givenBefore = (written: number, { skew }: { readonly skew: number }
  * @param given only withdraw decisions made before these times.
  * @throws LockkeeperError USAGE, QUESTION_UNKNOWN, TOO_LATE; NOT_FOUND if the user has made no decision.
  */
-export async function withdrawAnswer(
-  world: Pick<JobWorld, 'table' | 'queues' | 'ids' | 'clock'>,
+export async function withdrawDecisionByDigest(
+  ports: Pick<BasePorts, 'table' | 'queues' | 'ids' | 'clock'>,
   repository: string,
   wanted: string,
   by: Person,
-  given?: GivenBefore,
+  given?: WithdrawalCutoff,
 ): Promise<Run> {
-  const asked = await findAsked(world, repository, wanted);
-  const now = new Date(world.clock.now()).toISOString();
+  const request = await findWithdrawableRequest(ports, repository, wanted);
+  const now = new Date(ports.clock.now()).toISOString();
   // Use the comment's time, so a decision made after it still counts if delivered late.
   const at = given && given.approve < now ? given.approve : now;
-  return withdrawFrom(world, asked, by, at, given);
+  return withdrawFrom(ports, request, by, at, given);
 }
 
 /** The same for a known approval request. @param at the time of the withdrawal, ISO 8601. */
 export async function withdrawFrom(
-  world: Pick<JobWorld, 'table' | 'queues' | 'ids'>,
-  { run, digest, q }: Pick<OpenQuestion, 'run' | 'digest' | 'q'>,
+  ports: Pick<BasePorts, 'table' | 'queues' | 'ids'>,
+  { run, digest, q }: Pick<PendingApproval, 'run' | 'digest' | 'q'>,
   by: Person,
   at: string,
-  given?: GivenBefore,
+  given?: WithdrawalCutoff,
 ): Promise<Run> {
-  const said = await withdraw(world, { digest, q, run: run.id }, by, at, given);
+  const outcome = await withdrawDecision(ports, { digest, q, run: run.id }, by, at, given);
   const [plan, short] = [digest.slice(0, 12), run.id.slice(0, 12)];
-  if (said === 'none')
+  if (outcome === 'none')
     throw new LockkeeperError({ code: 'NOT_FOUND', message: `You have not approved or rejected plan ${plan}.`, hint: 'There is nothing to withdraw.' });
-  if (said === 'later') {
+  if (outcome === 'later') {
     const message = `Your decision on plan ${plan} is newer than this withdrawal, so it was kept.`;
     throw new LockkeeperError({ code: 'TOO_LATE', message, hint: 'Repeat the withdraw command to withdraw the newer decision.' });
   }
-  if (said === 'honoured') {
+  if (outcome === 'honoured') {
     const message = `It is too late to withdraw your decision on plan ${plan}: run ${short} is ${run.outcome ?? run.phase}.`;
     throw new LockkeeperError({ code: 'TOO_LATE', message, hint: `Run \`lockkeeper cancel ${short}\` to stop the run before its next write.` });
   }
-  await queueStep(world, run);
+  await queueStep(ports, run);
   return run;
 }

@@ -3,9 +3,9 @@ import { disagreements } from '../../test/ports/agreement.ts';
 import { written } from '../../test/ports/memory-table.ts';
 import { openWorkbench, type Workbench } from '../../test/ports/workbench.ts';
 import { openKey } from '../table/keys.ts';
-import { Again } from './again.ts';
+import { RetryLater } from './again.ts';
 import type { RunLine } from './items.ts';
-import { tail } from './phase.ts';
+import { completeLine } from './phase.ts';
 import { claimLine, readRunLine, saveLine, savePlannedLine } from './run-store.ts';
 import { workLine } from './work-line.ts';
 
@@ -40,7 +40,7 @@ async function deliverControl(bench: Workbench): Promise<void> {
 
 test('a line message that comes before its line is ready is handed back, and the line is not called blocked', async () => {
   const { bench, id, line, work } = await queued();
-  await expect(work('b')).rejects.toBeInstanceOf(Again);
+  await expect(work('b')).rejects.toBeInstanceOf(RetryLater);
   expect((await line('b')).result).toBeUndefined();
   await bench.quiet();
   expect(await bench.statuses(id)).toEqual({ a: 'applied', b: 'applied' });
@@ -54,8 +54,8 @@ describe('a claim (P1.1)', () => {
     const answers = await Promise.allSettled([work('a'), work('a')]);
     const refused = answers.flatMap((one) => (one.status === 'rejected' ? [one.reason as unknown] : []));
     expect(refused).toHaveLength(1);
-    expect(refused[0]).toBeInstanceOf(Again);
-    expect((refused[0] as Again).seconds).toBe(8);
+    expect(refused[0]).toBeInstanceOf(RetryLater);
+    expect((refused[0] as RetryLater).seconds).toBe(8);
     expect(bench.provider.writes).toHaveLength(1);
   });
 
@@ -162,7 +162,7 @@ describe('a tail (P1.5)', () => {
     const { bench, id, work, line } = await queued();
     await work('a');
     await work('b');
-    await tail(bench.world(), await bench.run(id), await line('a'));
+    await completeLine(bench.world(), await bench.run(id), await line('a'));
     expect(bench.memory.items().filter((item) => item.sk.startsWith('OPEN#'))).toEqual([]);
   });
 
@@ -191,7 +191,7 @@ describe('no write starts that could end after the deadline (P1.2)', () => {
     const { bench, id, work } = await queued();
     const slow = (call: { op: string; key?: { sk: string } }) => call.op === 'write' && call.key?.sk === 'LEDGER#a';
     bench.memory.faults.before(slow, () => bench.clock.advance(6_001));
-    await expect(work('a')).rejects.toBeInstanceOf(Again);
+    await expect(work('a')).rejects.toBeInstanceOf(RetryLater);
     expect(bench.provider.writes).toEqual([]);
     bench.clock.advance(1_000);
     await work('a');

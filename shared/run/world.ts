@@ -14,7 +14,7 @@ import type { StateMachine } from '../ports/state-machine.ts';
 import type { Table } from '../ports/table.ts';
 import type { ToolRunner } from '../ports/tool-runner.ts';
 import type { Redactor } from '../redact/redactor.ts';
-import type { FingerprintKey, SealingKey } from '../secrets/keys.ts';
+import type { EncryptionKey, FingerprintKey } from '../secrets/keys.ts';
 import type { SecretSource } from '../secrets/source.ts';
 
 /** Timeouts from the CloudFormation template, in milliseconds. */
@@ -34,7 +34,7 @@ export interface Timing {
 }
 
 /** The ports that every job has. */
-export interface JobWorld {
+export interface BasePorts {
   readonly table: Table;
   readonly queues: Queues;
   readonly clock: Clock;
@@ -44,11 +44,11 @@ export interface JobWorld {
 }
 
 /** The ports of a line job, which also calls providers and handles secrets. */
-export interface World extends JobWorld {
+export interface WorkerPorts extends BasePorts {
   readonly redactor: Redactor;
   readonly registry: OpRegistry;
   readonly bindOp: BindOp;
-  readonly keys: { readonly fingerprint: FingerprintKey; readonly sealing: SealingKey };
+  readonly keys: { readonly fingerprint: FingerprintKey; readonly sealing: EncryptionKey };
   /** Runs Terraform, OpenTofu and Pulumi jobs (P9). */
   readonly tools?: ToolRunner;
   /** Providers and secrets are simulated. Tools are not run, since they would change real infrastructure. */
@@ -61,7 +61,7 @@ export interface World extends JobWorld {
 }
 
 /** The ports of a control step. */
-export interface ControlWorld extends World {
+export interface Ports extends WorkerPorts {
   readonly objects: Objects;
   readonly codeHost: CodeHost;
   readonly secrets: SecretSource;

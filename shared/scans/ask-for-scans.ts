@@ -1,10 +1,10 @@
-import type { JobWorld } from '../run/world.ts';
-import { isOverdue, scanItemOf, scanStatus, slotAt } from './scan-item.ts';
+import type { BasePorts } from '../run/world.ts';
+import { isOverdue, parseScanSchedule, scanStatus, slotAt } from './scan-item.ts';
 
 /** A schedule event delayed by more than this is dropped, because the next event covers it. */
-export const lookInterval = 15 * 60_000;
+export const scheduleIntervalMs = 15 * 60_000;
 
-export interface AskedScans {
+export interface ScanCounts {
   /** Number of environments queued for a scan. */
   readonly scans: number;
   /** Number of environments without a recently completed scan. */
@@ -16,15 +16,15 @@ export interface AskedScans {
  * enabled.
  * @param scheduledAt epoch ms. Duplicate events have the same time and so produce the same run ids.
  */
-export async function askForScans(world: Pick<JobWorld, 'table' | 'queues' | 'clock' | 'log'>, scheduledAt: number): Promise<AskedScans | undefined> {
-  const now = world.clock.now();
-  const items = (await world.table.list({ index: 'due', partition: scanStatus })).map(scanItemOf);
+export async function queueDueScans(ports: Pick<BasePorts, 'table' | 'queues' | 'clock' | 'log'>, scheduledAt: number): Promise<ScanCounts | undefined> {
+  const now = ports.clock.now();
+  const items = (await ports.table.list({ index: 'due', partition: scanStatus })).map(parseScanSchedule);
   if (items.length === 0) return undefined;
   const due = items.filter(({ next }) => Date.parse(next) <= scheduledAt);
-  const late = now - scheduledAt > lookInterval;
-  if (late) world.log.warn('skipped scans: the schedule event arrived too late', { scheduledAt: new Date(scheduledAt).toISOString() });
+  const late = now - scheduledAt > scheduleIntervalMs;
+  if (late) ports.log.warn('skipped scans: the schedule event arrived too late', { scheduledAt: new Date(scheduledAt).toISOString() });
   else
     for (const item of due)
-      await world.queues.control({ format: 6, look: 'scan', environment: item.environment, slot: slotAt(item, scheduledAt), group: item.repository.id });
+      await ports.queues.control({ format: 6, look: 'scan', environment: item.environment, slot: slotAt(item, scheduledAt), group: item.repository.id });
   return { scans: late ? 0 : due.length, scansOverdue: items.filter((item) => isOverdue(item, now)).length };
 }

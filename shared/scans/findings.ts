@@ -5,18 +5,18 @@ import type { Problem } from '../errors/error.ts';
 import type { Repository } from '../ports/code-host.ts';
 import type { DriftItem } from '../run/report.ts';
 import type { ScanCause } from './scan-start.ts';
-import type { FailedLook, KnownResource, Looked, StackLook } from './scanned-line.ts';
+import type { KnownResource, LineScanStatus, ScanFailure, StackScan } from './scanned-line.ts';
 
 /** A scan's result for one line. Carries earlier findings forward if the line could not be read. */
 export interface LineFinding {
   readonly id: string;
   readonly adapter: string;
   readonly op: string;
-  readonly looked: Looked;
+  readonly looked: LineScanStatus;
   /** If `looked` is `cannot`: the output reference that the line is waiting for. */
   readonly waits?: string;
   /** If `looked` is `failed`: the number of consecutive failures and the time of the first (ISO 8601). `resources` then comes from the last successful scan. */
-  readonly failed?: FailedLook & { readonly times: number; readonly since: string };
+  readonly failed?: ScanFailure & { readonly times: number; readonly since: string };
   /** All observed resources, whether pending, drifted, accepted or in sync. */
   readonly resources: readonly KnownResource[];
   /** Pending one-time actions: manual steps and HTTP requests. */
@@ -28,7 +28,7 @@ export interface LineFinding {
   /** Fingerprints of drift that has not been notified yet. */
   readonly news?: readonly string[];
   /** For a stack: the tool's result (`look`) and the effects of its dashboard checkbox (`box`). */
-  readonly stack?: { readonly look?: StackLook; readonly box?: Boxed };
+  readonly stack?: { readonly look?: StackScan; readonly box?: CheckboxEffects };
 }
 
 /**
@@ -52,8 +52,8 @@ export interface Findings {
   /** Only some lines were scanned. The others keep their earlier findings. */
   readonly partial?: true;
   readonly lines: readonly LineFinding[];
-  readonly apply?: Boxed;
-  readonly repair?: Boxed;
+  readonly apply?: CheckboxEffects;
+  readonly repair?: CheckboxEffects;
   /** Orphaned and unmanaged resources. */
   readonly beside: readonly DriftItem[];
   /** Resource names in `drift.ignore` that match no resource. */
@@ -63,7 +63,7 @@ export interface Findings {
 }
 
 /** The effects that one dashboard checkbox applies, stored under their digest. */
-export interface Boxed {
+export interface CheckboxEffects {
   /** SHA-256 in hex. */
   readonly digest: string;
   readonly lines: LineEffects;

@@ -1,4 +1,4 @@
-import { wayOf } from '../drift/readers/paths.ts';
+import { parseAttributePath } from '../drift/readers/paths.ts';
 import type { ResourceChange } from '../engine/op.ts';
 import type { DriftPolicy } from '../policy/types.ts';
 import type { ScannedResource } from './scanned-line.ts';
@@ -6,10 +6,10 @@ import type { ScannedResource } from './scanned-line.ts';
 /** A `drift.ignore` rule already matched to a line. */
 export type IgnoreRule = Omit<DriftPolicy['ignore'][number], 'line'>;
 
-export const rulesAbout = (line: string, rules: DriftPolicy['ignore']): IgnoreRule[] =>
+export const ignoreRulesForLine = (line: string, rules: DriftPolicy['ignore']): IgnoreRule[] =>
   rules.filter((rule) => rule.line === undefined || rule.line === line).map(({ line: _line, ...rule }) => rule);
 
-export const rulesOf = (rules: readonly IgnoreRule[], { key, label }: Pick<ResourceChange, 'key' | 'label'>): IgnoreRule[] =>
+export const ignoreRulesForResource = (rules: readonly IgnoreRule[], { key, label }: Pick<ResourceChange, 'key' | 'label'>): IgnoreRule[] =>
   rules.filter(({ resource }) => resource === undefined || resource === key || resource === label);
 
 /**
@@ -21,11 +21,11 @@ export function ignoredPaths(
   { key, label, fields }: Pick<ResourceChange, 'key' | 'label' | 'fields'>,
   drifted: NonNullable<ScannedResource['drifted']>,
 ): { readonly reasons: NonNullable<ScannedResource['ignored']>; readonly left: ResourceChange['fields']; readonly all: boolean } {
-  const about = rulesOf(rules, { key, label });
-  const whole = about.find(({ path }) => path === undefined);
+  const matching = ignoreRulesForResource(rules, { key, label });
+  const whole = matching.find(({ path }) => path === undefined);
   if (whole) return { reasons: [{ reason: whole.reason }], left: [], all: true };
   if (drifted !== 'changed') return { reasons: [], left: fields, all: false };
-  const ruleOf = (path: string) => about.find((rule) => rule.path !== undefined && isAtOrBelow(path, rule.path));
+  const ruleOf = (path: string) => matching.find((rule) => rule.path !== undefined && isAtOrBelow(path, rule.path));
   const reasons = fields.flatMap(({ path }) => {
     const rule = ruleOf(path);
     return rule ? [{ path, reason: rule.reason }] : [];
@@ -36,22 +36,22 @@ export function ignoredPaths(
 
 /** Compares parsed paths, so `a.b` equals `a["b"]`. */
 export function isAtOrBelow(path: string, at: string): boolean {
-  const [way, above] = [wayOf(path), wayOf(at)];
-  if (!way || !above) return path === at;
-  return above.length <= way.length && above.every((step, index) => String(step) === String(way[index]));
+  const [segments, ancestor] = [parseAttributePath(path), parseAttributePath(at)];
+  if (!segments || !ancestor) return path === at;
+  return ancestor.length <= segments.length && ancestor.every((step, index) => String(step) === String(segments[index]));
 }
 
 /** `seen` lists the line's resources, and is undefined if the line could not be scanned. */
-export interface RuledLine {
+export interface LineIgnoreRules {
   readonly rules: readonly IgnoreRule[];
   readonly seen: readonly Pick<ResourceChange, 'key' | 'label'>[] | undefined;
 }
 
 /** Lists resource names in ignore rules that match nothing. Skips rules that cover a line that could not be scanned. */
-export function namesOfNothing(lines: readonly RuledLine[]): string[] {
+export function unmatchedResourceNames(lines: readonly LineIgnoreRules[]): string[] {
   const named = new Set(lines.flatMap(({ rules }) => rules.flatMap(({ resource }) => (resource === undefined ? [] : [resource]))));
   return [...named].filter((name) => {
-    const about = lines.filter(({ rules }) => rules.some(({ resource }) => resource === name));
-    return about.every(({ seen }) => seen !== undefined && !seen.some(({ key, label }) => key === name || label === name));
+    const matching = lines.filter(({ rules }) => rules.some(({ resource }) => resource === name));
+    return matching.every(({ seen }) => seen !== undefined && !seen.some(({ key, label }) => key === name || label === name));
   });
 }

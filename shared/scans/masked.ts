@@ -1,6 +1,6 @@
 import { withoutSecretNames } from '../engine/effects.ts';
 import type { Redactor } from '../redact/redactor.ts';
-import type { ScannedLine, ScannedResource, StackLook } from './scanned-line.ts';
+import type { ScannedLine, ScannedResource, StackScan } from './scanned-line.ts';
 
 type Masking = { readonly redactor: Redactor };
 
@@ -8,25 +8,25 @@ type Masking = { readonly redactor: Redactor };
  * Masks a scan result for storage. Effects, addresses and digests are compared exactly and cannot be masked, so a resource whose name contains
  * a secret is dropped (I1).
  */
-export function maskedScan(world: Masking, { looked, resources, deeds, waits, stack }: ScannedLine): ScannedLine {
+export function maskScan(ports: Masking, { looked, resources, deeds, waits, stack }: ScannedLine): ScannedLine {
   return {
     looked,
     ...(waits === undefined ? {} : { waits }),
-    resources: resources.filter((one) => isNameable(world, one)).map((one) => maskedResource(world, one)),
-    ...(deeds ? { deeds: withoutSecretNames(world, deeds) } : {}),
-    ...(stack ? { stack: maskedLook(world, stack) } : {}),
+    resources: resources.filter((one) => hasSafeName(ports, one)).map((one) => maskResource(ports, one)),
+    ...(deeds ? { deeds: withoutSecretNames(ports, deeds) } : {}),
+    ...(stack ? { stack: maskStackScan(ports, stack) } : {}),
   };
 }
 
-function maskedLook({ redactor }: Masking, { records, head, ...look }: StackLook): StackLook {
-  const nameable = records.filter(({ address }) => !redactor.contains(address));
-  return { ...look, records: nameable.map(({ status, ...told }) => ({ status, ...redactor.maskJson(told) })), ...(head ? { head } : {}) };
+function maskStackScan({ redactor }: Masking, { records, head, ...look }: StackScan): StackScan {
+  const safe = records.filter(({ address }) => !redactor.contains(address));
+  return { ...look, records: safe.map(({ status, ...record }) => ({ status, ...redactor.maskJson(record) })), ...(head ? { head } : {}) };
 }
 
-const isNameable = ({ redactor }: Masking, { key, address, id }: ScannedResource): boolean =>
+const hasSafeName = ({ redactor }: Masking, { key, address, id }: ScannedResource): boolean =>
   !redactor.contains(key) && !redactor.contains(String((JSON.parse(address) as readonly unknown[])[2])) && (id === undefined || !redactor.contains(id));
 
-function maskedResource({ redactor }: Masking, { key, address, id, effect, drifted, fingerprint, ...shown }: ScannedResource): ScannedResource {
+function maskResource({ redactor }: Masking, { key, address, id, effect, drifted, fingerprint, ...shown }: ScannedResource): ScannedResource {
   return {
     key,
     address,

@@ -3,59 +3,61 @@ import type { Run } from '../run/items.ts';
 import type { LineReport, RunReport } from '../run/report.ts';
 import { runScope } from '../run/run-scope.ts';
 import { readLinesOfRound } from '../run/run-store.ts';
-import type { ControlWorld } from '../run/world.ts';
+import type { Ports } from '../run/world.ts';
 import { inBatches } from '../table/in-batches.ts';
-import { type DriftFound, readAllDriftFound } from './found.ts';
-import { noteFound } from './note-found.ts';
+import { type DriftState, readDriftStates } from './found.ts';
+import { updateDriftState } from './note-found.ts';
 
 /**
  * Clears the drift state of applied and unchanged lines. No new scan is needed, because an apply reads each line just before writing it.
  * Blocked, accepted and skipped lines keep their findings.
  */
-export async function noteWritten(world: ControlWorld, run: Run, report: RunReport, ledger: readonly LedgerLine[]): Promise<void> {
+export async function clearAppliedDrift(ports: Ports, run: Run, report: RunReport, ledger: readonly LedgerLine[]): Promise<void> {
   if (!run.watched || report.kind !== 'apply') return;
   const scope = runScope(run);
-  const clean = new Set(report.lines.filter((line) => isDone(line) && hasSeen(world, run, line)).map(({ id }) => id));
-  const known = [...(await readAllDriftFound(world.table, scope)).values()].filter((one) => clean.has(one.line) && isOpen(one));
+  const clean = new Set(report.lines.filter((line) => isDone(line) && hasReadLiveState(ports, run, line)).map(({ id }) => id));
+  const known = [...(await readDriftStates(ports.table, scope)).values()].filter((one) => clean.has(one.line) && hasFindings(one));
   if (known.length === 0) return;
   const wrote = new Map(ledger.map((line) => [line.line, line.lastRun]));
-  const put = await putBack(world, run);
+  const approved = await approvedAddresses(ports, run);
   await inBatches(known, (one) =>
-    noteFound(world, scope, one.line, one, (before) => (before ? after(before, run, report.finishedAt, wrote.get(one.line), put) : undefined)),
+    updateDriftState(ports, scope, one.line, one, (before) =>
+      before ? stateAfterApply(before, run, report.finishedAt, wrote.get(one.line), approved) : undefined,
+    ),
   );
 }
 
 const isDone = ({ status }: LineReport): boolean => status === 'applied' || status === 'unchanged';
 
 /** A tool that plans from its state file reads live state only for a dashboard request. */
-function hasSeen({ registry }: Pick<ControlWorld, 'registry'>, { options }: Run, { adapter, op }: LineReport): boolean {
+function hasReadLiveState({ registry }: Pick<Ports, 'registry'>, { options }: Run, { adapter, op }: LineReport): boolean {
   const stack = registry.find(adapter, op)?.stack;
   return stack === undefined || stack.readsLive || options.ticked !== undefined;
 }
 
 /** A dashboard request changes only these addresses, so other drift on the same lines remains. Undefined for runs that cover whole lines. */
-async function putBack({ table }: Pick<ControlWorld, 'table'>, run: Run): Promise<ReadonlySet<string> | undefined> {
+async function approvedAddresses({ table }: Pick<Ports, 'table'>, run: Run): Promise<ReadonlySet<string> | undefined> {
   if (!run.options.ticked) return undefined;
   const lines = await readLinesOfRound(table, run);
   return new Set(lines.flatMap(({ spec }) => (spec.approved ?? []).map(({ address }) => address)));
 }
 
-function after(
-  before: DriftFound,
+function stateAfterApply(
+  before: DriftState,
   run: Run,
   at: string,
   wrote: string | undefined,
-  put: ReadonlySet<string> | undefined,
-): Omit<DriftFound, 'line' | 'version'> | undefined {
+  approved: ReadonlySet<string> | undefined,
+): Omit<DriftState, 'line' | 'version'> | undefined {
   if (before.at > at) return undefined;
   const lastRun = wrote ?? before.lastRun;
   const own = { run: run.id, at, ...(lastRun === undefined ? {} : { lastRun }) };
-  const left = put === undefined ? [] : (before.drifted ?? []).filter(({ address }) => !put.has(address));
+  const left = approved === undefined ? [] : (before.drifted ?? []).filter(({ address }) => !approved.has(address));
   if (left.length === 0) return { ...own, cleanAt: at };
-  const here = new Set(left.map(({ fingerprint }) => fingerprint));
-  const told = (before.told ?? []).filter((one) => here.has(one));
+  const current = new Set(left.map(({ fingerprint }) => fingerprint));
+  const told = (before.told ?? []).filter((one) => current.has(one));
   const { cleanAt } = before;
   return { ...own, ...(cleanAt === undefined ? {} : { cleanAt }), drifted: left, ...(told.length > 0 ? { told } : {}) };
 }
 
-const isOpen = ({ drifted, failed, told }: DriftFound): boolean => drifted !== undefined || failed !== undefined || told !== undefined;
+const hasFindings = ({ drifted, failed, told }: DriftState): boolean => drifted !== undefined || failed !== undefined || told !== undefined;

@@ -1,44 +1,44 @@
 import { readHead } from '../ledger/head.ts';
-import { withNeeds } from '../plan/with-needs.ts';
-import { inEnvironment } from '../policy/policy.ts';
+import { withDependencies } from '../plan/with-needs.ts';
+import { environmentPolicy } from '../policy/policy.ts';
 import type { Policy } from '../policy/types.ts';
 import { closeEarly } from '../run/close-early.ts';
 import type { Run } from '../run/items.ts';
-import { loadOrEnd, protectedBy } from '../run/load-plan.ts';
+import { loadPlanOrEndRun, protectedEnvironments } from '../run/load-plan.ts';
 import { prepareLines } from '../run/prepare-lines.ts';
 import { runScope } from '../run/run-scope.ts';
-import { saveOrAgain } from '../run/run-store.ts';
-import type { ControlWorld } from '../run/world.ts';
+import { saveRunOrRetry } from '../run/run-store.ts';
+import type { Ports } from '../run/world.ts';
 import { predecessorOf } from '../succession/predecessor.ts';
 import { scopeKey } from '../table/keys.ts';
-import { noteScans } from './note-scans.ts';
-import { handOverFailure } from './settle-scan.ts';
+import { syncScanSchedules } from './note-scans.ts';
+import { publishScanFailure } from './settle-scan.ts';
 
 /**
  * Prepares a scan as a plan without a lease, for the selected lines and their dependencies. Uses the current policy, so an automatic scan ends
  * early if scans have since been disabled.
  */
-export async function prepareScan(world: ControlWorld, begun: Run): Promise<void> {
-  let run = begun;
-  const head = await readHead(world.table, runScope(run));
+export async function prepareScan(ports: Ports, initial: Run): Promise<void> {
+  let run = initial;
+  const head = await readHead(ports.table, runScope(run));
   const asOf = run.asOf ?? { fence: head?.settled?.fence ?? 0, at: run.startedAt };
-  const loaded = await loadOrEnd(world, run, (problem) =>
-    handOverFailure(world, { ...run, asOf, ...(run.options.scan?.by === 'person' ? {} : { watched: true }) }, problem),
+  const loaded = await loadPlanOrEndRun(ports, run, (problem) =>
+    publishScanFailure(ports, { ...run, asOf, ...(run.options.scan?.by === 'person' ? {} : { watched: true }) }, problem),
   );
   if (!loaded) return;
   const { scan } = run.options;
-  const { drift, slack } = inEnvironment(loaded.policy, run.environment);
+  const { drift, slack } = environmentPolicy(loaded.policy, run.environment);
   if (scan?.by !== 'person' && !drift.enabled)
-    return closeEarly(world, run, 'superseded', `The policy on ${run.repository.defaultBranch} no longer enables drift scans for ${run.environment}.`);
-  await noteScans(world, run.repository, loaded.policy);
-  const wanted = scan?.lines ?? wantedBy(loaded.policy, run);
+    return closeEarly(ports, run, 'superseded', `The policy on ${run.repository.defaultBranch} no longer enables drift scans for ${run.environment}.`);
+  await syncScanSchedules(ports, run.repository, loaded.policy);
+  const wanted = scan?.lines ?? configuredLines(loaded.policy, run);
   // Store the selection, so that the findings are treated as partial.
-  if (scan && wanted && !scan.lines) run = await saveOrAgain(world, run, { options: { ...run.options, scan: { ...scan, lines: wanted } } });
-  const lines = wanted === undefined ? loaded.lines : withNeeds(loaded.lines, wanted);
-  const predecessor = await predecessorOf(world, run);
-  const protects = protectedBy(world, run, loaded);
+  if (scan && wanted && !scan.lines) run = await saveRunOrRetry(ports, run, { options: { ...run.options, scan: { ...scan, lines: wanted } } });
+  const lines = wanted === undefined ? loaded.lines : withDependencies(loaded.lines, wanted);
+  const predecessor = await predecessorOf(ports, run);
+  const protects = protectedEnvironments(ports, run, loaded);
   await prepareLines(
-    world,
+    ports,
     run,
     { ...loaded, lines },
     {
@@ -54,5 +54,5 @@ export async function prepareScan(world: ControlWorld, begun: Run): Promise<void
 }
 
 /** A scan requested by a user ignores `drift.lines`. */
-const wantedBy = (policy: Policy, { environment, options }: Run): readonly string[] | undefined =>
-  options.scan?.by === 'person' ? undefined : inEnvironment(policy, environment).drift.lines;
+const configuredLines = (policy: Policy, { environment, options }: Run): readonly string[] | undefined =>
+  options.scan?.by === 'person' ? undefined : environmentPolicy(policy, environment).drift.lines;

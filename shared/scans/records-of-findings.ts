@@ -4,24 +4,24 @@ import { anyGraph, nodeOf } from '../drift/placement.ts';
 import type { Attribute, DriftRecord, Ownership, Unobserved, UnobservedReason } from '../drift/record.ts';
 import { isSensitivePath } from '../drift/sensitive-key.ts';
 import type { Problem } from '../errors/error.ts';
-import { utc } from '../errors/moment.ts';
+import { formatUtc } from '../errors/moment.ts';
 import type { DriftItem } from '../run/report.ts';
 import type { Findings, LineFinding } from './findings.ts';
-import { recordingOf, type Said } from './own-record.ts';
-import type { KnownResource, Looked, ScannedResource } from './scanned-line.ts';
+import { createRecordBuilder, type RecordFields } from './own-record.ts';
+import type { KnownResource, LineScanStatus, ScannedResource } from './scanned-line.ts';
 
-type Told = Pick<Findings, 'plan' | 'endedAt' | 'lines' | 'beside'>;
+type FindingsInput = Pick<Findings, 'plan' | 'endedAt' | 'lines' | 'beside'>;
 
 /**
  * Converts findings to drift records. The engine is `lockkeeper`, the member is the plan, and the address is the line and resource key
  * (`web-env["env:preview:NAME"]`), or just the line if no resource is known. A stack uses its tool's records, with the line as the member.
  * @param findings must already be masked.
  */
-export function recordsOfFindings({ plan, endedAt, lines, beside }: Told): DriftRecord[] {
-  const record = recordingOf(plan, 'live-read', endedAt);
+export function recordsOfFindings({ plan, endedAt, lines, beside }: FindingsInput): DriftRecord[] {
+  const record = createRecordBuilder(plan, 'live-read', endedAt);
   return [
-    ...lines.flatMap((line) => (line.stack ? ofStack(line, endedAt) : [])),
-    ...lines.flatMap((line) => (line.stack ? [] : ofLine(line)).map(([address, said]) => record(address, `${line.adapter}.${line.op}`, said))),
+    ...lines.flatMap((line) => (line.stack ? stackRecords(line, endedAt) : [])),
+    ...lines.flatMap((line) => (line.stack ? [] : lineRecords(line)).map(([address, said]) => record(address, `${line.adapter}.${line.op}`, said))),
     ...beside.flatMap((item) => {
       const address = item.line === undefined ? item.resource.key : resourceAddress(item.line, item.resource.key);
       return item.kind === 'orphan' || item.kind === 'unmanaged' ? [record(address, `${item.adapter}.${item.op}`, undeclared(item))] : [];
@@ -30,18 +30,18 @@ export function recordsOfFindings({ plan, endedAt, lines, beside }: Told): Drift
 }
 
 /** Returns the tool's records, or one `not-observed` record if the stack could not be scanned. */
-function ofStack(line: LineFinding, observedAt: string): DriftRecord[] {
+function stackRecords(line: LineFinding, observedAt: string): DriftRecord[] {
   const { id: member, adapter, looked, failed, resources, stack } = line;
   const { engine = adapter === 'pulumi' ? 'pulumi' : 'terraform', read = engine === 'pulumi' ? 'refresh' : 'plan', version, records = [] } = stack?.look ?? {};
   const graph = engine === 'pulumi' ? anyGraph : { ...anyGraph, root: member };
   const of = { member, engine, read, observedAt, evidence: { tool: engine, ...(version === undefined ? {} : { version }) } } as const;
   const known = new Map(resources.map((one) => [one.label, one]));
   if (records.length > 0) {
-    return records.map((told) => {
-      const { drifted, fingerprint, firstSeen } = known.get(told.address) ?? {};
+    return records.map((toolRecord) => {
+      const { drifted, fingerprint, firstSeen } = known.get(toolRecord.address) ?? {};
       const which = drifted && fingerprint !== undefined ? { fingerprint } : {};
       const since = drifted && firstSeen !== undefined ? { evidence: { ...of.evidence, firstSeen } } : {};
-      return driftRecord({ ...of, ...told, ...nodeOf({ member, address: told.address }, graph), ...which, ...since });
+      return driftRecord({ ...of, ...toolRecord, ...nodeOf({ member, address: toolRecord.address }, graph), ...which, ...since });
     });
   }
   if (looked === 'yes') return [];
@@ -50,26 +50,30 @@ function ofStack(line: LineFinding, observedAt: string): DriftRecord[] {
 }
 
 /** Lockkeeper still owns an orphan. The owner of an unmanaged resource is unknown. */
-const undeclared = ({ kind }: DriftItem): Said => ({
+const undeclared = ({ kind }: DriftItem): RecordFields => ({
   status: 'undeclared',
   ownership: kind === 'orphan' ? { verdict: 'owned', by: 'record' } : { verdict: 'unknown', by: 'record' },
   evidence: { engineCode: kind },
 });
 
-function ofLine(line: LineFinding): [string, Said][] {
+function lineRecords(line: LineFinding): [string, RecordFields][] {
   const { id, looked, failed, resources } = line;
   const known = resources.map((resource): [string, KnownResource] => [resourceAddress(id, resource.key), resource]);
-  if (looked === 'yes') return known.map(([address, resource]) => [address, seen(resource, line)]);
-  const said: Said = { status: 'not-observed', unobserved: unobservedAs(looked, line), ...(failed ? { evidence: { engineCode: failed.problem.code } } : {}) };
+  if (looked === 'yes') return known.map(([address, resource]) => [address, resourceFields(resource, line)]);
+  const said: RecordFields = {
+    status: 'not-observed',
+    unobserved: unobservedAs(looked, line),
+    ...(failed ? { evidence: { engineCode: failed.problem.code } } : {}),
+  };
   const refused = failed && unclaimed(failed.problem);
-  const lying = refused ? [[resourceAddress(id, refused.key), refused.said] as [string, Said]] : [];
-  const others = known.filter(([address]) => address !== lying[0]?.[0]).map(([address]): [string, Said] => [address, said]);
-  return known.length === 0 && !refused ? [[id, said]] : [...lying, ...others];
+  const conflicting = refused ? [[resourceAddress(id, refused.key), refused.said] as [string, RecordFields]] : [];
+  const others = known.filter(([address]) => address !== conflicting[0]?.[0]).map(([address]): [string, RecordFields] => [address, said]);
+  return known.length === 0 && !refused ? [[id, said]] : [...conflicting, ...others];
 }
 
-const reasons: Readonly<Record<Exclude<Looked, 'yes' | 'failed'>, UnobservedReason>> = { busy: 'in-motion', cannot: 'cannot-read' };
+const reasons: Readonly<Record<Exclude<LineScanStatus, 'yes' | 'failed'>, UnobservedReason>> = { busy: 'in-motion', cannot: 'cannot-read' };
 
-function unobservedAs(looked: Exclude<Looked, 'yes'>, { failed, waits }: LineFinding): Unobserved {
+function unobservedAs(looked: Exclude<LineScanStatus, 'yes'>, { failed, waits }: LineFinding): Unobserved {
   if (looked === 'cannot' && waits !== undefined) return { reason: 'preview-failed', detail: `It waits for ${waits}, which is not known yet.` };
   if (looked !== 'failed') return { reason: reasons[looked] };
   const reason = failed?.step === 'preview' ? 'preview-failed' : 'read-failed';
@@ -77,7 +81,7 @@ function unobservedAs(looked: Exclude<Looked, 'yes'>, { failed, waits }: LineFin
 }
 
 /** Describes an existing resource that blocks the line because the line does not own it. */
-function unclaimed({ code, details }: Problem): { key: string; said: Said } | undefined {
+function unclaimed({ code, details }: Problem): { key: string; said: RecordFields } | undefined {
   const key = details?.['key'];
   if (typeof key !== 'string' || key === '') return undefined;
   const ownerships: Readonly<Record<string, Ownership>> = {
@@ -88,17 +92,17 @@ function unclaimed({ code, details }: Problem): { key: string; said: Said } | un
   return ownership && { key, said: { status: 'unclaimed', ownership, evidence: { engineCode: code } } };
 }
 
-function seen(resource: KnownResource, line: LineFinding): Said {
+function resourceFields(resource: KnownResource, line: LineFinding): RecordFields {
   const { drifted, pending, change, accepted, ignored = [], gone } = resource;
   const left = [
-    ...(accepted ? [`accepted until ${utc(accepted.until)}, ${accepted.reason}`] : []),
+    ...(accepted ? [`accepted until ${formatUtc(accepted.until)}, ${accepted.reason}`] : []),
     ...ignored.map(({ path, reason }) => (path === undefined ? `ignored, ${reason}` : `${path} ignored, ${reason}`)),
   ];
-  const passedOver = left.length === 0 ? {} : { attributesUnobserved: { reason: 'filtered', detail: left.join('; ') } as const };
+  const filtered = left.length === 0 ? {} : { attributesUnobserved: { reason: 'filtered', detail: left.join('; ') } as const };
   // A deleted resource whose drift is ignored counts as neither in sync nor missing.
   if (gone) return { status: 'not-observed', unobserved: { reason: 'filtered', detail: left.join('; ') } };
-  if (drifted === undefined) return pending && change?.kind === 'create' ? { status: 'pending' } : { status: 'in-sync', ...passedOver };
-  const known = { ...drifting(resource, line), ...(pending ? { pending } : {}), ...(drifted === 'replaced' ? { engineCode: 'replaced' } : {}) };
+  if (drifted === undefined) return pending && change?.kind === 'create' ? { status: 'pending' } : { status: 'in-sync', ...filtered };
+  const known = { ...driftHistory(resource, line), ...(pending ? { pending } : {}), ...(drifted === 'replaced' ? { engineCode: 'replaced' } : {}) };
   const evidence = Object.keys(known).length === 0 ? {} : { evidence: known };
   // The keyed fingerprint distinguishes successive changes without revealing their values.
   const which = resource.fingerprint === undefined ? {} : { fingerprint: resource.fingerprint };
@@ -106,14 +110,14 @@ function seen(resource: KnownResource, line: LineFinding): Said {
   return {
     status: 'drifted',
     attributes: (change?.fields ?? []).map((field) => attributeOf(resource.key, field, pending === true)),
-    ...passedOver,
+    ...filtered,
     ...evidence,
     ...which,
   };
 }
 
 /** History belongs in `evidence`, because it is not part of the drift itself. */
-const drifting = ({ firstSeen }: KnownResource, { cleanAt, lastRun }: LineFinding): object => ({
+const driftHistory = ({ firstSeen }: KnownResource, { cleanAt, lastRun }: LineFinding): object => ({
   ...(firstSeen === undefined ? {} : { firstSeen }),
   ...(cleanAt === undefined ? {} : { cleanAt }),
   ...(lastRun === undefined ? {} : { lastRun }),

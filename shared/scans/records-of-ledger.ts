@@ -1,9 +1,9 @@
 import { resourceAddress } from '../drift/address.ts';
 import type { DriftFields, DriftRecord } from '../drift/record.ts';
 import { type Entry, isIntent, isOrphan, type LedgerLine } from '../ledger/entry.ts';
-import { recordingOf } from './own-record.ts';
+import { createRecordBuilder } from './own-record.ts';
 
-export interface Recorded {
+export interface LedgerRecordsInput {
   readonly plan: string;
   readonly ledger: readonly Pick<LedgerLine, 'line' | 'entries'>[];
   /** The plan's lines in this environment. */
@@ -13,19 +13,19 @@ export interface Recorded {
 }
 
 /** Builds drift records from the ledger without calling any provider. Entries are `recorded`, and declared lines without entries are `pending`. */
-export function recordsOfLedger({ plan, ledger, declared, observedAt }: Recorded): DriftRecord[] {
-  const record = recordingOf(plan, 'state', observedAt);
-  const holding = new Set(ledger.flatMap(({ line, entries }) => (entries.length > 0 ? [line] : [])));
+export function recordsOfLedger({ plan, ledger, declared, observedAt }: LedgerRecordsInput): DriftRecord[] {
+  const record = createRecordBuilder(plan, 'state', observedAt);
+  const withEntries = new Set(ledger.flatMap(({ line, entries }) => (entries.length > 0 ? [line] : [])));
   return [
     ...ledger.flatMap(({ line, entries }) =>
-      entries.map((entry) => record(resourceAddress(line, entry.key), `${entry.adapter}.${entry.op}`, entrySaid(entry))),
+      entries.map((entry) => record(resourceAddress(line, entry.key), `${entry.adapter}.${entry.op}`, entryFields(entry))),
     ),
-    ...declared.filter(({ id }) => !holding.has(id)).map(({ id, adapter, op }) => record(id, `${adapter}.${op}`, { status: 'pending' })),
+    ...declared.filter(({ id }) => !withEntries.has(id)).map(({ id, adapter, op }) => record(id, `${adapter}.${op}`, { status: 'pending' })),
   ];
 }
 
 /** An unresolved intent means that the resource may or may not exist. */
-function entrySaid(entry: Entry): Pick<DriftFields, 'status'> & Partial<DriftFields> {
+function entryFields(entry: Entry): Pick<DriftFields, 'status'> & Partial<DriftFields> {
   if (isIntent(entry))
     return { status: 'not-observed', unobserved: { reason: 'in-motion', detail: 'Its creation was begun, and what came of it is not recorded.' } };
   return { status: 'recorded', ownership: { verdict: 'owned', by: 'record' }, ...(isOrphan(entry) ? { evidence: { engineCode: 'orphan' } } : {}) };

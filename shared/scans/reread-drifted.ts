@@ -1,23 +1,23 @@
 import { planFileAt } from '../plan/plan-path.ts';
 import { mainScope } from '../plan/scope.ts';
-import { inEnvironment } from '../policy/policy.ts';
+import { environmentPolicy } from '../policy/policy.ts';
 import type { Policy } from '../policy/types.ts';
 import type { Repository } from '../ports/code-host.ts';
-import type { ControlWorld } from '../run/world.ts';
+import type { Ports } from '../run/world.ts';
 import { scopeKey } from '../table/keys.ts';
 import { plansReleasedIn } from './begin-scans.ts';
-import { readAllDriftFound } from './found.ts';
+import { readDriftStates } from './found.ts';
 import { startScan } from './start-scan.ts';
 
 /** After a push, rescans only the lines that had drifted or failed to scan, so that their findings reflect the new commit. */
-export async function rereadDrifted(world: ControlWorld, repository: Repository, policy: Policy, commit: string): Promise<void> {
+export async function rescanDrifted(ports: Ports, repository: Repository, policy: Policy, commit: string): Promise<void> {
   for (const environment of Object.keys(policy.environments)) {
-    if (!inEnvironment(policy, environment).drift.enabled) continue;
-    for (const { name, path } of await plansReleasedIn(world, repository, policy, environment)) {
-      const known = await readAllDriftFound(world.table, scopeKey({ repository: repository.id, plan: name, environment, scope: mainScope }));
+    if (!environmentPolicy(policy, environment).drift.enabled) continue;
+    for (const { name, path } of await plansReleasedIn(ports, repository, policy, environment)) {
+      const known = await readDriftStates(ports.table, scopeKey({ repository: repository.id, plan: name, environment, scope: mainScope }));
       const lines = [...known.values()].filter((one) => one.drifted !== undefined || one.failed !== undefined).map(({ line }) => line);
-      if (lines.length === 0 || !(await planFileAt(world.codeHost, repository, path, commit))) continue;
-      await startScan(world, { repository, plan: { name, path }, environment, commit, scan: { by: 'push', slot: commit, lines } });
+      if (lines.length === 0 || !(await planFileAt(ports.codeHost, repository, path, commit))) continue;
+      await startScan(ports, { repository, plan: { name, path }, environment, commit, scan: { by: 'push', slot: commit, lines } });
     }
   }
 }

@@ -1,12 +1,12 @@
 import type { Repository } from '../ports/code-host.ts';
 import type { Item } from '../ports/table.ts';
-import { isNumber, isRecord, isText, refuseDamaged } from '../table/damaged.ts';
+import { assertReadableItem, isNumber, isRecord, isText } from '../table/damaged.ts';
 
 /**
  * An environment's scan schedule, stored as `ENV#<repository>#<environment>` / `SCAN` while scans are enabled. The item's `status` and `since`
  * attributes put it in the `due` index.
  */
-export interface ScanItem {
+export interface ScanSchedule {
   readonly repository: Repository;
   readonly environment: string;
   /** Scan interval from the most recently read policy. */
@@ -30,8 +30,8 @@ const endedPrefix = 'ended_';
 export const endedAttribute = (plan: string): string => `${endedPrefix}${plan}`;
 
 /** @throws LockkeeperError RECEIPT_VERSION, RECEIPT_CORRUPT. */
-export function scanItemOf(item: Item): ScanItem {
-  refuseDamaged(
+export function parseScanSchedule(item: Item): ScanSchedule {
+  assertReadableItem(
     item,
     `Item ${item.pk} ${item.sk}`,
     1,
@@ -39,7 +39,7 @@ export function scanItemOf(item: Item): ScanItem {
       isRecord(repository) && isText(environment) && isNumber(scheduleMs) && isText(next) && isText(version),
   );
   const ended = Object.entries(item).filter(([name]) => name.startsWith(endedPrefix));
-  const { repository, environment, scheduleMs, next, began, plans, version } = item as unknown as ScanItem;
+  const { repository, environment, scheduleMs, next, began, plans, version } = item as unknown as ScanSchedule;
   return {
     repository,
     environment,
@@ -53,15 +53,15 @@ export function scanItemOf(item: Item): ScanItem {
 }
 
 /** Returns the latest slot at or before `until`. Missed slots are skipped. */
-export function slotAt({ next, scheduleMs }: Pick<ScanItem, 'next' | 'scheduleMs'>, until: number): string {
+export function slotAt({ next, scheduleMs }: Pick<ScanSchedule, 'next' | 'scheduleMs'>, until: number): string {
   const missed = Math.max(0, Math.floor((until - Date.parse(next)) / scheduleMs));
   return new Date(Date.parse(next) + missed * scheduleMs).toISOString();
 }
 
 /** Intervals without a completed scan before the schedule counts as overdue. */
-export const mostMissed = 3;
+export const maxMissedScans = 3;
 
-export function isOverdue({ plans, ended, began, scheduleMs }: ScanItem, now: number): boolean {
+export function isOverdue({ plans, ended, began, scheduleMs }: ScanSchedule, now: number): boolean {
   const last = plans.length === 0 ? [began] : plans.map((plan) => ended[plan] ?? began);
-  return last.some((at) => now - Date.parse(at) > mostMissed * scheduleMs);
+  return last.some((at) => now - Date.parse(at) > maxMissedScans * scheduleMs);
 }

@@ -8,7 +8,7 @@ import type { DriftItem } from '../run/report.ts';
  * Whether a line was scanned. `busy`: a run held the lease or wrote the line during the read, so the result is discarded. `cannot`: there is
  * nothing to read, as with a manual step or one-time request.
  */
-export type Looked = 'yes' | 'busy' | 'cannot' | 'failed';
+export type LineScanStatus = 'yes' | 'busy' | 'cannot' | 'failed';
 
 /**
  * A resource as a scan found it. `drifted` means the live state differs from the ledger. `pending` means the plan differs from the ledger. If
@@ -45,34 +45,34 @@ export interface KnownResource extends ScannedResource {
 
 /** The scan-specific part of a line job's result. */
 export interface ScannedLine {
-  readonly looked: Extract<Looked, 'yes' | 'busy' | 'cannot'>;
+  readonly looked: Extract<LineScanStatus, 'yes' | 'busy' | 'cannot'>;
   readonly resources: readonly ScannedResource[];
   /** Pending one-time actions: manual steps and HTTP requests. */
   readonly deeds?: readonly Effect[];
   /** An output reference that must be known before the line can be read. */
   readonly waits?: string;
   /** For a stack. May hold partial results if the tool's plan failed. */
-  readonly stack?: StackLook;
+  readonly stack?: StackScan;
 }
 
 /** The tool's report on a stack's resources. `head` is the effect for the whole stack, present if there are changes. */
-export interface StackLook {
+export interface StackScan {
   readonly engine?: Engine;
   readonly read?: Read;
   /** The tool's version. */
   readonly version?: string;
-  readonly records: readonly ToldRecord[];
+  readonly records: readonly StackRecord[];
   /** Number of in-sync resources omitted from `records`. */
   readonly more?: number;
   readonly head?: Effect;
 }
 
 /** A drift record without the fields common to the whole stack. */
-export type ToldRecord = Pick<DriftFields, 'address' | 'status'> &
+export type StackRecord = Pick<DriftFields, 'address' | 'status'> &
   Partial<Pick<DriftFields, 'resourceType' | 'unobserved' | 'attributes' | 'attributesUnobserved' | 'ownership' | 'fellBackFrom'>>;
 
 /** `preview` means that planning the line failed. `check` means that reading from the provider failed. */
-export interface FailedLook {
+export interface ScanFailure {
   readonly step: 'preview' | 'check';
   readonly problem: Problem;
 }

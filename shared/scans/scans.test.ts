@@ -4,7 +4,7 @@ import { commitOf, openWorkbench, planPath, repository, scopeOf } from '../../te
 import type { Row } from '../dashboard/row.ts';
 import { ledgerPrefix, scopePartition } from '../table/keys.ts';
 import { ticks } from '../ticks/on-a-dashboard.fixture.ts';
-import { askForScans } from './ask-for-scans.ts';
+import { queueDueScans } from './ask-for-scans.ts';
 import type { Findings } from './findings.ts';
 import { startScan } from './start-scan.ts';
 
@@ -16,7 +16,7 @@ test('where policy turns no scan on, nothing is kept, sent, asked or said of the
   const off = { version: 1, events: { push: ['preview'] }, environments: { preview: { http_hosts: [] } } };
   await released(bench, 'c1', off);
   const before = JSON.stringify(bench.memory.items());
-  expect(await askForScans(bench.world(), bench.clock.now())).toBeUndefined();
+  expect(await queueDueScans(bench.world(), bench.clock.now())).toBeUndefined();
   await bench.quiet();
   expect(JSON.stringify(bench.memory.items())).toBe(before);
   expect([...itemsOf(bench, 'SCAN'), ...itemsOf(bench, 'DRIFT#'), ...scans(bench)]).toEqual([]);
@@ -53,7 +53,7 @@ test('an event that comes twice, and messages in any number, start one scan (I10
   const bench = openWorkbench('deployed');
   await released(bench);
   const at = bench.clock.now();
-  await Promise.all([askForScans(bench.world(), at), askForScans(bench.world(), at)]);
+  await Promise.all([queueDueScans(bench.world(), at), queueDueScans(bench.world(), at)]);
   const messages = bench.queues.waiting();
   await bench.quiet();
   for (const message of messages) bench.queues.deliver(message);
@@ -71,7 +71,7 @@ test('an event that comes twice, and messages in any number, start one scan (I10
 test('a message that comes later than a whole interval is worth nothing, and the schedule goes on from now', async () => {
   const bench = openWorkbench('deployed');
   await released(bench);
-  await askForScans(bench.world(), bench.clock.now());
+  await queueDueScans(bench.world(), bench.clock.now());
   bench.clock.advance(3 * hour);
   await bench.quiet();
   expect(scans(bench)).toEqual([]);
@@ -277,12 +277,12 @@ test('scans that do not end are counted for the alarm, after three intervals and
   await released(bench);
   await fire(bench);
   bench.clock.advance(3 * hour - 60_000);
-  expect(await askForScans({ ...bench.world(), queues: { ...bench.world().queues, control: async () => undefined } }, bench.clock.now())).toEqual({
+  expect(await queueDueScans({ ...bench.world(), queues: { ...bench.world().queues, control: async () => undefined } }, bench.clock.now())).toEqual({
     scans: 1,
     scansOverdue: 0,
   });
   bench.clock.advance(quarter);
-  expect(await askForScans({ ...bench.world(), queues: { ...bench.world().queues, control: async () => undefined } }, bench.clock.now())).toEqual({
+  expect(await queueDueScans({ ...bench.world(), queues: { ...bench.world().queues, control: async () => undefined } }, bench.clock.now())).toEqual({
     scans: 1,
     scansOverdue: 1,
   });

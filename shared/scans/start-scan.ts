@@ -1,7 +1,7 @@
 import { mainScope } from '../plan/scope.ts';
 import type { Repository } from '../ports/code-host.ts';
 import { createRun } from '../run/create-run.ts';
-import type { JobWorld } from '../run/world.ts';
+import type { BasePorts } from '../run/world.ts';
 import type { ScanOptions } from './scan-start.ts';
 
 /** A scan of one plan and environment in the default branch's scope. */
@@ -16,10 +16,10 @@ export interface NewScan {
 
 /** Creates a `drift` run in the `main` scope. Its id is derived from the trigger, so duplicates create one run. It takes no lease and never waits. */
 export function startScan(
-  world: Pick<JobWorld, 'table' | 'ids' | 'queues' | 'clock'>,
+  ports: Pick<BasePorts, 'table' | 'ids' | 'queues' | 'clock'>,
   { repository, plan, environment, commit, scan }: NewScan,
 ): Promise<string> {
-  return createRun(world, JSON.stringify(['scan', repository.id, scan.by, scan.slot]), {
+  return createRun(ports, JSON.stringify(['scan', repository.id, scan.by, scan.slot]), {
     intent: 'drift',
     repository,
     plan,

@@ -12,7 +12,7 @@ export function fingerprint(key: FingerprintKey, text: string): Fingerprint {
 }
 
 /** Fingerprints from different keys are `not-comparable`. That never counts as a change, and the next clean read refreshes the fingerprint. */
-export function compare(a: Fingerprint, b: Fingerprint): 'same' | 'different' | 'not-comparable' {
+export function compareFingerprints(a: Fingerprint, b: Fingerprint): 'same' | 'different' | 'not-comparable' {
   if (a.key !== b.key) return 'not-comparable';
   return a.mac === b.mac ? 'same' : 'different';
 }

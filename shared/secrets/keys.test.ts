@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { fingerprintKey, freshSalt, keyOfRun, sealingKey } from './keys.ts';
+import { deriveRunKey, encryptionKey, fingerprintKey, freshSalt } from './keys.ts';
 
 const secret = '0123456789abcdef'.repeat(4);
 const zeros = (count: number) => new Uint8Array(count);
@@ -12,8 +12,8 @@ test('a key is 32 bytes and its id eight hex digits that the key does not contai
 });
 
 test('one secret gives unrelated keys for the two uses', () => {
-  expect(Buffer.from(fingerprintKey(secret).key)).not.toEqual(Buffer.from(sealingKey(secret, zeros).key));
-  expect(fingerprintKey(secret).id).not.toBe(sealingKey(secret, zeros).id);
+  expect(Buffer.from(fingerprintKey(secret).key)).not.toEqual(Buffer.from(encryptionKey(secret, zeros).key));
+  expect(fingerprintKey(secret).id).not.toBe(encryptionKey(secret, zeros).id);
 });
 
 test('the key counts, not how the secret is wrapped nor what id is written beside it', () => {
@@ -25,16 +25,16 @@ test('the key counts, not how the secret is wrapped nor what id is written besid
 
 test('a key that somebody typed is refused', () => {
   expect(() => fingerprintKey('hunter2')).toThrow(expect.objectContaining({ code: 'KEY_INVALID' }));
-  expect(() => sealingKey('{"id":"1","key":""}', zeros)).toThrow(expect.objectContaining({ code: 'KEY_INVALID' }));
+  expect(() => encryptionKey('{"id":"1","key":""}', zeros)).toThrow(expect.objectContaining({ code: 'KEY_INVALID' }));
 });
 
 test('a run has a key of its own, made of the stack key and a salt of 24 bytes: neither alone gives it', () => {
   let count = 0;
-  const stack = sealingKey(secret, (length) => new Uint8Array(length).fill(++count));
+  const stack = encryptionKey(secret, (length) => new Uint8Array(length).fill(++count));
   const salts = [freshSalt(stack), freshSalt(stack)] as const;
   expect(Buffer.from(salts[0], 'base64url')).toHaveLength(24);
-  const ids = [stack, ...salts.map((salt) => keyOfRun(stack, salt)), keyOfRun(sealingKey(secret.replace('0', '1'), zeros), salts[0])];
+  const ids = [stack, ...salts.map((salt) => deriveRunKey(stack, salt)), deriveRunKey(encryptionKey(secret.replace('0', '1'), zeros), salts[0])];
   expect(new Set(ids.map(({ key }) => Buffer.from(key).toString('hex'))).size).toBe(4);
-  expect(keyOfRun(stack, salts[0]).key).toEqual(keyOfRun(stack, salts[0]).key);
-  expect(keyOfRun(stack, salts[0]).id).not.toBe(keyOfRun(stack, salts[1]).id);
+  expect(deriveRunKey(stack, salts[0]).key).toEqual(deriveRunKey(stack, salts[0]).key);
+  expect(deriveRunKey(stack, salts[0]).id).not.toBe(deriveRunKey(stack, salts[1]).id);
 });

@@ -8,14 +8,14 @@ export interface FingerprintKey {
 }
 
 /** AES-256-GCM key. `nonce` returns 12 new random bytes on each call. */
-export interface SealingKey {
+export interface EncryptionKey {
   readonly id: string;
   readonly key: Uint8Array;
   nonce(): Uint8Array;
 }
 
 /** A shorter secret was probably typed by hand rather than generated. */
-const shortestSecret = 32;
+const minSecretLength = 32;
 
 /** Derives a 32-byte key and an 8-digit hex id from a secret. @throws LockkeeperError KEY_INVALID if the secret is too short. */
 export function fingerprintKey(secret: string): FingerprintKey {
@@ -23,30 +23,30 @@ export function fingerprintKey(secret: string): FingerprintKey {
 }
 
 /** Derives the encryption key. It is unrelated to a fingerprint key derived from the same secret. @throws LockkeeperError KEY_INVALID */
-export function sealingKey(secret: string, randomBytes: (count: number) => Uint8Array): SealingKey {
+export function encryptionKey(secret: string, randomBytes: (count: number) => Uint8Array): EncryptionKey {
   return { ...derive(secret, 'sealing'), nonce: () => randomBytes(12) };
 }
 
 /** The salt is stored with the run. Decryption needs both the salt and the installation's key. */
-export const freshSalt = ({ nonce }: SealingKey): string => Buffer.concat([nonce(), nonce()]).toString('base64url');
+export const freshSalt = ({ nonce }: EncryptionKey): string => Buffer.concat([nonce(), nonce()]).toString('base64url');
 
 /** Derives the key for one run's outputs. Deleting the salt makes them unrecoverable. */
-export function keyOfRun(stack: SealingKey, salt: string): SealingKey {
-  const key = createHmac('sha256', stack.key).update(`lockkeeper key of a run\n${salt}`).digest();
+export function deriveRunKey(rootKey: EncryptionKey, salt: string): EncryptionKey {
+  const key = createHmac('sha256', rootKey.key).update(`lockkeeper key of a run\n${salt}`).digest();
   const id = hashOf(`lockkeeper key of a run, id\n${salt}`).toString('hex').slice(0, 8);
-  return { key, id, nonce: stack.nonce };
+  return { key, id, nonce: rootKey.nonce };
 }
 
 /** Derives a key per drift document member, so that equal values in two members have different fingerprints. */
-export function keyOfMember({ id, key }: FingerprintKey, member: string): FingerprintKey {
+export function deriveMemberKey({ id, key }: FingerprintKey, member: string): FingerprintKey {
   const own = createHmac('sha256', key).update(`lockkeeper key of a member\n${member}`).digest();
   return { key: own, id: hashOf(`lockkeeper key of a member, id\n${id}\n${member}`).toString('hex').slice(0, 8) };
 }
 
 function derive(secret: string, use: 'fingerprint' | 'sealing'): { id: string; key: Uint8Array } {
   const text = materialOf(secret);
-  if (text.length < shortestSecret) {
-    throw new LockkeeperError({ code: 'KEY_INVALID', message: `The ${use} key is shorter than ${shortestSecret} characters.` });
+  if (text.length < minSecretLength) {
+    throw new LockkeeperError({ code: 'KEY_INVALID', message: `The ${use} key is shorter than ${minSecretLength} characters.` });
   }
   const key = hashOf(`lockkeeper ${use} key\n${text}`);
   const id = hashOf(`lockkeeper ${use} key id\n${text}`).toString('hex').slice(0, 8);

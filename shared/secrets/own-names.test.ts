@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { standingOf } from './own-names.ts';
+import { secretOwnership } from './own-names.ts';
 
 const secretArn = 'arn:aws:secretsmanager:eu-west-1:111122223333:secret:';
 const parameterArn = 'arn:aws:ssm:eu-west-1:111122223333:parameter';
@@ -19,5 +19,5 @@ test.each([
   ['lockkeeper-2/preview/KEY', 'outside'],
   ['app/key', 'outside'],
 ])('%s is %s to a preview', (name, standing) => {
-  expect(standingOf(name, 'lockkeeper', 'preview')).toBe(standing);
+  expect(secretOwnership(name, 'lockkeeper', 'preview')).toBe(standing);
 });

@@ -11,7 +11,7 @@ export const bareName = (id: string): string =>
  * `own`: under this environment's prefix. `forbidden`: an internal secret or another environment's, which no plan may use. `outside`: not
  * under Lockkeeper's prefix.
  */
-export function standingOf(id: string, prefix: string, environment: string): 'own' | 'forbidden' | 'outside' {
+export function secretOwnership(id: string, prefix: string, environment: string): 'own' | 'forbidden' | 'outside' {
   const name = bareName(id);
   if (!name.startsWith(`${prefix}/`)) return 'outside';
   const own = `${prefix}/${environment}/`;

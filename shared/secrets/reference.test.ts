@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { brokenReference, parseReference } from './reference.ts';
+import { describeInvalidReference, parseReference } from './reference.ts';
 
 test.each([
   ['env://STRIPE_KEY', { scheme: 'env', name: 'STRIPE_KEY' }],
@@ -37,14 +37,14 @@ describe('what is no reference', () => {
   });
 
   test('names the sources that exist and where each works, and tells nothing of the text but its scheme', () => {
-    const told = brokenReference('vault://hush/hush');
+    const told = describeInvalidReference('vault://hush/hush');
     expect(told).toMatch(
       /no secret source `vault:\/\/`.*env:\/\/NAME.*aws-sm:\/\/id#KEY.*ssm:\/\/name.*on a terminal also `doppler:\/\/project\/config\/NAME` and `op:\/\/vault\/item\/field`/,
     );
-    expect([told, brokenReference('hush'), brokenReference('doppler://hush')].join()).not.toContain('hush');
+    expect([told, describeInvalidReference('hush'), describeInvalidReference('doppler://hush')].join()).not.toContain('hush');
   });
 
   test('of a known scheme is told the form of that scheme', () => {
-    expect(brokenReference('doppler://a/b')).toContain('`doppler://project/config/NAME`');
+    expect(describeInvalidReference('doppler://a/b')).toContain('`doppler://project/config/NAME`');
   });
 });

@@ -22,8 +22,8 @@ export const schemes: Readonly<Record<Scheme, { readonly form: string; readonly 
 };
 
 const isScheme = (text: string): text is Scheme => Object.hasOwn(schemes, text);
-const formsServed = (where: 'everywhere' | 'terminal') => Object.values(schemes).flatMap((scheme) => (scheme.where === where ? [quoted(scheme.form)] : []));
-const served = `${formsServed('everywhere').join(', ')}; local runs also support ${formsServed('terminal').join(' and ')}`;
+const formsFor = (where: 'everywhere' | 'terminal') => Object.values(schemes).flatMap((scheme) => (scheme.where === where ? [quoted(scheme.form)] : []));
+const supportedForms = `${formsFor('everywhere').join(', ')}; local runs also support ${formsFor('terminal').join(' and ')}`;
 
 /**
  * Returns undefined for an invalid address ({@link describeInvalidReference} explains why). Segments may not start with `-`, because a
@@ -62,9 +62,9 @@ function partsOf(text: string): { scheme: string; rest: string } | undefined {
 }
 
 /** Explains why {@link parseReference} rejected the text. Quotes only the scheme, in case the user pasted the secret itself. */
-export function brokenReference(text: string): string {
+export function describeInvalidReference(text: string): string {
   const scheme = partsOf(text)?.scheme;
-  if (scheme === undefined) return `expected a secret address: write \`{ secret: env://NAME }\`, or one of ${served}`;
-  if (!isScheme(scheme)) return `there is no secret source ${quoted(`${scheme}://`)}: use ${served}`;
+  if (scheme === undefined) return `expected a secret address: write \`{ secret: env://NAME }\`, or one of ${supportedForms}`;
+  if (!isScheme(scheme)) return `there is no secret source ${quoted(`${scheme}://`)}: use ${supportedForms}`;
   return `invalid ${quoted(`${scheme}://`)} address: write ${listed([schemes[scheme].form])}, with no segment empty or starting with \`-\``;
 }

@@ -4,25 +4,25 @@
  */
 import { createCipheriv, createDecipheriv } from 'node:crypto';
 import { LockkeeperError } from '../errors/error.ts';
-import type { SealingKey } from './keys.ts';
+import type { EncryptionKey } from './keys.ts';
 
 const version = 'lk1';
 const tagLength = 16;
 
-export const sealedUnder = (sealed: string): string | undefined => sealed.split('.')[1];
+export const encryptionKeyIdOf = (encrypted: string): string | undefined => encrypted.split('.')[1];
 
 /** @param associatedData binds the value to its owner, such as a run id or resource identity. It is not secret and is not stored in the result. */
-export function seal(key: SealingKey, plaintext: string, associatedData: string): string {
+export function encrypt(key: EncryptionKey, plaintext: string, associatedData: string): string {
   const nonce = key.nonce();
   const cipher = createCipheriv('aes-256-gcm', key.key, nonce);
   cipher.setAAD(authenticated(key.id, associatedData));
-  const sealed = Buffer.concat([cipher.update(plaintext, 'utf8'), cipher.final(), cipher.getAuthTag()]);
-  return [version, key.id, Buffer.from(nonce).toString('base64url'), sealed.toString('base64url')].join('.');
+  const encrypted = Buffer.concat([cipher.update(plaintext, 'utf8'), cipher.final(), cipher.getAuthTag()]);
+  return [version, key.id, Buffer.from(nonce).toString('base64url'), encrypted.toString('base64url')].join('.');
 }
 
 /** @throws LockkeeperError SEAL_UNREADABLE for a wrong key, wrong associated data, unknown format or modified ciphertext. */
-export function open(key: SealingKey, sealed: string, associatedData: string): string {
-  const [format, keyId, nonce, body, ...more] = sealed.split('.');
+export function decrypt(key: EncryptionKey, encrypted: string, associatedData: string): string {
+  const [format, keyId, nonce, body, ...more] = encrypted.split('.');
   if (format !== version || !keyId || !nonce || !body || more.length > 0) throw unreadable('this version does not support its format');
   if (keyId !== key.id) throw unreadable(`it was encrypted with key ${keyId}, but the current key is ${key.id}`);
 

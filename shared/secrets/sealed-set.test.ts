@@ -2,35 +2,35 @@ import { randomBytes } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { LockkeeperError } from '../errors/error.ts';
 import { createRedactor } from '../redact/redactor.ts';
-import { sealingKey } from './keys.ts';
-import { seal } from './seal.ts';
-import { openSet, resolveSet, type SecretSet, sealSet } from './sealed-set.ts';
+import { encryptionKey } from './keys.ts';
+import { encrypt } from './seal.ts';
+import { decryptSecretSet, encryptSecretSet, resolveSecretSet, type SecretSet } from './sealed-set.ts';
 import type { SecretSource } from './source.ts';
 
-const key = sealingKey('a'.repeat(64), randomBytes);
+const key = encryptionKey('a'.repeat(64), randomBytes);
 const set: SecretSet = { references: { 'env://A': 'value-of-a' }, failures: { 'env://B': 'B is not set' }, credentials: { NEON_API_KEY: 'neon-credential' } };
 
 test('a set opens for its run alone', () => {
-  const sealed = sealSet(key, 'run-1', set);
-  expect(openSet(key, 'run-1', sealed, createRedactor())).toEqual(set);
-  expect(() => openSet(key, 'run-2', sealed, createRedactor())).toThrow(expect.objectContaining({ code: 'SEAL_UNREADABLE' }));
+  const sealed = encryptSecretSet(key, 'run-1', set);
+  expect(decryptSecretSet(key, 'run-1', sealed, createRedactor())).toEqual(set);
+  expect(() => decryptSecretSet(key, 'run-2', sealed, createRedactor())).toThrow(expect.objectContaining({ code: 'SEAL_UNREADABLE' }));
 });
 
 test('opening a set registers its values, and not the reasons of its failures', () => {
   const redactor = createRedactor();
-  openSet(key, 'run-1', sealSet(key, 'run-1', set), redactor);
+  decryptSecretSet(key, 'run-1', encryptSecretSet(key, 'run-1', set), redactor);
   expect(redactor.mask('value-of-a neon-credential; B is not set')).toBe('[REDACTED] [REDACTED]; B is not set');
 });
 
 test('a sealed set shows no value', () => {
   const redactor = createRedactor();
   for (const value of ['value-of-a', 'neon-credential']) redactor.register(value);
-  expect(redactor.contains(sealSet(key, 'run-1', set))).toBe(false);
+  expect(redactor.contains(encryptSecretSet(key, 'run-1', set))).toBe(false);
 });
 
 test('a set of another shape is unreadable', () => {
-  const sealed = seal(key, JSON.stringify({ references: {} }), 'secrets of run run-1');
-  expect(() => openSet(key, 'run-1', sealed, createRedactor())).toThrow(expect.objectContaining({ code: 'SEAL_UNREADABLE' }));
+  const sealed = encrypt(key, JSON.stringify({ references: {} }), 'secrets of run run-1');
+  expect(() => decryptSecretSet(key, 'run-1', sealed, createRedactor())).toThrow(expect.objectContaining({ code: 'SEAL_UNREADABLE' }));
 });
 
 test('resolving asks once a name, keeps reasons, leaves missing credentials out and registers what it found (R1.31, R1.32)', async () => {
@@ -45,7 +45,7 @@ test('resolving asks once a name, keeps reasons, leaves missing credentials out 
     },
   };
   const redactor = createRedactor();
-  const resolved = await resolveSet(source, 'preview', ['env://A', 'env://B', 'env://A'], ['NEON_API_KEY', 'CLERK_SECRET_KEY'], redactor);
+  const resolved = await resolveSecretSet(source, 'preview', ['env://A', 'env://B', 'env://A'], ['NEON_API_KEY', 'CLERK_SECRET_KEY'], redactor);
   expect(resolved).toEqual(set);
   expect(asked.sort()).toEqual(['preview/A', 'preview/B', 'preview/CLERK_SECRET_KEY', 'preview/NEON_API_KEY']);
   expect(redactor.contains('value-of-a')).toBe(true);
@@ -57,9 +57,9 @@ test('a source that does not answer is a reason for its references, and stops th
       throw new LockkeeperError({ code: 'STORE_UNREACHABLE', message: 'reading the secret failed.' });
     },
   };
-  const { failures } = await resolveSet(away, 'preview', ['aws-sm://a'], [], createRedactor());
+  const { failures } = await resolveSecretSet(away, 'preview', ['aws-sm://a'], [], createRedactor());
   expect(failures).toEqual({ 'aws-sm://a': 'reading the secret failed' });
-  await expect(resolveSet(away, 'preview', [], ['NEON_API_KEY'], createRedactor())).rejects.toMatchObject({ code: 'STORE_UNREACHABLE' });
+  await expect(resolveSecretSet(away, 'preview', [], ['NEON_API_KEY'], createRedactor())).rejects.toMatchObject({ code: 'STORE_UNREACHABLE' });
 });
 
 test('a few are asked for at once, and never all', async () => {
@@ -73,6 +73,6 @@ test('a few are asked for at once, and never all', async () => {
     },
   };
   const names = Array.from({ length: 50 }, (_, index) => `env://N${index}`);
-  expect(Object.keys((await resolveSet(busy, 'preview', names, [], createRedactor())).failures)).toHaveLength(50);
+  expect(Object.keys((await resolveSecretSet(busy, 'preview', names, [], createRedactor())).failures)).toHaveLength(50);
   expect(most).toBe(8);
 });

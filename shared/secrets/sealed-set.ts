@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../errors/error.ts';
 import type { Redactor } from '../redact/redactor.ts';
-import type { SealingKey } from './keys.ts';
-import { brokenReference, parseReference } from './reference.ts';
-import { open, seal } from './seal.ts';
+import type { EncryptionKey } from './keys.ts';
+import { describeInvalidReference, parseReference } from './reference.ts';
+import { decrypt, encrypt } from './seal.ts';
 import type { Resolution, SecretSource } from './source.ts';
 
 const secretSet = z.strictObject({
@@ -22,7 +22,7 @@ export type SecretSet = Readonly<Record<keyof z.infer<typeof secretSet>, Readonl
  * Resolves each secret once and registers the values with `redactor`. An address that fails to resolve blocks only the lines that use it.
  * @throws LockkeeperError STORE_UNREACHABLE if the source of the credentials is unavailable.
  */
-export async function resolveSet(
+export async function resolveSecretSet(
   source: SecretSource,
   environment: string,
   references: readonly string[],
@@ -30,8 +30,8 @@ export async function resolveSet(
   redactor: Redactor,
 ): Promise<SecretSet> {
   const [found, credentials] = await Promise.all([
-    answers(references, (reference) => answerFor(source, environment, reference)),
-    answers(variables, (name) => source.resolve(environment, { scheme: 'env', name })),
+    resolveAll(references, (reference) => resolveOne(source, environment, reference)),
+    resolveAll(variables, (name) => source.resolve(environment, { scheme: 'env', name })),
   ]);
   const set: SecretSet = {
     references: Object.fromEntries(found.flatMap(([name, one]) => (one.found ? [[name, one.value]] : []))),
@@ -42,9 +42,9 @@ export async function resolveSet(
   return set;
 }
 
-async function answerFor(source: SecretSource, environment: string, text: string): Promise<Resolution> {
+async function resolveOne(source: SecretSource, environment: string, text: string): Promise<Resolution> {
   const reference = parseReference(text);
-  if (reference === undefined) return { found: false, why: brokenReference(text) };
+  if (reference === undefined) return { found: false, why: describeInvalidReference(text) };
   try {
     return await source.resolve(environment, reference);
   } catch (error) {
@@ -54,26 +54,26 @@ async function answerFor(source: SecretSource, environment: string, text: string
 }
 
 /** Limited because some sources start a process per secret. */
-const atOnce = 8;
+const concurrency = 8;
 
-async function answers(names: readonly string[], ask: (name: string) => Promise<Resolution>): Promise<[string, Resolution][]> {
+async function resolveAll(names: readonly string[], resolve: (name: string) => Promise<Resolution>): Promise<[string, Resolution][]> {
   const left = [...new Set(names)];
   const found: [string, Resolution][] = [];
   async function work(): Promise<void> {
-    for (let name = left.shift(); name !== undefined; name = left.shift()) found.push([name, await ask(name)]);
+    for (let name = left.shift(); name !== undefined; name = left.shift()) found.push([name, await resolve(name)]);
   }
-  await Promise.all(Array.from({ length: Math.min(atOnce, left.length) }, work));
+  await Promise.all(Array.from({ length: Math.min(concurrency, left.length) }, work));
   return found;
 }
 
 /** The result can be decrypted only with the same run id. */
-export function sealSet(key: SealingKey, runId: string, set: SecretSet): string {
-  return seal(key, JSON.stringify(set), placeOf(runId));
+export function encryptSecretSet(key: EncryptionKey, runId: string, set: SecretSet): string {
+  return encrypt(key, JSON.stringify(set), associatedDataFor(runId));
 }
 
 /** Decrypts a run's secrets and registers them with `redactor` before the caller can log or store them. @throws LockkeeperError SEAL_UNREADABLE */
-export function openSet(key: SealingKey, runId: string, sealed: string, redactor: Redactor): SecretSet {
-  const parsed = secretSet.safeParse(JSON.parse(open(key, sealed, placeOf(runId))));
+export function decryptSecretSet(key: EncryptionKey, runId: string, encrypted: string, redactor: Redactor): SecretSet {
+  const parsed = secretSet.safeParse(JSON.parse(decrypt(key, encrypted, associatedDataFor(runId))));
   if (!parsed.success)
     throw new LockkeeperError({ code: 'SEAL_UNREADABLE', message: 'The run’s secrets were encrypted by an incompatible version of Lockkeeper.' });
   registerSet(parsed.data, redactor);
@@ -84,4 +84,4 @@ function registerSet(set: SecretSet, redactor: Redactor): void {
   for (const [name, value] of [...Object.entries(set.references), ...Object.entries(set.credentials)]) redactor.register(value, name);
 }
 
-const placeOf = (runId: string) => `secrets of run ${runId}`;
+const associatedDataFor = (runId: string) => `secrets of run ${runId}`;

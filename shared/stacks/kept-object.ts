@@ -1,29 +1,34 @@
 import type { Objects } from '../ports/objects.ts';
-import type { KeptObject } from '../run/items.ts';
-import type { SealingKey } from '../secrets/keys.ts';
-import { open, seal } from '../secrets/seal.ts';
-import { sealedObject } from './sealed-object.ts';
-import type { SealedObject } from './tool-work.ts';
+import type { EncryptedArtifact } from '../run/items.ts';
+import type { EncryptionKey } from '../secrets/keys.ts';
+import { decrypt, encrypt } from '../secrets/seal.ts';
+import { encryptObject } from './sealed-object.ts';
+import type { EncryptedObjectRef } from './tool-work.ts';
 
-export interface Keeping {
+export interface ObjectStorePorts {
   readonly objects: Pick<Objects, 'put'>;
-  readonly keys: { readonly sealing: SealingKey };
+  readonly keys: { readonly sealing: EncryptionKey };
 }
 
 /** Bucket prefixes for source archives, saved plans and tool output. */
 export const sourcesPrefix = 'sources/';
 export const savedPlansPrefix = 'plans/saved/';
-export const wordsPrefix = 'words/';
+export const toolOutputPrefix = 'words/';
 
 /**
  * Stores bytes under a new data key, and returns that key encrypted with the installation's key. `id` must be unique per attempt, so that a
  * retry never finds an object whose key was lost. Unreferenced objects expire.
  * @throws LockkeeperError STORE_UNREACHABLE.
  */
-export async function keepObject({ objects, keys: { sealing } }: Keeping, below: string, id: string, bytes: Uint8Array): Promise<KeptObject> {
-  const { body, opens } = sealedObject(`${below}${id}`, bytes, randomBytes(sealing));
+export async function storeEncryptedObject(
+  { objects, keys: { sealing } }: ObjectStorePorts,
+  prefix: string,
+  id: string,
+  bytes: Uint8Array,
+): Promise<EncryptedArtifact> {
+  const { body, opens } = encryptObject(`${prefix}${id}`, bytes, randomBytes(sealing));
   await objects.put(opens.object, body, { ifAbsent: true });
-  return { object: opens.object, sealed: seal(sealing, opens.key, placeOf(opens.object)), sha256: opens.sha256 };
+  return { object: opens.object, sealed: encrypt(sealing, opens.key, keyContext(opens.object)), sha256: opens.sha256 };
 }
 
 /**
@@ -31,23 +36,28 @@ export async function keepObject({ objects, keys: { sealing } }: Keeping, below:
  * object without the installation's key.
  * @throws LockkeeperError STORE_UNREACHABLE.
  */
-export async function keepForPeople({ objects, keys: { sealing } }: Keeping, below: string, id: string, bytes: Uint8Array): Promise<SealedObject> {
-  const { body, opens } = sealedObject(`${below}${id}`, bytes, randomBytes(sealing));
+export async function storeUserReadableObject(
+  { objects, keys: { sealing } }: ObjectStorePorts,
+  prefix: string,
+  id: string,
+  bytes: Uint8Array,
+): Promise<EncryptedObjectRef> {
+  const { body, opens } = encryptObject(`${prefix}${id}`, bytes, randomBytes(sealing));
   await objects.put(opens.object, body, { ifAbsent: true });
   return opens;
 }
 
 /** Decrypts a stored object's data key. @throws LockkeeperError SEAL_UNREADABLE if the installation's key has changed. */
-export const openerOf = ({ sealing }: Keeping['keys'], { object, sealed, sha256 }: KeptObject): SealedObject => ({
+export const unwrapObjectKey = ({ sealing }: ObjectStorePorts['keys'], { object, sealed, sha256 }: EncryptedArtifact): EncryptedObjectRef => ({
   object,
-  key: open(sealing, sealed, placeOf(object)),
+  key: decrypt(sealing, sealed, keyContext(object)),
   sha256,
 });
 
-const placeOf = (object: string): string => `key of ${object}`;
+const keyContext = (object: string): string => `key of ${object}`;
 
 /** Builds random bytes from 12-byte nonces. */
 const randomBytes =
-  ({ nonce }: SealingKey) =>
+  ({ nonce }: EncryptionKey) =>
   (count: number): Uint8Array =>
     Buffer.concat(Array.from({ length: Math.ceil(count / 12) }, () => nonce())).subarray(0, count);

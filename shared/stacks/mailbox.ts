@@ -7,9 +7,9 @@
 import { createHash, createHmac, createPrivateKey, createPublicKey, diffieHellman, hkdfSync, type KeyObject } from 'node:crypto';
 import { z } from 'zod';
 import type { ToolPurpose } from '../ports/tool-runner.ts';
-import type { SealingKey } from '../secrets/keys.ts';
+import type { EncryptionKey } from '../secrets/keys.ts';
 
-export type Letter = 'hello' | 'input' | 'cancel' | 'result';
+export type MailboxSlot = 'hello' | 'input' | 'cancel' | 'result';
 
 /** Identifies a job's mailbox. A job's IAM role can only access mailboxes with the same purpose. */
 export interface Mailbox {
@@ -17,7 +17,7 @@ export interface Mailbox {
   readonly token: string;
 }
 
-export const letterKey = ({ purpose, token }: Mailbox, letter: Letter): string => `tools/${purpose}/${token}/${letter}`;
+export const mailboxKey = ({ purpose, token }: Mailbox, slot: MailboxSlot): string => `tools/${purpose}/${token}/${slot}`;
 
 const format = z.literal(1);
 const closed = z.strictObject({ format, closed: z.literal(true) });
@@ -28,7 +28,7 @@ export const input = z.union([closed, z.strictObject({ format, key: z.string(), 
 export const cancel = z.strictObject({ format, at: z.number() });
 export const result = z.strictObject({ format, sealed: z.string() });
 
-export const closedLetter = JSON.stringify({ format: 1, closed: true } satisfies z.infer<typeof closed>);
+export const closedMessage = JSON.stringify({ format: 1, closed: true } satisfies z.infer<typeof closed>);
 
 /** A 32-byte X25519 public key in base64url. */
 export type PublicKey = string;
@@ -44,14 +44,14 @@ export const publicKeyOf = (key: KeyObject): PublicKey =>
   createPublicKey(key).export({ format: 'der', type: 'spki' }).subarray(publicPrefix.length).toString('base64url');
 
 /** Derives the worker's mailbox key from the installation's key, so that any later worker can decrypt the result without a stored key. */
-export const workerKey = (sealing: SealingKey, token: string): KeyObject =>
+export const workerKey = (sealing: EncryptionKey, token: string): KeyObject =>
   privateKeyOf(createHmac('sha256', sealing.key).update(`lockkeeper key of a mailbox\n${token}`).digest());
 
 /** Derives a message's encryption key with X25519 and HKDF. Both sides get the same key. */
-export function letterSeal(box: Mailbox, letter: 'input' | 'result', own: KeyObject, other: PublicKey, nonce: () => Uint8Array): SealingKey {
+export function deriveMessageKey(mailbox: Mailbox, slot: 'input' | 'result', own: KeyObject, other: PublicKey, nonce: () => Uint8Array): EncryptionKey {
   const publicKey = createPublicKey({ key: Buffer.concat([publicPrefix, Buffer.from(other, 'base64url')]), format: 'der', type: 'spki' });
-  const agreed = diffieHellman({ privateKey: own, publicKey });
-  const ends = [publicKeyOf(own), other].sort().join('\n');
-  const key = new Uint8Array(hkdfSync('sha256', agreed, box.token, `lockkeeper mailbox, ${letterKey(box, letter)}\n${ends}`, 32));
-  return { id: createHash('sha256').update(`lockkeeper mailbox key id\n${ends}`).digest('hex').slice(0, 8), key, nonce };
+  const sharedSecret = diffieHellman({ privateKey: own, publicKey });
+  const publicKeys = [publicKeyOf(own), other].sort().join('\n');
+  const key = new Uint8Array(hkdfSync('sha256', sharedSecret, mailbox.token, `lockkeeper mailbox, ${mailboxKey(mailbox, slot)}\n${publicKeys}`, 32));
+  return { id: createHash('sha256').update(`lockkeeper mailbox key id\n${publicKeys}`).digest('hex').slice(0, 8), key, nonce };
 }

@@ -1,10 +1,10 @@
 /** The tool's plan uses a feature that this version cannot display, so it must not be approved or applied. */
-export class NotUnderstoodError extends Error {
+export class UnsupportedPlanError extends Error {
   readonly address: string | undefined;
 
   /** @param message must not quote values from the plan. */
-  constructor(says: string, address?: string) {
-    super(says);
+  constructor(message: string, address?: string) {
+    super(message);
     this.address = address;
   }
 }

@@ -88,7 +88,7 @@ const outcome = z
   .and(z.discriminatedUnion('did', [z.object({ did: z.literal('planned'), plan }), applied, failure]));
 
 /** Returns undefined for an invalid outcome. */
-export function outcomeOf(body: string): ToolOutcome | undefined {
+export function parseToolOutcome(body: string): ToolOutcome | undefined {
   try {
     const { data } = outcome.safeParse(JSON.parse(body));
     return data as ToolOutcome | undefined;

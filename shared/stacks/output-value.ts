@@ -1,11 +1,11 @@
-import { plain } from '../drift/readers/disclose.ts';
+import { toPlainJson } from '../drift/readers/disclose.ts';
 import { ExactNumber, isList, isMap, type Json, type JsonMap } from '../drift/readers/json.ts';
 import { rawNumber } from './exact-json.ts';
 import type { StackOutput } from './tool-work.ts';
 
 /** Outputs of lines are scalars, so a list or map becomes JSON text, marked so that another stack can receive it as a list or map. */
 export const outputValue = (value: Json): Omit<StackOutput, 'sensitive'> =>
-  isList(value) || isMap(value) ? { value: JSON.stringify(value, withDigits), structured: true } : { value: plain(value) as StackOutput['value'] };
+  isList(value) || isMap(value) ? { value: JSON.stringify(value, withDigits), structured: true } : { value: toPlainJson(value) as StackOutput['value'] };
 
 /** `value` has been through `toJSON`, which quotes an exact number; the holder has the original. */
 function withDigits(this: JsonMap, key: string, value: unknown): unknown {

@@ -1,6 +1,6 @@
 import { LockkeeperError } from '../errors/error.ts';
 import type { ToolJobDetails } from '../ports/tool-runner.ts';
-import type { Ended, ToolEnd } from './end-job.ts';
+import type { ToolJobPorts, ToolJobResult } from './end-job.ts';
 import type { ToolRecord } from './tool-record.ts';
 import { readHello } from './worker-mailbox.ts';
 
@@ -40,12 +40,12 @@ export function toolTimeLimit(details: ToolJobDetails, timeLimitMs: number, now:
 }
 
 /** Asks the runner about a job that gave no result or timed out. Other results need no explanation. */
-export async function runnerReport(end: ToolEnd, record: ToolRecord, ended: Ended, timeLimitMs: number): Promise<RunnerReport> {
+export async function runnerReport(ports: ToolJobPorts, record: ToolRecord, ended: ToolJobResult, timeLimitMs: number): Promise<RunnerReport> {
   if ('outcome' in ended && (ended.outcome.did !== 'failed' || ended.outcome.cause !== 'timed-out')) return {};
-  const hello = await readHello(end, record);
+  const hello = await readHello(ports, record);
   const job = (typeof hello === 'object' && hello.job) || record.job;
   if (job === undefined) return {};
-  const details = await end.tools.inspect(job);
+  const details = await ports.tools.inspect(job);
   const cap = capOf(details, timeLimitMs);
   return { ...(details.summary ? { summary: details.summary } : {}), ...(cap ? { cappedAtMs: cap.ms } : {}) };
 }

@@ -4,22 +4,22 @@
  */
 import { createCipheriv, createDecipheriv, createHash } from 'node:crypto';
 import { LockkeeperError } from '../errors/error.ts';
-import type { SealedObject } from './tool-work.ts';
+import type { EncryptedObjectRef } from './tool-work.ts';
 
 const format = 'lko1';
 const tagLength = 16;
 
 /** Encrypts bytes with a new single-use key. Returns the body to store and the reference (`opens`) needed to decrypt it. */
-export function sealedObject(
+export function encryptObject(
   object: string,
   bytes: Uint8Array,
   randomBytes: (count: number) => Uint8Array,
-): { readonly body: string; readonly opens: SealedObject } {
+): { readonly body: string; readonly opens: EncryptedObjectRef } {
   const [key, nonce] = [randomBytes(32), randomBytes(12)];
   const cipher = createCipheriv('aes-256-gcm', key, nonce);
   cipher.setAAD(Buffer.from(`${format}\n${object}`));
-  const sealed = Buffer.concat([cipher.update(bytes), cipher.final(), cipher.getAuthTag()]);
-  const body = [format, Buffer.from(nonce).toString('base64url'), sealed.toString('base64url')].join('.');
+  const ciphertext = Buffer.concat([cipher.update(bytes), cipher.final(), cipher.getAuthTag()]);
+  const body = [format, Buffer.from(nonce).toString('base64url'), ciphertext.toString('base64url')].join('.');
   return { body, opens: { object, key: Buffer.from(key).toString('base64'), sha256: sha256Of(bytes) } };
 }
 
@@ -27,10 +27,10 @@ export function sealedObject(
  * Decrypts an object. The caller must verify its SHA-256.
  * @throws LockkeeperError SEAL_UNREADABLE for a wrong key or name, altered content or an unknown format.
  */
-export function openObject(body: string, { object, key }: Pick<SealedObject, 'object' | 'key'>): Buffer {
-  const [is, nonce, sealed, ...more] = body.split('.');
-  if (is !== format || !nonce || !sealed || more.length > 0) throw unreadable(object);
-  const bytes = Buffer.from(sealed, 'base64url');
+export function decryptObject(body: string, { object, key }: Pick<EncryptedObjectRef, 'object' | 'key'>): Buffer {
+  const [version, nonce, ciphertext, ...more] = body.split('.');
+  if (version !== format || !nonce || !ciphertext || more.length > 0) throw unreadable(object);
+  const bytes = Buffer.from(ciphertext, 'base64url');
   try {
     const decipher = createDecipheriv('aes-256-gcm', Buffer.from(key, 'base64'), Buffer.from(nonce, 'base64url'), { authTagLength: tagLength });
     decipher.setAAD(Buffer.from(`${format}\n${object}`));

@@ -3,7 +3,7 @@ import type { Queued } from '../../test/ports/memory-queues.ts';
 import { stackKeys } from '../../test/ports/stack-keys.ts';
 import { openWorkbench } from '../../test/ports/workbench.ts';
 import { tokenVariable } from './job-environment.ts';
-import { tokenOf } from './tool-token.ts';
+import { createToolToken } from './tool-token.ts';
 
 const nonce = () => stackKeys.sealing.nonce();
 const ended = (token: string): Queued => ({
@@ -28,17 +28,17 @@ test('the end of a tool job queues its line at once, for the work that is due no
   const { bench, run, lines } = await applying();
   const before = lines().length;
   const { round, phase } = await bench.run(run);
-  await bench.deliver(ended(tokenOf(run, 1, nonce)));
+  await bench.deliver(ended(createToolToken(run, 1, nonce)));
   expect(lines().slice(before)).toEqual([{ format: 1, run, round, phase, line: 'second', group: '7101' }]);
 });
 
 test('an end that names no run, no line of it, or a run that is over wakes nobody', async () => {
   const { bench, run, lines } = await applying();
   const before = lines().length;
-  for (const token of ['', 'no token', tokenOf('01UNKNOWN', 0, nonce), tokenOf(run, 7, nonce)]) await bench.deliver(ended(token));
+  for (const token of ['', 'no token', createToolToken('01UNKNOWN', 0, nonce), createToolToken(run, 7, nonce)]) await bench.deliver(ended(token));
   expect(lines().length).toBe(before);
   await bench.quiet();
   const after = lines().length;
-  await bench.deliver(ended(tokenOf(run, 0, nonce)));
+  await bench.deliver(ended(createToolToken(run, 0, nonce)));
   expect(lines().length).toBe(after);
 });

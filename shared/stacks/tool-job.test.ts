@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { memoryObjects } from '../../test/ports/memory-objects.ts';
 import { stackKeys } from '../../test/ports/stack-keys.ts';
 import { applyWork, jobTiming, openToolJobBench, type ToolJobBench } from '../../test/ports/tool-job-bench.ts';
-import { Again } from '../run/again.ts';
-import { endJob } from './end-job.ts';
+import { RetryLater } from '../run/again.ts';
+import { stopToolJob } from './end-job.ts';
 import type { ToolRecord } from './tool-record.ts';
 
 const { leaseTtl } = jobTiming;
@@ -75,8 +75,8 @@ describe('a tool job (P9)', () => {
     const record = (await bench.ledger()).external as ToolRecord;
     expect(record.job).toBe('job-1');
     const end = { tools: bench.runner.tools, objects: memoryObjects(bench.clock).objects, keys: stackKeys };
-    expect(await endJob(end, record, bench.clock.now() + 3 * 24 * 3_600_000, 1)).toEqual({ lost: 'gone' });
-    expect(await endJob(end, record, bench.clock.now(), 1)).toEqual({ lost: 'not-begun' });
+    expect(await stopToolJob(end, record, bench.clock.now() + 3 * 24 * 3_600_000, 1)).toEqual({ lost: 'gone' });
+    expect(await stopToolJob(end, record, bench.clock.now(), 1)).toEqual({ lost: 'not-begun' });
   });
 
   test('whose process is gone before it had its work is given none', async () => {
@@ -169,11 +169,11 @@ describe('a tool job (P9)', () => {
 });
 
 /** That the other run's control step is handed back, and for how long. */
-const refusal = (bench: ToolJobBench): Promise<Again | undefined> =>
+const refusal = (bench: ToolJobBench): Promise<RetryLater | undefined> =>
   bench.prepare('two').then(
     () => undefined,
     (error: unknown) => {
-      if (error instanceof Again) return error;
+      if (error instanceof RetryLater) return error;
       throw error;
     },
   );
@@ -271,7 +271,7 @@ describe('a new holder of the lease that meets a job of another run (P9, P3, I9)
     const { grantLease } = await import('../lease/lease.ts');
     const { table } = bench.memory;
     const blind = { table, ids: { fresh: () => 'an id of twenty-six letters' }, clock: bench.clock, timing: jobTiming };
-    await expect(grantLease(blind, 'repo#main#production#main', 'two')).rejects.toBeInstanceOf(Again);
+    await expect(grantLease(blind, 'repo#main#production#main', 'two')).rejects.toBeInstanceOf(RetryLater);
   });
 });
 

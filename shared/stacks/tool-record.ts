@@ -1,6 +1,6 @@
 import type { ToolPurpose } from '../ports/tool-runner.ts';
 import type { LinePhase } from '../run/items.ts';
-import type { StateMark, ToolFailureCause } from './tool-work.ts';
+import type { StateVersion, ToolFailureCause } from './tool-work.ts';
 
 /**
  * Saved before a tool job starts (P9), so that a redelivered message polls the job instead of starting another. An apply's record is on the
@@ -29,13 +29,13 @@ export interface ToolRecord {
    */
   readonly ended?: number;
   /** Set when this job failed with a retryable error and another job will follow. */
-  readonly again?: Retried;
+  readonly again?: RetryHistory;
   /** Earlier failed attempts at the same work. */
-  readonly after?: Retried;
+  readonly after?: RetryHistory;
 }
 
 /** When retries began (epoch ms) and how many there have been. */
-export interface Retried {
+export interface RetryHistory {
   readonly since: number;
   /** Time of the last failed attempt, epoch ms. Absent in records from older versions. */
   readonly at?: number;
@@ -43,22 +43,22 @@ export interface Retried {
 }
 
 /** Why a job has no outcome. `not-begun`: it never received input, so no tool ran. `gone`: it received input, and its effects are unknown. */
-export type Lost = 'not-begun' | 'timed-out' | 'stopped' | 'gone';
+export type LostReason = 'not-begun' | 'timed-out' | 'stopped' | 'gone';
 
 /**
  * The result of a job that its run never collected, found by the next lease holder or a later round. The line includes it in its next report
  * and rereads the stack's state. Contains no attribute values.
  */
-export interface LeftJob {
+export interface AbandonedJob {
   readonly run: string;
   readonly token: string;
   /** When the job was found, epoch ms. */
   readonly at: number;
-  readonly did: 'applied' | 'planned' | 'failed' | Exclude<Lost, 'not-begun'>;
+  readonly did: 'applied' | 'planned' | 'failed' | Exclude<LostReason, 'not-begun'>;
   readonly cause?: ToolFailureCause;
   /** The tool could not save its state. A copy is stored with the job's run. */
   readonly unsavedState?: true;
-  readonly state?: StateMark;
+  readonly state?: StateVersion;
   /** Addresses of completed and remaining changes, limited by {@link truncateAddresses}. */
   readonly done?: readonly string[];
   readonly notDone?: readonly string[];
@@ -67,13 +67,13 @@ export interface LeftJob {
 }
 
 /** Keeps a ledger item within its size limit. Length is bounded too, because an instance key can be a whole document. */
-const [mostTold, mostCharacters] = [200, 32 * 1024];
+const [maxAddresses, maxCharacters] = [200, 32 * 1024];
 
 /** Returns as many leading addresses as fit in a ledger item. */
-export function firstTold(addresses: readonly string[]): string[] {
-  let room = mostCharacters;
+export function truncateAddresses(addresses: readonly string[]): string[] {
+  let room = maxCharacters;
   const first: string[] = [];
-  for (const address of addresses.slice(0, mostTold)) {
+  for (const address of addresses.slice(0, maxAddresses)) {
     room -= address.length;
     if (room < 0) break;
     first.push(address);
@@ -83,4 +83,4 @@ export function firstTold(addresses: readonly string[]): string[] {
 
 /** Whether the recorded job may still be running. */
 // mutation-point: tool-job.is-open
-export const isOpen = (record: ToolRecord | undefined): record is ToolRecord => record !== undefined && record.ended === undefined;
+export const isJobOpen = (record: ToolRecord | undefined): record is ToolRecord => record !== undefined && record.ended === undefined;

@@ -31,7 +31,7 @@ export interface ToolWarning {
 }
 
 /** An encrypted bucket object and its AES-256 key in base64. Never store the key unencrypted in the bucket. */
-export interface SealedObject {
+export interface EncryptedObjectRef {
   readonly object: string;
   readonly key: string;
   /** Hex SHA-256 of the plaintext. */
@@ -53,7 +53,7 @@ export interface ToolWork {
   readonly version?: string;
   readonly root: StackRoot;
   /** The commit's files, as a gzipped tar. */
-  readonly source: SealedObject;
+  readonly source: EncryptedObjectRef;
   /** Values of the tool's variables (Terraform), or of its configuration (Pulumi). */
   readonly variables: Readonly<Record<string, Scalar>>;
   /** Names of the secret variables. */
@@ -83,7 +83,7 @@ export interface ToolWork {
    * For `apply`: the approved plan and the state it was based on. For `plan-and-apply`: the changes that the fresh plan may contain; any other
    * fails the job with `not-approved`.
    */
-  readonly approved?: { readonly plan?: SealedObject; readonly state?: StateMark; readonly changes: readonly StackChange[] };
+  readonly approved?: { readonly plan?: EncryptedObjectRef; readonly state?: StateVersion; readonly changes: readonly StackChange[] };
   /** For a destroy: the addresses it may delete. Any other fails the job with `not-approved`. */
   readonly only?: readonly string[];
   /** After this time the job interrupts the tool and reports its progress. */
@@ -91,7 +91,7 @@ export interface ToolWork {
 }
 
 /** Identifies the state that a plan was based on, so that a stale plan is detected before the apply. */
-export interface StateMark {
+export interface StateVersion {
   readonly lineage: string;
   readonly serial: number;
 }
@@ -177,7 +177,7 @@ export interface ToolFailure {
   readonly planned?: StackPlan;
   /** For a failed plan: the resources in the state, as drift records with `fellBackFrom`. */
   readonly drift?: readonly DriftFields[];
-  readonly state?: StateMark;
+  readonly state?: StateVersion;
 }
 
 export interface StackPlan {
@@ -186,7 +186,7 @@ export interface StackPlan {
   readonly changes: readonly StackChange[];
   /** Drift records of every status. `drifted` and `missing` mean changed outside Lockkeeper. */
   readonly drift: readonly DriftFields[];
-  readonly state?: StateMark;
+  readonly state?: StateVersion;
   /** The saved plan, base64, and its SHA-256, hex. Absent where the tool saves none. */
   readonly saved?: { readonly bytes: string; readonly sha256: string };
   /** Outputs that are known before anything is applied. */
@@ -210,7 +210,7 @@ export type ToolOutcome = {
       /** Addresses where the result differs from the approved plan. */
       readonly differs: readonly string[];
       readonly outputs: Readonly<Record<string, StackOutput>>;
-      readonly state?: StateMark;
+      readonly state?: StateVersion;
       /** Addresses of all resources now in the state. */
       readonly resources: readonly string[];
     }

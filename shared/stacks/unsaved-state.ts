@@ -4,10 +4,10 @@ import { logEvent, runLifetime } from '../run/run-log.ts';
 import { absent } from '../table/condition.ts';
 import { runPartition, unsavedStateKey, unsavedStatePrefix } from '../table/keys.ts';
 import { type Writer, write } from '../table/write.ts';
-import type { Ended } from './end-job.ts';
-import { type Keeping, keepForPeople } from './kept-object.ts';
+import type { ToolJobResult } from './end-job.ts';
+import { type ObjectStorePorts, storeUserReadableObject } from './kept-object.ts';
 import type { ToolRecord } from './tool-record.ts';
-import type { SealedObject } from './tool-work.ts';
+import type { EncryptedObjectRef } from './tool-work.ts';
 
 export const unsavedStateAdvice = (run: string, line: string): string =>
   `Before you apply again, retrieve the state and push it to the backend: \`lockkeeper unsaved-state ${run.slice(0, 12)} ${line} --output errored.tfstate\`.`;
@@ -17,22 +17,22 @@ export const unsavedStateAdvice = (run: string, line: string): string =>
  * States have their own bucket prefix because, unlike tool output, they are unmasked.
  * @throws LockkeeperError STORE_UNREACHABLE.
  */
-export async function keepUnsavedState(
-  world: Keeping & Writer & { readonly clock: Clock },
+export async function storeUnsavedState(
+  ports: ObjectStorePorts & Writer & { readonly clock: Clock },
   line: string,
   { run, round, token, started }: ToolRecord,
-  ended: Ended,
+  ended: ToolJobResult,
 ): Promise<void> {
   const packed = 'outcome' in ended && ended.outcome.did === 'failed' ? ended.outcome.unsavedState : undefined;
   const key = unsavedStateKey(run, line, token);
-  if (packed === undefined || (await world.table.get(key))) return;
-  const sealed = await keepForPeople(world, `unsaved-state/${run}/${line}/`, world.ids.fresh(), Buffer.from(packed, 'base64'));
-  await logEvent(world, { id: run, round }, 'state not saved', { detail: unsavedStateAdvice(run, line) });
-  await write(world, key, { put: { format: 1, sealed, started, ttl: Math.floor(world.clock.now() / 1000) + runLifetime } }, absent);
+  if (packed === undefined || (await ports.table.get(key))) return;
+  const sealed = await storeUserReadableObject(ports, `unsaved-state/${run}/${line}/`, ports.ids.fresh(), Buffer.from(packed, 'base64'));
+  await logEvent(ports, { id: run, round }, 'state not saved', { detail: unsavedStateAdvice(run, line) });
+  await write(ports, key, { put: { format: 1, sealed, started, ttl: Math.floor(ports.clock.now() / 1000) + runLifetime } }, absent);
 }
 
 /** Returns a reference to the newest unsaved state of a line in a run. The content is gzipped. */
-export async function findUnsavedState(table: Table, run: string, line: string): Promise<SealedObject | undefined> {
+export async function findUnsavedState(table: Table, run: string, line: string): Promise<EncryptedObjectRef | undefined> {
   const items = await table.query(runPartition(run), unsavedStatePrefix(line));
-  return items.toSorted((one, other) => Number(other['started']) - Number(one['started']))[0]?.['sealed'] as SealedObject | undefined;
+  return items.toSorted((one, other) => Number(other['started']) - Number(one['started']))[0]?.['sealed'] as EncryptedObjectRef | undefined;
 }

@@ -1,22 +1,22 @@
 import type { Tool } from './tool-work.ts';
 
-export const leastVersions: Readonly<Record<Tool, string>> = { terraform: '1.5.0', tofu: '1.6.0', terragrunt: '0.88.0', pulumi: '3.229.0' };
+export const minimumVersions: Readonly<Record<Tool, string>> = { terraform: '1.5.0', tofu: '1.6.0', terragrunt: '0.88.0', pulumi: '3.229.0' };
 
 /** `too-old`: below the minimum. `wrong`: not the pinned version. `unknown`: not parseable. */
 export type VersionFault = 'too-old' | 'wrong' | 'unknown';
 
 /** Returns undefined if the installed version is acceptable. */
 export function versionFault(tool: Tool, found: string | undefined, pinned: string | undefined): VersionFault | undefined {
-  const [there, least] = [numbersOf(found ?? ''), numbersOf(leastVersions[tool])];
-  if (there === undefined || least === undefined) return 'unknown';
+  const [installed, minimum] = [parseVersion(found ?? ''), parseVersion(minimumVersions[tool])];
+  if (installed === undefined || minimum === undefined) return 'unknown';
   if (pinned !== undefined && pinned !== found?.replace(/^v/, '')) return 'wrong';
-  return isBefore(there, least) ? 'too-old' : undefined;
+  return isBefore(installed, minimum) ? 'too-old' : undefined;
 }
 
-export const isAtLeast = (version: string, least: string): boolean => !isBefore(numbersOf(version) ?? [0], numbersOf(least) ?? []);
+export const isAtLeast = (version: string, minimum: string): boolean => !isBefore(parseVersion(version) ?? [0], parseVersion(minimum) ?? []);
 
 /** Parses major, minor and patch. Suffixes are ignored, so a release candidate counts as the release. */
-function numbersOf(version: string): readonly number[] | undefined {
+function parseVersion(version: string): readonly number[] | undefined {
   const parts = /^v?(\d{1,6})\.(\d{1,6})\.(\d{1,6})(?:[-+].*)?$/.exec(version);
   return parts?.slice(1).map(Number);
 }

@@ -1,30 +1,30 @@
-import { whereWritten } from '../engine/inherit.ts';
+import { mergeWrittenEnvironments } from '../engine/inherit.ts';
 import type { Tenure } from '../lease/lease.ts';
 import { type Claim, moveClaim, readClaim } from '../ledger/claim.ts';
-import { type Entry, isDeed, type LedgerLine } from '../ledger/entry.ts';
+import { type Entry, isOneTimeEntry, type LedgerLine } from '../ledger/entry.ts';
 import { identityHash } from '../ledger/identity.ts';
-import { createLedgerLine, LedgerMoved, largestLine, readLedgerLine, saveLedgerLine } from '../ledger/ledger-line.ts';
-import { passOn, readRulings, useUp } from '../rulings/ruling.ts';
-import { Again } from '../run/again.ts';
+import { createLedgerLine, LedgerConflict, maxLineBytes, readLedgerLine, saveLedgerLine } from '../ledger/ledger-line.ts';
+import { consumeOverride, copyOverride, readOverrides } from '../rulings/ruling.ts';
+import { RetryLater } from '../run/again.ts';
 import type { Deadline } from '../run/deadline.ts';
-import type { ControlWorld } from '../run/world.ts';
+import type { Ports } from '../run/world.ts';
 
-export interface Side {
+export interface LeasedScope {
   readonly scope: string;
   readonly tenure: Tenure;
 }
 
 /** An ownership transfer under both scopes' leases. `guard` enforces the earlier deadline. */
-export interface HandOver {
-  readonly world: ControlWorld;
+export interface Transfer {
+  readonly world: Ports;
   readonly run: string;
-  readonly from: Side;
-  readonly to: Side;
+  readonly from: LeasedScope;
+  readonly to: LeasedScope;
   readonly guard: Deadline;
 }
 
 /** One-time actions have no claim and move with their line. */
-interface Going {
+interface TransferItem {
   readonly entry: Entry;
   readonly claim?: Claim;
 }
@@ -36,69 +36,69 @@ interface Going {
  * @returns the number of entries moved.
  * @throws RetryLater near the deadline, or a conflict error after a concurrent write.
  */
-export async function handOverLine(job: HandOver, old: LedgerLine): Promise<number> {
-  const going = await goingFrom(job, old);
-  if (going.length === 0) return 0;
-  const said = await readRulings(job.world.table, job.from.scope, old.line);
-  for (const ruling of said) await passOn(job.world, ruling, job.to.scope);
+export async function transferLine(job: Transfer, old: LedgerLine): Promise<number> {
+  const items = await transferableEntries(job, old);
+  if (items.length === 0) return 0;
+  const overrides = await readOverrides(job.world.table, job.from.scope, old.line);
+  for (const override of overrides) await copyOverride(job.world, override, job.to.scope);
   // mutation-point: transfer.copy-entries
-  if (!(await copyInto(job, old, going))) return 0;
+  if (!(await copyInto(job, old, items))) return 0;
   // mutation-point: transfer.swap-claims
-  for (const one of going) await swap(job, one, old.line);
-  await letGo(job, old, going);
-  for (const ruling of said) await useUp(job.world, job.from.scope, job.run, ruling);
-  return going.length;
+  for (const one of items) await transferClaim(job, one, old.line);
+  await removeOriginals(job, old, items);
+  for (const override of overrides) await consumeOverride(job.world, job.from.scope, job.run, override);
+  return items.length;
 }
 
 /** Includes entries whose claim an interrupted attempt has already moved. */
-async function goingFrom({ world, from, to }: HandOver, { line, entries }: LedgerLine): Promise<Going[]> {
-  const deeds = entries.filter(isDeed).map((entry) => ({ entry }));
-  const resources = entries.filter((entry) => !isDeed(entry));
-  const claimed = await Promise.all(resources.map(async (entry) => ({ entry, claim: await readClaim(world, entry) })));
-  const going = claimed.flatMap(({ entry, claim }) => (claim && claim.line === line && [from.scope, to.scope].includes(claim.scope) ? [{ entry, claim }] : []));
-  return [...going, ...deeds];
+async function transferableEntries({ world: ports, from, to }: Transfer, { line, entries }: LedgerLine): Promise<TransferItem[]> {
+  const deeds = entries.filter(isOneTimeEntry).map((entry) => ({ entry }));
+  const resources = entries.filter((entry) => !isOneTimeEntry(entry));
+  const claimed = await Promise.all(resources.map(async (entry) => ({ entry, claim: await readClaim(ports, entry) })));
+  const items = claimed.flatMap(({ entry, claim }) => (claim && claim.line === line && [from.scope, to.scope].includes(claim.scope) ? [{ entry, claim }] : []));
+  return [...items, ...deeds];
 }
 
 /** Returns false if the entries do not fit in the target item. A copy whose claim has already moved is newer than its original and is kept. */
-async function copyInto(job: HandOver, old: LedgerLine, going: readonly Going[]): Promise<boolean> {
-  const { world, to, run, guard } = job;
-  const line = await lineIn(job, old);
+async function copyInto(job: Transfer, old: LedgerLine, items: readonly TransferItem[]): Promise<boolean> {
+  const { world: ports, to, run, guard } = job;
+  const line = await ensureTargetLine(job, old);
   const held = new Map(line.entries.map((entry) => [identityHash(entry), entry]));
-  for (const { entry, claim } of going) {
+  for (const { entry, claim } of items) {
     const { takenFrom: _half, ...copy } = entry;
     const isNewer = (claim === undefined || claim.scope === to.scope) && held.has(identityHash(entry));
     if (!isNewer) held.set(identityHash(entry), copy);
   }
   const entries = [...held.values()];
-  if (Buffer.byteLength(JSON.stringify(entries)) > largestLine) return false;
-  const places = whereWritten(line, old);
-  guard.beforeWrite(world.timing.storeTimeout);
-  await saveLedgerLine(world, to.scope, to.tenure, run, line, { entries, ...places });
+  if (Buffer.byteLength(JSON.stringify(entries)) > maxLineBytes) return false;
+  const places = mergeWrittenEnvironments(line, old);
+  guard.beforeWrite(ports.timing.storeTimeout);
+  await saveLedgerLine(ports, to.scope, to.tenure, run, line, { entries, ...places });
   return true;
 }
 
 /** Checks the deadline just before the insert, because fencing cannot reject the creation of an item (P4). */
-async function lineIn({ world, to, run, guard }: HandOver, old: LedgerLine): Promise<LedgerLine> {
-  const found = await readLedgerLine(world.table, to.scope, old.line);
+async function ensureTargetLine({ world: ports, to, run, guard }: Transfer, old: LedgerLine): Promise<LedgerLine> {
+  const found = await readLedgerLine(ports.table, to.scope, old.line);
   if (found) return found;
-  guard.beforeWrite(world.timing.storeTimeout);
+  guard.beforeWrite(ports.timing.storeTimeout);
   const { entries: _entries, version: _version, fence: _fence, lastRun: _lastRun, ...facts } = old;
-  await createLedgerLine(world, to.scope, to.tenure, run, facts);
-  const made = await readLedgerLine(world.table, to.scope, old.line);
+  await createLedgerLine(ports, to.scope, to.tenure, run, facts);
+  const created = await readLedgerLine(ports.table, to.scope, old.line);
   // Another run took the lease and destroyed the scope.
-  if (!made) throw new Again(`line ${old.line} was deleted during the ownership transfer`, 0);
-  return made;
+  if (!created) throw new RetryLater(`line ${old.line} was deleted during the ownership transfer`, 0);
+  return created;
 }
 
-async function swap({ world, to, guard }: HandOver, { entry, claim }: Going, line: string): Promise<void> {
+async function transferClaim({ world: ports, to, guard }: Transfer, { entry, claim }: TransferItem, line: string): Promise<void> {
   if (claim === undefined || claim.scope === to.scope) return;
-  guard.beforeWrite(world.timing.storeTimeout);
-  if (!(await moveClaim(world, entry, claim, line, to.scope))) throw new LedgerMoved(`the claim on ${entry.key} was changed by another run`);
+  guard.beforeWrite(ports.timing.storeTimeout);
+  if (!(await moveClaim(ports, entry, claim, line, to.scope))) throw new LedgerConflict(`the claim on ${entry.key} was changed by another run`);
 }
 
-async function letGo({ world, from, run, guard }: HandOver, old: LedgerLine, going: readonly Going[]): Promise<void> {
-  guard.beforeWrite(world.timing.storeTimeout);
-  const gone = new Set(going.map(({ entry }) => identityHash(entry)));
+async function removeOriginals({ world: ports, from, run, guard }: Transfer, old: LedgerLine, items: readonly TransferItem[]): Promise<void> {
+  guard.beforeWrite(ports.timing.storeTimeout);
+  const gone = new Set(items.map(({ entry }) => identityHash(entry)));
   const entries = old.entries.filter((entry) => !gone.has(identityHash(entry)));
-  await saveLedgerLine(world, from.scope, from.tenure, run, old, { entries });
+  await saveLedgerLine(ports, from.scope, from.tenure, run, old, { entries });
 }

@@ -2,7 +2,7 @@ import { readHead } from '../ledger/head.ts';
 import { scopeName } from '../plan/scope.ts';
 import type { Run } from '../run/items.ts';
 import { runAddress } from '../run/run-scope.ts';
-import type { ControlWorld } from '../run/world.ts';
+import type { Ports } from '../run/world.ts';
 import { type ScopeAddress, scopeKey } from '../table/keys.ts';
 
 /** Treated as default branches, in case the real default is unknown. */
@@ -12,16 +12,16 @@ const longLived: ReadonlySet<string> = new Set(['main', 'master']);
  * The scope that a pull request's branch used before the pull request was opened. Never the default branch's, and none for a fork. The branch
  * is verified with GitHub because a webhook payload can be forged; local runs skip that check.
  */
-export async function predecessorOf(world: ControlWorld, run: Run): Promise<ScopeAddress | undefined> {
+export async function predecessorOf(ports: Ports, run: Run): Promise<ScopeAddress | undefined> {
   const { pullRequest, branch, repository } = run;
   if (pullRequest === undefined || branch === '' || branch === repository.defaultBranch || longLived.has(branch)) return undefined;
   const address = { ...runAddress(run), scope: scopeName({ pullRequest: undefined, branch, defaultBranch: repository.defaultBranch }) };
-  if (!(await readHead(world.table, scopeKey(address)))) return undefined;
-  return (await isItsBranch(world, run, pullRequest)) ? address : undefined;
+  if (!(await readHead(ports.table, scopeKey(address)))) return undefined;
+  return (await isHeadBranch(ports, run, pullRequest)) ? address : undefined;
 }
 
-async function isItsBranch(world: ControlWorld, { repository, branch }: Run, number: number): Promise<boolean> {
-  if (!world.codeHost.surfaces) return true;
-  const pull = await world.codeHost.pullRequest(repository, number);
+async function isHeadBranch(ports: Ports, { repository, branch }: Run, number: number): Promise<boolean> {
+  if (!ports.codeHost.surfaces) return true;
+  const pull = await ports.codeHost.pullRequest(repository, number);
   return pull?.open === true && !pull.head.fork && pull.head.branch === branch;
 }

@@ -1,92 +1,105 @@
 import { freezeText } from '../freeze/frozen.ts';
 import type { ApprovalChannel } from '../policy/types.ts';
 import type { RunReport } from '../run/report.ts';
-import { approvalsText, decidedTexts, earlierTexts, frozenThen, keptBy, knownOf, leavingOf, shortDigest, stopText, whoMayDecide } from './approval.ts';
-import { type PlannedDeed, plannedDeeds } from './deeds.ts';
+import {
+  approvalsText,
+  approversText,
+  blockingFreeze,
+  changedValueTexts,
+  decisionTexts,
+  freezeConsequenceText,
+  orphanNames,
+  resourceLabelsOf,
+  shortDigest,
+  stopText,
+} from './approval.ts';
+import { type PlannedChange, plannedChanges } from './deeds.ts';
 import { code, message, prose } from './escape.ts';
 import { removalOf } from './outcome.ts';
 import type { Block } from './shorten.ts';
 import type { ShownReport } from './shown-report.ts';
-import { spoken } from './spoken.ts';
-import { count, utc } from './words.ts';
+import { qualifyCommands } from './spoken.ts';
+import { count, formatUtc } from './words.ts';
 
 /** Where the approval request is displayed. That channel's instructions come first. */
-export type AskedOn = 'check' | 'comment';
+export type GitHubChannel = 'check' | 'comment';
 
 /** Renders an open approval request: destructive changes, instructions, expiry, approvers and digest. */
-export function question(report: ShownReport, on: AskedOn): Block {
-  const asked = report.status === 'awaiting' ? report.question : undefined;
-  const approved = asked && approvalsText(asked);
-  const items = asked
+export function approvalSection(report: ShownReport, on: GitHubChannel): Block {
+  const request = report.status === 'awaiting' ? report.question : undefined;
+  const approved = request && approvalsText(request);
+  const items = request
     ? [
-        ...deletedFirst(report),
-        ...(report.frozen ? [`- 🧊 ${message(spoken(`${freezeText(report.frozen)} ${frozenThen(report)}`, on === 'comment', report.stack))}`] : []),
-        ...doneAlready(report),
-        ...leaving(report),
+        ...destructiveChanges(report),
+        ...(report.frozen
+          ? [`- 🧊 ${message(qualifyCommands(`${freezeText(report.frozen)} ${freezeConsequenceText(report)}`, on === 'comment', report.stack))}`]
+          : []),
+        ...alreadyApplied(report),
+        ...orphanNote(report),
         ...(approved === undefined ? [] : [`- Approved so far: ${prose(approved)}`]),
-        ...earlierTexts(asked).map((text) => `- Changed since plan ${code(shortDigest(asked.earlier?.digest ?? ''))}: ${prose(text)}`),
-        `- ${asked.channels ? howToAnswerThrough(asked.channels, shortDigest(asked.digest), report.stack) : howToAnswer(shortDigest(asked.digest), on, report.stack)}`,
-        `- Expires ${utc(asked.expiresAt)}. Without approval, the run ends and nothing more is ${removalOf(report) ? 'deleted' : 'applied'}`,
-        `- Approvers: ${prose(whoMayDecide(asked))}`,
-        `- Plan ${code(shortDigest(asked.digest))}, full digest ${code(asked.digest)}`,
+        ...changedValueTexts(request).map((text) => `- Changed since plan ${code(shortDigest(request.earlier?.digest ?? ''))}: ${prose(text)}`),
+        `- ${request.channels ? channelInstructions(request.channels, shortDigest(request.digest), report.stack) : approvalInstructions(shortDigest(request.digest), on, report.stack)}`,
+        `- Expires ${formatUtc(request.expiresAt)}. Without approval, the run ends and nothing more is ${removalOf(report) ? 'deleted' : 'applied'}`,
+        `- Approvers: ${prose(approversText(request))}`,
+        `- Plan ${code(shortDigest(request.digest))}, full digest ${code(request.digest)}`,
       ]
     : [];
-  const head = `\n${askedText(report)} If the plan becomes out of date, the run stops and requests a new approval. Resources outside the plan are not checked.\n\n`;
+  const head = `\n${approvalHeading(report)} If the plan becomes out of date, the run stops and requests a new approval. Resources outside the plan are not checked.\n\n`;
   return { head, items, tail: '', left: (n) => count(n, 'line of the approval request', 'lines of the approval request'), rank: 0 };
 }
 
-function askedText(report: RunReport): string {
-  if (keptBy(report)) return '**Approved, but blocked by a freeze.**';
+function approvalHeading(report: RunReport): string {
+  if (blockingFreeze(report)) return '**Approved, but blocked by a freeze.**';
   const removal = removalOf(report);
   if (report.undoes !== undefined)
     return `**Approval required to undo** what run ${code(report.undoes.slice(0, 12))} created${report.restores ? ' and updated' : ''}, as listed below.`;
   return removal === undefined ? '**Approval required** for the changes below.' : `**Approval required to ${removal.toLowerCase()}** the resources below.`;
 }
 
-const mostNamed = 5;
-const mostDeleted = 25;
+const maxNames = 5;
+const maxDeletedNames = 25;
 
 /** Lists deletions and replacements, which are shown first because they cannot be undone. */
-function deletedFirst(report: RunReport): string[] {
-  const planned = plannedDeeds(report);
-  const of = (type: PlannedDeed['type']) => planned.filter((one) => one.type === type).map(({ label }) => label);
+function destructiveChanges(report: RunReport): string[] {
+  const planned = plannedChanges(report);
+  const of = (type: PlannedChange['type']) => planned.filter((one) => one.type === type).map(({ label }) => label);
   return [...namesBelow('🗑️ **Deletes', of('delete')), ...namesBelow('♻️ **Replaces', of('replace'))];
 }
 
 function namesBelow(title: string, labels: readonly string[]): string[] {
   if (labels.length === 0) return [];
-  const shown = labels.slice(0, mostDeleted).map((label) => `\n  - ${code(label)}`);
-  const more = labels.length > mostDeleted ? `\n  - and ${labels.length - mostDeleted} more in the table below` : '';
+  const shown = labels.slice(0, maxDeletedNames).map((label) => `\n  - ${code(label)}`);
+  const more = labels.length > maxDeletedNames ? `\n  - and ${labels.length - maxDeletedNames} more in the table below` : '';
   return [`- ${title} ${count(labels.length, 'resource')}:**${shown.join('')}${more}`];
 }
 
 /** Names the orphans, so that approvers do not assume the apply deletes them. */
-function leaving(report: RunReport): string[] {
-  const labels = leavingOf(report);
-  const more = labels.length > mostNamed ? ` and ${labels.length - mostNamed} more` : '';
-  const said = labels.slice(0, mostNamed).map((label) => code(label));
-  return labels.length === 0 ? [] : [`- No longer in the plan, kept until pruned: ${said.join(', ')}${more}`];
+function orphanNote(report: RunReport): string[] {
+  const labels = orphanNames(report);
+  const more = labels.length > maxNames ? ` and ${labels.length - maxNames} more` : '';
+  const names = labels.slice(0, maxNames).map((label) => code(label));
+  return labels.length === 0 ? [] : [`- No longer in the plan, kept until pruned: ${names.join(', ')}${more}`];
 }
 
 /** Changes made under an earlier approval remain even if this request is rejected. */
-function doneAlready({ done = [] }: RunReport): string[] {
+function alreadyApplied({ done = [] }: RunReport): string[] {
   if (done.length === 0) return [];
-  const more = done.length > mostNamed ? ` and ${done.length - mostNamed} more` : '';
+  const more = done.length > maxNames ? ` and ${done.length - maxNames} more` : '';
   return [
     `- Already applied under an earlier approval: ${done
-      .slice(0, mostNamed)
+      .slice(0, maxNames)
       .map((label) => code(label))
       .join(', ')}${more}. This request covers the remaining changes`,
   ];
 }
 
-function howToAnswer(digest: string, on: AskedOn, stack = '<stack>'): string {
+function approvalInstructions(digest: string, on: GitHubChannel, stack = '<stack>'): string {
   const typed = `run ${code(`lockkeeper approve ${digest} --stack ${stack}`)} or ${code(`lockkeeper reject ${digest} --stack ${stack}`)}`;
   if (on === 'check') return `Press **Approve** or **Reject** above, or ${typed}`;
   return `Comment ${code(`/lockkeeper approve ${digest}`)} or ${code(`/lockkeeper reject ${digest}`)} here, use the buttons on the check, or ${typed}`;
 }
 
-function howToAnswerThrough(channels: readonly ApprovalChannel[], digest: string, stack = '<stack>'): string {
+function channelInstructions(channels: readonly ApprovalChannel[], digest: string, stack = '<stack>'): string {
   if (channels.length === 0) return `The environments of this run have no approval channel in common: change ${code('approval_channels')} in the policy`;
   const ways: Record<ApprovalChannel, string> = {
     aws: `run ${code(`lockkeeper approve ${digest} --stack ${stack}`)} or ${code(`lockkeeper reject ${digest} --stack ${stack}`)}`,
@@ -99,13 +112,13 @@ function howToAnswerThrough(channels: readonly ApprovalChannel[], digest: string
 }
 
 /** Lists each time the run stopped to plan again. */
-export const stops = (report: RunReport): Block => {
-  const items = (report.stops ?? []).map((stop) => `- ${prose(stopText(stop, report.round, knownOf(report)))}`);
+export const replanSection = (report: RunReport): Block => {
+  const items = (report.stops ?? []).map((stop) => `- ${prose(stopText(stop, report.round, resourceLabelsOf(report)))}`);
   const head = report.stops?.every(({ waited }) => waited) ? '**Planned in stages**' : '**Stopped** because the approved plan was out of date';
   return { head: `\n${head}:\n\n`, items, tail: '', left: (n) => count(n, 'stop'), rank: 1 };
 };
 
-export const decisions = (report: RunReport): Block => {
-  const items = decidedTexts(report).map((text) => `- ${prose(text)}`);
+export const decisionsSection = (report: RunReport): Block => {
+  const items = decisionTexts(report).map((text) => `- ${prose(text)}`);
   return { head: '\n**Decisions**\n\n', items, tail: '', left: (n) => count(n, 'decision'), rank: 1 };
 };

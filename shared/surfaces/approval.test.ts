@@ -3,10 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { hostile } from '../../test/reports/hostile.ts';
 import { changeOf, lineOf, reportOf } from '../../test/reports/report.ts';
 import type { PlanStale, ReportedDecision, RunReport } from '../run/report.ts';
-import { decisionText, stopText, whoMayDecide } from './approval.ts';
+import { approversText, decisionText, stopText } from './approval.ts';
 import { renderCheck } from './check.ts';
 import { renderComment } from './comment.ts';
-import { LONGEST_STATUS_BLOCK, statusJson } from './status-block.ts';
+import { MAX_STATUS_BLOCK_BYTES, statusJson } from './status-block.ts';
 import { renderTerminal } from './terminal.ts';
 
 const digest = '3f2a9c81e4d0b6a7'.repeat(4);
@@ -60,9 +60,9 @@ describe('in words', () => {
   });
 
   it('who may decide is whom policy names, else who may maintain the repository', () => {
-    expect(whoMayDecide(question)).toMatch(/^whoever has maintain or admin on the repository; not the author/);
-    expect(whoMayDecide({ ...question, approvers: ['kim', 'lou'] })).toMatch(/^kim, lou; not the author/);
-    expect(whoMayDecide({ ...question, approvers: [] })).toBe('nobody: policy names no approver');
+    expect(approversText(question)).toMatch(/^whoever has maintain or admin on the repository; not the author/);
+    expect(approversText({ ...question, approvers: ['kim', 'lou'] })).toMatch(/^kim, lou; not the author/);
+    expect(approversText({ ...question, approvers: [] })).toBe('nobody: policy names no approver');
   });
 });
 
@@ -179,7 +179,7 @@ it('lets no foreign name in a question, stop or decision leave its place', () =>
       expect(shown).not.toMatch(/[^\P{Cc}\n]|\p{Cf}/u);
       expect(shown.split('\n')).toHaveLength(terminal(asks({ stops: [stop], decisions: [approval] }), 1_000_000).split('\n').length);
       for (const markdown of [renderComment(report).body, renderCheck(report).summary]) expect(markdown).not.toMatch(/<img|<\/details>(?!\n)|@acme|!\[/);
-      expect(statusJson(report).length).toBeLessThanOrEqual(LONGEST_STATUS_BLOCK);
+      expect(statusJson(report).length).toBeLessThanOrEqual(MAX_STATUS_BLOCK_BYTES);
     }),
   );
 });

@@ -7,14 +7,14 @@ import { problemText } from './sections.ts';
 import { shorten } from './shorten.ts';
 import { count } from './words.ts';
 
-const LONGEST_SUMMARY = 30_000;
+const MAX_SUMMARY_BYTES = 30_000;
 const name = 'lockkeeper / policy';
 
 /** Renders a failed check that lists the policy's errors and their positions. */
-export function renderBrokenPolicy(broken: Problem): Check {
+export function renderInvalidPolicy(broken: Problem): Check {
   const all = everyProblem(broken);
   const rows = all.map((problem) => `- ${problemText(problem)}`);
-  const { text, left } = shorten([{ head: '\n', items: rows, tail: '', left: (n) => count(n, 'error'), rank: 0 }], LONGEST_SUMMARY);
+  const { text, left } = shorten([{ head: '\n', items: rows, tail: '', left: (n) => count(n, 'error'), rank: 0 }], MAX_SUMMARY_BYTES);
   const cut = left.length === 0 ? '' : `\nOmitted for length: ${left.join(', ')}.\n`;
   return {
     name,
@@ -26,7 +26,7 @@ export function renderBrokenPolicy(broken: Problem): Check {
 }
 
 /** Replaces the failed check when it is re-run after the policy was fixed. */
-export const renderMendedPolicy = (): Check => ({
+export const renderValidPolicy = (): Check => ({
   name,
   title: `${policyPath} is valid`,
   summary: `${code(policyPath)} on the default branch is now valid. The runs for this commit have started.`,

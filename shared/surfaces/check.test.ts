@@ -4,13 +4,13 @@ import { hostile } from '../../test/reports/hostile.ts';
 import { changeOf, example, lineOf, reportOf } from '../../test/reports/report.ts';
 import type { RunReport, RunStatus } from '../run/report.ts';
 import { checkName, conclusionOf, renderCheck, renderInProgress, renderStillManaged } from './check.ts';
-import { LONGEST_STATUS_BLOCK, type StatusBlock } from './status-block.ts';
+import { MAX_STATUS_BLOCK_BYTES, type StatusBlock } from './status-block.ts';
 
 /** The last fenced block of a text, as a program finds it. */
 function blockOf(text: string): StatusBlock {
   const found = /\n```json\n([^\n]*)\n```\n$/.exec(text);
   expect(text.match(/^```/gm)).toHaveLength(2);
-  expect(Buffer.byteLength(found?.[1] ?? '')).toBeLessThanOrEqual(LONGEST_STATUS_BLOCK);
+  expect(Buffer.byteLength(found?.[1] ?? '')).toBeLessThanOrEqual(MAX_STATUS_BLOCK_BYTES);
   return JSON.parse(found?.[1] ?? '');
 }
 

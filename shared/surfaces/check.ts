@@ -1,20 +1,30 @@
 import type { CheckAction, CheckConclusion } from '../ports/code-host.ts';
 import type { RunKind, RunReport } from '../run/report.ts';
-import { decisions, question, stops } from './approval-sections.ts';
+import { approvalSection, decisionsSection, replanSection } from './approval-sections.ts';
 import { checkActions } from './check-actions.ts';
-import { leftOut } from './comment.ts';
+import { omissionNote } from './comment.ts';
 import { asciiJson, code, jsonBlock, plain, prose } from './escape.ts';
-import { todos } from './instructions.ts';
-import { isUnapproved, outcomeOf, waitsForPerson } from './outcome.ts';
-import { details, drift, kept, lines, notUndone, problems, stays, valuesNote, warnings } from './sections.ts';
+import { manualStepsSection } from './instructions.ts';
+import { isUnapproved, outcomeOf, waitsForManualStep } from './outcome.ts';
+import {
+  alreadyAppliedSection,
+  detailsSection,
+  driftSection,
+  keptSection,
+  linesTable,
+  notUndoneSection,
+  problemsSection,
+  valuesNote,
+  warningsSection,
+} from './sections.ts';
 import { shorten } from './shorten.ts';
 import type { ShownReport } from './shown-report.ts';
 import { statusBlock } from './status-block.ts';
 import { count } from './words.ts';
 
 /** GitHub allows 65,535 bytes each for a check's summary and text. These limits leave a margin. */
-const LONGEST_SUMMARY = 30_000;
-export const LONGEST_TEXT = 40_000;
+const MAX_SUMMARY_BYTES = 30_000;
+export const MAX_CHECK_TEXT_BYTES = 40_000;
 
 /** A rendered check run. `title` is short plain text; `summary` and `text` are Markdown. */
 export interface Check {
@@ -36,25 +46,27 @@ export type OpenCheck = Pick<Check, 'name' | 'title' | 'summary'>;
 export function renderCheck(report: ShownReport, note = ''): Check {
   const { glyph, title } = outcomeOf(report);
   const top = shorten(
-    [asked, todos, problems, stops, notUndone, stays, decisions, kept].map((section) => section(report)),
-    LONGEST_SUMMARY,
+    [approval, manualStepsSection, problemsSection, replanSection, notUndoneSection, alreadyAppliedSection, decisionsSection, keptSection].map((section) =>
+      section(report),
+    ),
+    MAX_SUMMARY_BYTES,
   );
   // Approvers need the attribute diff next to the buttons.
-  const each = report.status === 'awaiting' || report.kind === 'plan' ? [details(report)] : [];
-  const rest = shorten([lines(report), valuesNote(report), drift(report), warnings(report), ...each], LONGEST_TEXT);
+  const each = report.status === 'awaiting' || report.kind === 'plan' ? [detailsSection(report)] : [];
+  const rest = shorten([linesTable(report), valuesNote(report), driftSection(report), warningsSection(report), ...each], MAX_CHECK_TEXT_BYTES);
   const summary = `${note}${note === '' ? '' : '\n'}${glyph} ${prose(title)}. ${count(report.managed, 'resource')} managed in ${code(report.scope, 100)}; run ${code(report.run, 40)}.\n${top.text}`;
   const left = [...top.left, ...rest.left];
   return {
     name: checkName(report.plan.name, report.environment, report.kind),
     title: plain(title, 200),
     summary,
-    text: `${rest.text}${leftOut(left, report)}\n${statusBlock(report)}\n`,
+    text: `${rest.text}${omissionNote(left, report)}\n${statusBlock(report)}\n`,
     conclusion: conclusionOf(report),
     actions: checkActions(report),
   };
 }
 
-const asked = (report: ShownReport) => question(report, 'check');
+const approval = (report: ShownReport) => approvalSection(report, 'check');
 
 /** The check run at the start of a run. */
 export function renderInProgress(run: {
@@ -82,7 +94,7 @@ export interface StillManaged {
 export function renderStillManaged({ plan, environment, scope, commit, ofPullRequest, lines: managed }: StillManaged): Check {
   const resources = managed.reduce((sum, line) => sum + line.keys.length, 0);
   const rows = managed.flatMap((line) => line.keys.map((key) => `- ${code(key)} (line ${code(line.id)})`));
-  const rest = shorten([{ head: '\n', items: rows, tail: '', left: (n) => count(n, 'resource'), rank: 0 }], LONGEST_TEXT);
+  const rest = shorten([{ head: '\n', items: rows, tail: '', left: (n) => count(n, 'resource'), rank: 0 }], MAX_CHECK_TEXT_BYTES);
   const status = {
     format: 1,
     status: 'no-plan',
@@ -96,13 +108,13 @@ export function renderStillManaged({ plan, environment, scope, commit, ofPullReq
   return {
     name: checkName(plan.name, environment),
     title: resources === 0 ? 'No plan file' : `No plan file; ${count(resources, 'resource')} still managed`,
-    summary: `${code(plan.path)} is not in this commit, so nothing was done. ${whatStays(resources, scope, ofPullRequest)}`,
+    summary: `${code(plan.path)} is not in this commit, so nothing was done. ${stillManagedText(resources, scope, ofPullRequest)}`,
     text: `${rest.text}${left}\n${jsonBlock(asciiJson(status))}\n`,
     conclusion: 'neutral',
   };
 }
 
-function whatStays(resources: number, scope: string, ofPullRequest: boolean): string {
+function stillManagedText(resources: number, scope: string, ofPullRequest: boolean): string {
   if (resources === 0) return `Nothing is managed in ${code(scope, 100)}.`;
   const stays = `${count(resources, 'resource')} in ${code(scope, 100)} ${resources === 1 ? 'is' : 'are'} still managed`;
   return `${stays}. Restore the file${ofPullRequest ? ', or close the pull request to remove the resources that Lockkeeper created' : ''}.`;
@@ -127,7 +139,7 @@ export function conclusionOf(report: RunReport): CheckConclusion {
     case 'rejected':
       return 'failure';
     case 'partial':
-      return waitsForPerson(report) ? 'action_required' : 'neutral';
+      return waitsForManualStep(report) ? 'action_required' : 'neutral';
     case 'cancelled':
       return 'cancelled';
     case 'superseded':

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { hostile } from '../../test/reports/hostile.ts';
 import { changeOf, example, lineOf, reportOf } from '../../test/reports/report.ts';
-import { LONGEST_COMMENT, markerOf, renderComment } from './comment.ts';
+import { commentMarker, MAX_COMMENT_LENGTH, renderComment } from './comment.ts';
 
 const golden = `<!-- lockkeeper: main/preview -->
 ### ❌ Lockkeeper, \`preview\`: Apply failed at database-url (DRIFT_CHANGED), 1 update not undone.
@@ -73,9 +73,9 @@ describe('the comment', () => {
   });
 
   it('has one marker per plan and environment, which no name can break or imitate', () => {
-    expect(markerOf('main', 'preview')).toBe('<!-- lockkeeper: main/preview -->');
-    expect(markerOf('a/b', 'c')).not.toBe(markerOf('a', 'b/c'));
-    expect(markerOf('--> @all <!--', '\uD800')).toMatch(/^<!-- lockkeeper: [\w%.!~*'()]+\/[\w%.!~*'()]+ -->$/);
+    expect(commentMarker('main', 'preview')).toBe('<!-- lockkeeper: main/preview -->');
+    expect(commentMarker('a/b', 'c')).not.toBe(commentMarker('a', 'b/c'));
+    expect(commentMarker('--> @all <!--', '\uD800')).toMatch(/^<!-- lockkeeper: [\w%.!~*'()]+\/[\w%.!~*'()]+ -->$/);
   });
 
   it('names the plan when it is not the only one, the run it took over from, and what a destroy kept', () => {
@@ -127,7 +127,7 @@ describe('the comment', () => {
 
   it('of 300 lines loses details, says how many, and keeps headline, refusals and every row', () => {
     const { body } = renderComment(reportOf({ status: 'failed', lines: manyLines(300, 3) }));
-    expect(body.length).toBeLessThanOrEqual(LONGEST_COMMENT);
+    expect(body.length).toBeLessThanOrEqual(MAX_COMMENT_LENGTH);
     expect(body).toMatch(
       /Left out for length: the details of \d+ lines\. Read all of it with <code>lockkeeper receipt 5d41402abc4b --stack &lt;stack&gt;<\/code>/,
     );
@@ -138,7 +138,7 @@ describe('the comment', () => {
 
   it.each([0, 10, 10_000])('of 10,000 lines of which %i failed stays within its limit and begins with what failed', (failing) => {
     const { body } = renderComment(reportOf({ status: failing > 0 ? 'failed' : 'complete', lines: manyLines(10_000, failing) }));
-    expect(body.length).toBeLessThanOrEqual(LONGEST_COMMENT);
+    expect(body.length).toBeLessThanOrEqual(MAX_COMMENT_LENGTH);
     expect(body).toContain('### ');
     expect(body.match(/refused number/g)?.length ?? 0).toBeGreaterThanOrEqual(Math.min(failing, 100));
     expect(body).toContain('rows of the table');

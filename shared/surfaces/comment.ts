@@ -1,19 +1,29 @@
 import type { RunReport } from '../run/report.ts';
-import { decisions, question, stops } from './approval-sections.ts';
+import { approvalSection, decisionsSection, replanSection } from './approval-sections.ts';
 import { code, message, prose } from './escape.ts';
-import { todos } from './instructions.ts';
+import { manualStepsSection } from './instructions.ts';
 import { outcomeOf } from './outcome.ts';
-import { details, drift, kept, lines, notUndone, problems, stays, valuesNote, warnings } from './sections.ts';
+import {
+  alreadyAppliedSection,
+  detailsSection,
+  driftSection,
+  keptSection,
+  linesTable,
+  notUndoneSection,
+  problemsSection,
+  valuesNote,
+  warningsSection,
+} from './sections.ts';
 import { shorten } from './shorten.ts';
 import type { ShownReport } from './shown-report.ts';
-import { spoken } from './spoken.ts';
+import { qualifyCommands } from './spoken.ts';
 import { count } from './words.ts';
 
 /** GitHub rejects bodies over 65,536 characters and can truncate those near the limit. */
-export const LONGEST_COMMENT = 60_000;
+export const MAX_COMMENT_LENGTH = 60_000;
 
 /** Space reserved for {@link omissionNote}. */
-const LEFT_OUT_ROOM = 600;
+const OMISSION_NOTE_LENGTH = 600;
 
 export interface Comment {
   /** Hidden text, unique per plan and environment, that later runs use to find the comment. */
@@ -26,24 +36,36 @@ export interface Comment {
  * in that order, and notes the omission.
  */
 export function renderComment(report: ShownReport, options: { readonly longest?: number; readonly marker?: string } = {}): Comment {
-  const marker = options.marker ?? markerOf(report.plan.name, report.environment);
-  const blocks = [asked, todos, problems, stops, notUndone, stays, lines, valuesNote, decisions, drift, kept, warnings, details].map((section) =>
-    section(report),
-  );
+  const marker = options.marker ?? commentMarker(report.plan.name, report.environment);
+  const blocks = [
+    approval,
+    manualStepsSection,
+    problemsSection,
+    replanSection,
+    notUndoneSection,
+    alreadyAppliedSection,
+    linesTable,
+    valuesNote,
+    decisionsSection,
+    driftSection,
+    keptSection,
+    warningsSection,
+    detailsSection,
+  ].map((section) => section(report));
   const [head, foot] = [`${marker}\n${headline(report)}\n`, `\n${footer(report)}\n`];
-  const { text, left } = shorten(blocks, (options.longest ?? LONGEST_COMMENT) - head.length - foot.length - LEFT_OUT_ROOM, (part) => part.length);
-  return { marker, body: head + text + leftOut(left, report) + foot };
+  const { text, left } = shorten(blocks, (options.longest ?? MAX_COMMENT_LENGTH) - head.length - foot.length - OMISSION_NOTE_LENGTH, (part) => part.length);
+  return { marker, body: head + text + omissionNote(left, report) + foot };
 }
 
-const asked = (report: ShownReport) => question(report, 'comment');
+const approval = (report: ShownReport) => approvalSection(report, 'comment');
 
-export const markerOf = (plan: string, environment: string): string => `<!-- lockkeeper: ${pair(plan, environment)} -->`;
+export const commentMarker = (plan: string, environment: string): string => `<!-- lockkeeper: ${pair(plan, environment)} -->`;
 
 /** Prunes get their own comment, so that they do not overwrite the apply result. */
-export const prunedMarkerOf = (plan: string, environment: string): string => `<!-- lockkeeper pruned: ${pair(plan, environment)} -->`;
+export const pruneCommentMarker = (plan: string, environment: string): string => `<!-- lockkeeper pruned: ${pair(plan, environment)} -->`;
 
 /** Marks the comment that reports the merge commit's run on a merged pull request. */
-export const mergedMarkerOf = (plan: string, environment: string): string => `<!-- lockkeeper after the merge: ${pair(plan, environment)} -->`;
+export const mergeCommentMarker = (plan: string, environment: string): string => `<!-- lockkeeper after the merge: ${pair(plan, environment)} -->`;
 
 /** Names are percent-encoded, so that none can end the comment or look like another pair of names. */
 function pair(plan: string, environment: string): string {
@@ -52,10 +74,10 @@ function pair(plan: string, environment: string): string {
 }
 
 /** Says what was omitted and where to find it. Empty if everything fits. */
-export function leftOut(left: readonly string[], { run, stack }: Pick<ShownReport, 'run' | 'stack'>): string {
+export function omissionNote(left: readonly string[], { run, stack }: Pick<ShownReport, 'run' | 'stack'>): string {
   if (left.length === 0) return '';
-  const ways = spoken(`\`lockkeeper receipt ${run.slice(0, 12)}\` and \`lockkeeper log ${run.slice(0, 12)}\``, false, stack);
-  return `\nOmitted for length: ${left.join(', ')}. For the full output, run ${message(ways)}.\n`;
+  const commands = qualifyCommands(`\`lockkeeper receipt ${run.slice(0, 12)}\` and \`lockkeeper log ${run.slice(0, 12)}\``, false, stack);
+  return `\nOmitted for length: ${left.join(', ')}. For the full output, run ${message(commands)}.\n`;
 }
 
 function headline(report: RunReport): string {

@@ -3,11 +3,11 @@ import type { ShownChange } from '../engine/op.ts';
 import type { LineReport, RunReport } from '../run/report.ts';
 
 /** In display order, most destructive first. */
-export const deeds = ['delete', 'replace', 'forget', 'adopt', 'import', 'update', 'move', 'create', 'run', 'todo'] as const;
-export type Deed = (typeof deeds)[number];
+export const changeTypes = ['delete', 'replace', 'forget', 'adopt', 'import', 'update', 'move', 'create', 'run', 'todo'] as const;
+export type ChangeType = (typeof changeTypes)[number];
 
-export interface PlannedDeed {
-  readonly type: Deed;
+export interface PlannedChange {
+  readonly type: ChangeType;
   readonly line: string;
   readonly label: string;
   readonly fields: ShownChange['fields'];
@@ -15,24 +15,24 @@ export interface PlannedDeed {
 }
 
 /** All changes in a report, most destructive first. */
-export function plannedDeeds({ lines }: Pick<RunReport, 'lines'>): PlannedDeed[] {
-  return lines.flatMap((line) => deedsOf(line)).toSorted((one, other) => deeds.indexOf(one.type) - deeds.indexOf(other.type));
+export function plannedChanges({ lines }: Pick<RunReport, 'lines'>): PlannedChange[] {
+  return lines.flatMap((line) => lineChanges(line)).toSorted((one, other) => changeTypes.indexOf(one.type) - changeTypes.indexOf(other.type));
 }
 
 /** Omits types with a count of zero. */
-export function deedCounts(planned: readonly PlannedDeed[]): [Deed, number][] {
-  return deeds.map((type): [Deed, number] => [type, planned.filter((one) => one.type === type).length]).filter(([, n]) => n > 0);
+export function countByChangeType(planned: readonly PlannedChange[]): [ChangeType, number][] {
+  return changeTypes.map((type): [ChangeType, number] => [type, planned.filter((one) => one.type === type).length]).filter(([, n]) => n > 0);
 }
 
-export const isDestructive = (type: Deed): boolean => type === 'delete' || type === 'replace';
+export const isDestructive = (type: ChangeType): boolean => type === 'delete' || type === 'replace';
 
-export function deedsOf(line: LineReport): PlannedDeed[] {
+export function lineChanges(line: LineReport): PlannedChange[] {
   if (line.status === 'todo' || line.status === 'run')
     return [{ type: line.status, line: line.id, label: line.manual?.title ?? `${line.adapter}.${line.op}`, fields: [] }];
   return line.changes
     .filter(({ kind }) => kind !== 'unchanged')
     .map((change) => ({
-      type: deedOf(change),
+      type: changeTypeOf(change),
       line: line.id,
       label: change.label,
       fields: change.fields,
@@ -40,7 +40,7 @@ export function deedsOf(line: LineReport): PlannedDeed[] {
     }));
 }
 
-function deedOf({ kind, replaces, adopts, as }: ShownChange): Deed {
+function changeTypeOf({ kind, replaces, adopts, as }: ShownChange): ChangeType {
   if (kind === 'delete') return 'delete';
   if (replaces) return 'replace';
   if (adopts) return 'adopt';

@@ -7,17 +7,17 @@
 import { replaceInvisible } from '../errors/invisible.ts';
 import { maskUrlPasswords } from '../redact/url-passwords.ts';
 
-const GAP = '\u200B';
+const ZERO_WIDTH_SPACE = '\u200B';
 
 /** Length limits in UTF-16 units. */
-const LONGEST_TEXT = 1000;
-const LONGEST_CODE = 200;
+const MAX_TEXT_LENGTH = 1000;
+const MAX_CODE_LENGTH = 200;
 
 /**
  * Sanitizes text to one line: collapses whitespace, masks URL passwords and replaces invisible characters with U+FFFD unless a script needs
  * them. Does not escape Markdown. This is lossy, so use `sideText` for values.
  */
-export function plain(text: string, longest = LONGEST_TEXT): string {
+export function plain(text: string, longest = MAX_TEXT_LENGTH): string {
   const oneLine = maskUrlPasswords(text)
     .slice(0, longest * 4)
     .replace(/[^\S\u3000]+/gu, ' ')
@@ -28,18 +28,18 @@ export function plain(text: string, longest = LONGEST_TEXT): string {
 }
 
 /** Escapes text for a paragraph, list item or table cell. Empty text gets a placeholder, because an empty list item turns the previous line into a heading. */
-export const prose = (text: string, longest = LONGEST_TEXT): string => guarded(plain(text, longest) || '(no text)');
+export const prose = (text: string, longest = MAX_TEXT_LENGTH): string => escapeMarkdown(plain(text, longest) || '(no text)');
 
 /** Escapes a message or hint and shortens its timestamps. Code spans are preserved, so commands can be copied without invisible characters. */
-export function message(text: string, longest = LONGEST_TEXT): string {
-  const parts = piecesOf(plain(text, longest) || '(no text)');
-  return parts.map((part) => (part.code === undefined ? guarded(part.prose) : code(part.code, longest))).join('');
+export function message(text: string, longest = MAX_TEXT_LENGTH): string {
+  const parts = splitCodeSpans(plain(text, longest) || '(no text)');
+  return parts.map((part) => (part.code === undefined ? escapeMarkdown(part.prose) : code(part.code, longest))).join('');
 }
 
 type Piece = { readonly prose: string; readonly code?: undefined } | { readonly code: string };
 
 /** Splits a line into prose and code spans. An unmatched backtick is prose. */
-export function piecesOf(visible: string): readonly Piece[] {
+export function splitCodeSpans(visible: string): readonly Piece[] {
   return visible.split(/`([^`]+)`/).flatMap((part, at, all): Piece[] => {
     if (at % 2 === 1) return [{ code: part }];
     // Separate adjacent spans, or their backticks would merge into one delimiter.
@@ -51,30 +51,30 @@ export function piecesOf(visible: string): readonly Piece[] {
 /** A time in ISO 8601 to the second or finer, in UTC. */
 const exactTime = /\b(\d{4}-\d\d-\d\d)T(\d\d:\d\d):\d\d(?:\.\d+)?Z\b/g;
 
-function guarded(visible: string): string {
+function escapeMarkdown(visible: string): string {
   return visible
-    .replace(/@|(?<=^|\W)gh-(?=\d)|#(?=\d)|:(?=[\w+-]+:)|www(?=\.)/gi, `$&${GAP}`)
-    .replace(/:(?=\/\/)/g, `${GAP}:`)
+    .replace(/@|(?<=^|\W)gh-(?=\d)|#(?=\d)|:(?=[\w+-]+:)|www(?=\.)/gi, `$&${ZERO_WIDTH_SPACE}`)
+    .replace(/:(?=\/\/)/g, `${ZERO_WIDTH_SPACE}:`)
     .replace(/[&<>`*[\]|\\~$]|_(?![\p{L}\p{N}])|(?<![\p{L}\p{N}])_|^[-+=#]|(?<=^\d+)[.)]/gu, entity)
-    .replaceAll(GAP, entity(GAP));
+    .replaceAll(ZERO_WIDTH_SPACE, entity(ZERO_WIDTH_SPACE));
 }
 
 /** Formats inline code. Uses `<code>` with entities if the text could end a code span or table cell. Empty text becomes `""`. */
-export function code(text: string, longest = LONGEST_CODE): string {
+export function code(text: string, longest = MAX_CODE_LENGTH): string {
   const visible = plain(text, longest);
   if (visible === '') return '`""`';
   return /[`|<>]|\\$/.test(visible) ? `<code>${markup(visible)}</code>` : `\`${visible}\``;
 }
 
 /** Formats inline code inside HTML, where Markdown is not parsed. */
-export const htmlCode = (text: string, longest = LONGEST_CODE): string => `<code>${markup(plain(text, longest))}</code>`;
+export const htmlCode = (text: string, longest = MAX_CODE_LENGTH): string => `<code>${markup(plain(text, longest))}</code>`;
 
 /** Renders escaped lines in a `<pre>` block. GitHub links nothing there, so no zero-width spaces are needed and commands stay copyable. */
 export const preformatted = (rows: readonly string[]): string => `<pre>${rows.map((row) => row.replace(/[&<>"'`@#[\]*_~|\\$!]/g, entity)).join('\n')}</pre>`;
 
 /** Encodes every character that could be Markdown or HTML syntax. */
 const markup = (visible: string): string =>
-  visible.replace(/[^\p{L}\p{N} ,;=%/…\u{FFFD}-]/gu, (found) => (found === '@' ? entity(found) + entity(GAP) : entity(found)));
+  visible.replace(/[^\p{L}\p{N} ,;=%/…\u{FFFD}-]/gu, (found) => (found === '@' ? entity(found) + entity(ZERO_WIDTH_SPACE) : entity(found)));
 
 function entity(character: string): string {
   if (character === '<') return '&lt;';

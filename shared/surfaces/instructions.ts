@@ -1,18 +1,18 @@
 import type { ManualTodo } from '../run/report.ts';
 import { code, plain, preformatted, prose } from './escape.ts';
-import { asksForWord } from './outcome.ts';
+import { acceptsConfirmation } from './outcome.ts';
 import type { Block } from './shorten.ts';
 import type { ShownReport } from './shown-report.ts';
 import { count } from './words.ts';
 
 /** The receipt holds the full instructions. */
-const mostLines = 100;
+const maxLines = 100;
 
 /** Splits instructions into sanitized lines. */
 export function instructionLines({ instructions }: Pick<ManualTodo, 'instructions'>): string[] {
   const rows = instructions.split(/\r\n|\r|\n/);
-  const shown = rows.slice(0, mostLines).map((row) => `${' '.repeat(indentOf(row))}${plain(row)}`);
-  return rows.length > mostLines ? [...shown, `(${count(rows.length - mostLines, 'line')} more in the receipt)`] : shown;
+  const shown = rows.slice(0, maxLines).map((row) => `${' '.repeat(indentOf(row))}${plain(row)}`);
+  return rows.length > maxLines ? [...shown, `(${count(rows.length - maxLines, 'line')} more in the receipt)`] : shown;
 }
 
 /** Indentation is kept because it is significant in Markdown and code. */
@@ -22,7 +22,7 @@ const indentOf = (row: string): number => Math.min(40, row.length - row.trimStar
  * Renders manual steps. Instructions are untrusted, so they are shown verbatim and cannot mention users, hide text, disguise links or imitate
  * Lockkeeper's output.
  */
-export function todos(report: ShownReport): Block {
+export function manualStepsSection(report: ShownReport): Block {
   const items = report.lines.flatMap(({ id, manual }) => (manual ? [todoText(id, manual, report)] : []));
   return { head: '', items, tail: '', left: (n) => `the instructions of ${count(n, 'line')}`, rank: 0, share: 2 / 3 };
 }
@@ -32,7 +32,7 @@ function todoText(line: string, manual: ManualTodo, report: ShownReport): string
   const head = `\n✋ **${what}** for line ${code(line)}: ${prose(manual.title)}\n`;
   const body = `\n${preformatted(instructionLines(manual))}\n`;
   if (report.kind === 'plan') return head + body;
-  if (!asksForWord(report)) return `${head}${body}\nThis run has ended. Confirm the step in the next run.`;
+  if (!acceptsConfirmation(report)) return `${head}${body}\nThis run has ended. Confirm the step in the next run.`;
   const comment = report.pullRequest === undefined ? '' : `, or comment ${code(`/lockkeeper confirm ${line}`)}`;
   const seen = manual.observable ? ' Each run also checks automatically whether the step is done.' : '';
   const typed = `${manual.confirm ?? `lockkeeper confirm ${line}`} --stack ${report.stack ?? '<stack>'}`;

@@ -1,5 +1,5 @@
 import type { Problem } from '../errors/error.ts';
-import { type Check, LONGEST_TEXT } from './check.ts';
+import { type Check, MAX_CHECK_TEXT_BYTES } from './check.ts';
 import { code } from './escape.ts';
 import { everyProblem } from './outcome.ts';
 import { problemText } from './sections.ts';
@@ -23,7 +23,10 @@ export const renderMissingInQueue = (path: string): QueueCheck => ({
 
 export function renderInvalidInQueue(path: string, problem: Problem): QueueCheck {
   const items = everyProblem(problem).map((each) => `- ${problemText(each)}`);
-  const { text, left } = shorten([{ head: '\n', items, tail: '', left: (n) => `\nOmitted for length: ${count(n, 'error')}.\n`, rank: 0 }], LONGEST_TEXT);
+  const { text, left } = shorten(
+    [{ head: '\n', items, tail: '', left: (n) => `\nOmitted for length: ${count(n, 'error')}.\n`, rank: 0 }],
+    MAX_CHECK_TEXT_BYTES,
+  );
   return {
     title: 'The merged plan file is invalid',
     summary: `${code(path)} is invalid in this merge group. Update the branch, run \`lockkeeper validate\`, and queue the pull request again.\n${text}${left.join('')}`,

@@ -1,9 +1,9 @@
 import type { Problem } from '../errors/error.ts';
 import { isRemoval, type LineReport, type RunReport } from '../run/report.ts';
-import { keptBy } from './approval.ts';
-import { type Deed, deedCounts, deedsOf, plannedDeeds } from './deeds.ts';
+import { blockingFreeze } from './approval.ts';
+import { type ChangeType, countByChangeType, lineChanges, plannedChanges } from './deeds.ts';
 import { plain } from './escape.ts';
-import { count, isTaken, statusWords } from './words.ts';
+import { count, deletedResources, statusStyles } from './words.ts';
 
 /** A one-line summary of a run. `title` has at most ten words and no user text except line ids. */
 export interface Outcome {
@@ -14,14 +14,15 @@ export interface Outcome {
 /** Summarizes a run. Says that nothing changed only if no line could have made a change. */
 export function outcomeOf(report: RunReport): Outcome {
   const { status, kind } = report;
-  if (status === 'superseded') return { glyph: '⏭️', title: `${ofKind(report, 'Superseded')}, ${remains(report)}` };
-  if (status === 'stale') return { glyph: '⏭️', title: `Newer commit already applied, ${remains(report)}` };
+  if (status === 'superseded') return { glyph: '⏭️', title: `${ofKind(report, 'Superseded')}, ${appliedSummary(report)}` };
+  if (status === 'stale') return { glyph: '⏭️', title: `Newer commit already applied, ${appliedSummary(report)}` };
   if (status === 'fenced-out') return { glyph: '❌', title: 'Lease lost, another run took over' };
-  if (status === 'awaiting') return { glyph: '⏳', title: `${keptBy(report) ? 'Approved, but frozen' : asksFor(report)}: ${plannedText(report)}` };
-  if (status === 'rejected') return { glyph: '⛔', title: `${ofKind(report, 'Rejected')}, ${remains(report)}` };
-  if (status === 'cancelled') return { glyph: '⛔', title: `${ofKind(report, 'Cancelled')}, ${remains(report)}` };
-  if (status === 'expired') return { glyph: '⏭️', title: `${ofKind(report, ranOut(report))}, ${remains(report)}` };
-  if (isUnapproved(report)) return { glyph: '⛔', title: `Refused without approval, ${remains(report)}` };
+  if (status === 'awaiting')
+    return { glyph: '⏳', title: `${blockingFreeze(report) ? 'Approved, but frozen' : awaitingTitle(report)}: ${plannedText(report)}` };
+  if (status === 'rejected') return { glyph: '⛔', title: `${ofKind(report, 'Rejected')}, ${appliedSummary(report)}` };
+  if (status === 'cancelled') return { glyph: '⛔', title: `${ofKind(report, 'Cancelled')}, ${appliedSummary(report)}` };
+  if (status === 'expired') return { glyph: '⏭️', title: `${ofKind(report, expiryTitle(report))}, ${appliedSummary(report)}` };
+  if (isUnapproved(report)) return { glyph: '⛔', title: `Refused without approval, ${appliedSummary(report)}` };
   if (kind === 'plan') return planOutcome(report);
   if (kind === 'drift') return scanOutcome(report);
   if (kind === 'destroy') return destroyOutcome(report);
@@ -29,7 +30,7 @@ export function outcomeOf(report: RunReport): Outcome {
   return kind === 'prune' ? pruneOutcome(report) : applyOutcome(report);
 }
 
-function ranOut({ problem, decisions = [] }: RunReport): string {
+function expiryTitle({ problem, decisions = [] }: RunReport): string {
   if (problem?.code === 'FROZEN') return 'Expired during a freeze';
   if (problem?.code === 'EXPIRED') return 'Expired before finishing';
   return `Expired without ${decisions.length > 0 ? 'enough approvals' : 'approval'}`;
@@ -38,14 +39,14 @@ function ranOut({ problem, decisions = [] }: RunReport): string {
 /** Whether the run failed because it lacked approval. */
 export const isUnapproved = (report: RunReport): boolean => report.status === 'failed' && report.problem?.code === 'ENV_NOT_APPROVED';
 
-export const waitsForPerson = (report: RunReport): boolean => report.status === 'partial' && report.lines.some((line) => line.manual !== undefined);
+export const waitsForManualStep = (report: RunReport): boolean => report.status === 'partial' && report.lines.some((line) => line.manual !== undefined);
 
 /** Manual steps can be confirmed only while the run is paused. */
-export const asksForWord = ({ kind, status }: RunReport): boolean => kind !== 'plan' && kind !== 'drift' && status === 'partial';
+export const acceptsConfirmation = ({ kind, status }: RunReport): boolean => kind !== 'plan' && kind !== 'drift' && status === 'partial';
 
 /** Failed or blocked lines, excluding those that are only blocked by a dependency. */
-export const badLines = (report: RunReport): readonly LineReport[] =>
-  report.lines.filter((line) => statusWords[line.status].tone === 'bad' && line.problem?.code !== 'DEPENDENCY_BLOCKED');
+export const failedLines = (report: RunReport): readonly LineReport[] =>
+  report.lines.filter((line) => statusStyles[line.status].tone === 'bad' && line.problem?.code !== 'DEPENDENCY_BLOCKED');
 
 /** Whether the line already reports this problem. */
 export const isProblemOf = ({ problem }: LineReport, { code, message }: Problem): boolean => problem?.code === code && problem.message === message;
@@ -57,7 +58,7 @@ export function removalOf({ kind, undoes }: Pick<RunReport, 'kind' | 'undoes'>):
   return kind === 'prune' ? 'Prune' : undefined;
 }
 
-const asksFor = (report: RunReport): string => ofKind(report, 'Waiting for approval');
+const awaitingTitle = (report: RunReport): string => ofKind(report, 'Waiting for approval');
 
 /** Prefixes a title with the kind of removal, as in `Destroy rejected`. */
 function ofKind(report: RunReport, words: string): string {
@@ -65,7 +66,7 @@ function ofKind(report: RunReport, words: string): string {
   return removal === undefined ? words : `${removal} ${words[0]?.toLowerCase()}${words.slice(1)}`;
 }
 
-const deedTitles: Readonly<Record<Deed, (n: number) => string>> = {
+const changeCountLabels: Readonly<Record<ChangeType, (n: number) => string>> = {
   delete: (n) => `${n} to delete`,
   replace: (n) => `${n} to replace`,
   forget: (n) => `${n} to forget`,
@@ -80,23 +81,23 @@ const deedTitles: Readonly<Record<Deed, (n: number) => string>> = {
 
 /** Counts the planned changes by resource, since one line can change several. */
 export function plannedText(report: RunReport): string {
-  const counts = deedCounts(plannedDeeds(report)).map(([type, n]) => deedTitles[type](n));
-  return [...counts, ...stillOpen(report)].join(', ') || 'no changes';
+  const counts = countByChangeType(plannedChanges(report)).map(([type, n]) => changeCountLabels[type](n));
+  return [...counts, ...pendingLinesText(report)].join(', ') || 'no changes';
 }
 
 /** Counts the lines whose changes are not known yet. */
-function stillOpen({ lines }: RunReport): string[] {
-  const n = lines.filter((line) => line.status === 'pending' && deedsOf(line).length === 0).length;
+function pendingLinesText({ lines }: RunReport): string[] {
+  const n = lines.filter((line) => line.status === 'pending' && lineChanges(line).length === 0).length;
   return n > 0 ? [`${count(n, 'line')} pending`] : [];
 }
 
 function planOutcome(report: RunReport): Outcome {
   if (report.status === 'failed') return { glyph: '❌', title: `Plan failed${cause(report)}` };
-  const moves = report.lines.some((line) => line.status !== 'unchanged');
-  if (!moves) return { glyph: '🔎', title: `Nothing to change in ${count(report.lines.length, 'line')}` };
+  const hasChanges = report.lines.some((line) => line.status !== 'unchanged');
+  if (!hasChanges) return { glyph: '🔎', title: `Nothing to change in ${count(report.lines.length, 'line')}` };
   const left = report.lines.flatMap(({ changes }) => changes).filter(({ kind }) => kind === 'unchanged').length;
-  const would = [...deedCounts(plannedDeeds(report)).map(([type, n]) => deedTitles[type](n)), ...(left > 0 ? [`${left} unchanged`] : [])];
-  const open = stillOpen(report);
+  const would = [...countByChangeType(plannedChanges(report)).map(([type, n]) => changeCountLabels[type](n)), ...(left > 0 ? [`${left} unchanged`] : [])];
+  const open = pendingLinesText(report);
   return { glyph: '🔎', title: would.length === 0 ? open.join('') || 'Nothing to change' : [`Plan: ${would.join(', ')}`, ...open].join(', ') };
 }
 
@@ -109,7 +110,7 @@ function scanOutcome(report: RunReport): Outcome {
 
 function applyOutcome(report: RunReport): Outcome {
   const applied = tally(report, 'applied');
-  if (report.status === 'failed') return { glyph: '❌', title: `Apply failed${cause(report)}, ${afterwards(report)}` };
+  if (report.status === 'failed') return { glyph: '❌', title: `Apply failed${cause(report)}, ${failureSummary(report)}` };
   if (report.status === 'partial') return { glyph: '⏳', title: `${applied === 0 ? 'Nothing new' : count(applied, 'line')} applied, ${awaited(report)}` };
   const before = report.lines.filter(({ status, earlier }) => status === 'unchanged' && earlier).length;
   const unchanged = tally(report, 'unchanged') - before;
@@ -121,25 +122,25 @@ function destroyOutcome(report: RunReport): Outcome {
   const left = `${count(report.managed, 'resource')} still managed`;
   if (report.status === 'failed') return { glyph: '❌', title: `Removal failed${cause(report)}, ${left}` };
   if (report.status === 'partial') return { glyph: '⏳', title: `Removal not finished, ${left}` };
-  const removed = report.lines.filter(isTaken).length;
+  const removed = report.lines.filter(deletedResources).length;
   if (removed === 0 && report.warnings.some(({ code }) => code === 'STATE_MISSING')) return { glyph: '⏭️', title: 'No state found' };
   if (removed === 0 && report.kept.length === 0) return { glyph: '🗑️', title: 'Nothing to remove' };
-  const alone = report.kept.length > 0 ? `, ${leftAlone(report)}` : '';
+  const alone = report.kept.length > 0 ? `, ${keptText(report)}` : '';
   return { glyph: '🗑️', title: `${removed === 0 ? 'Nothing' : count(removed, 'line')} removed${alone}` };
 }
 
-const leftAlone = (report: RunReport): string => `${count(report.kept.length, 'resource')} kept`;
+const keptText = (report: RunReport): string => `${count(report.kept.length, 'resource')} kept`;
 
 function undoOutcome(report: RunReport): Outcome {
   if (report.status === 'failed') return { glyph: '❌', title: `Undo failed${cause(report)}` };
   if (report.restores) return restoreOutcome(report);
-  const undone = report.lines.filter(isTaken).length;
+  const undone = report.lines.filter(deletedResources).length;
   return { glyph: '🗑️', title: undone === 0 ? 'Nothing to undo' : `Undo removed resources in ${count(undone, 'line')}` };
 }
 
 function restoreOutcome({ lines, notUndone }: RunReport): Outcome {
   const restored = lines.filter(({ notes }) => notes?.['restored'] !== undefined).length;
-  const removed = lines.filter(isTaken).length;
+  const removed = lines.filter(deletedResources).length;
   const parts = [
     restored === 0 ? 'Nothing restored' : `Restored values in ${count(restored, 'line')}`,
     ...(removed > 0 ? [`removed resources in ${count(removed, 'line')}`] : []),
@@ -151,7 +152,7 @@ function restoreOutcome({ lines, notUndone }: RunReport): Outcome {
 function pruneOutcome(report: RunReport): Outcome {
   if (report.undoes !== undefined) return undoOutcome(report);
   if (report.status === 'failed') return { glyph: '❌', title: `Prune failed${cause(report)}` };
-  const pruned = report.lines.filter(isTaken).length;
+  const pruned = report.lines.filter(deletedResources).length;
   if (report.lines.length === 0 && report.drift.length > 0) return { glyph: '🔎', title: `Would remove ${count(report.drift.length, 'orphan')}` };
   return { glyph: '🗑️', title: pruned === 0 ? 'No orphans to remove' : `Orphans of ${count(pruned, 'line')} removed` };
 }
@@ -169,7 +170,7 @@ function recoverOutcome(report: RunReport): Outcome {
 
 /** Names the failed line, the number of failed lines, or the run's error code. */
 function cause(report: RunReport): string {
-  const bad = badLines(report);
+  const bad = failedLines(report);
   const [first] = bad;
   if (bad.length > 1) return ` in ${bad.length} lines`;
   if (first) return ` at ${plain(first.id, 60)}${first.problem ? ` (${first.problem.code})` : ''}`;
@@ -177,23 +178,23 @@ function cause(report: RunReport): string {
 }
 
 /** What a failed apply left behind. */
-function afterwards(report: RunReport): string {
-  if (report.lines.some(isGone)) return 'deleted but not recreated';
+function failureSummary(report: RunReport): string {
+  if (report.lines.some(isHalfReplaced)) return 'deleted but not recreated';
   if (tally(report, 'rollback_failed') > 0) return 'rollback incomplete';
   if (report.notUndone.length > 0) return `${count(report.notUndone.length, 'update')} not undone`;
   const applied = tally(report, 'applied');
   if (applied > 0) return `${count(applied, 'line')} still applied`;
-  if (report.kept.length > 0) return leftAlone(report);
+  if (report.kept.length > 0) return keptText(report);
   const undone = tally(report, 'rolled_back');
   if (undone > 0) return `${count(undone, 'line')} rolled back`;
   return tally(report, 'failed') > 0 ? 'nothing else applied' : 'no changes made';
 }
 
 /** Whether a replacement deleted the old resource but failed to create the new one. */
-const isGone = ({ status, notes }: LineReport): boolean => (status === 'failed' || status === 'rollback_failed') && notes?.['deleted'] !== undefined;
+const isHalfReplaced = ({ status, notes }: LineReport): boolean => (status === 'failed' || status === 'rollback_failed') && notes?.['deleted'] !== undefined;
 
 /** Summarizes what a run had applied before it ended early. */
-function remains(report: RunReport): string {
+function appliedSummary(report: RunReport): string {
   const { stays = [] } = report;
   // An earlier round may have removed resources that this report does not list.
   if (isRemoval(report.kind) && report.stops !== undefined) return `${count(report.managed, 'resource')} still managed`;

@@ -1,8 +1,8 @@
 import pc from 'picocolors';
-import type { StatusWords } from './words.ts';
+import type { StatusStyle } from './words.ts';
 
 /** Colors text by status. */
-export type Painter = (tone: StatusWords['tone'], text: string) => string;
+export type Painter = (tone: StatusStyle['tone'], text: string) => string;
 
 /** The caller decides whether to use color (TTY, NO_COLOR). */
 export function painter(colour: boolean): Painter {

@@ -5,15 +5,15 @@ import { resourceOf } from '../approvals/differences.ts';
 import type { Action, Effect, PathEffect } from '../approvals/effect.ts';
 import { effectsDigest, type PlannedLine } from '../approvals/plan-document.ts';
 import type { ShownChange, ShownField } from '../engine/op.ts';
-import type { AskedPlan } from '../run/find-plan.ts';
+import type { PlanWithRequests } from '../run/find-plan.ts';
 import { shortDigest } from './approval.ts';
 import { plain } from './escape.ts';
 import type { Painter } from './paint.ts';
 import { sideText } from './side.ts';
 import { isToolLine } from './values-hint.ts';
-import { count, driftWords, forcesText, type StatusWords, utc } from './words.ts';
+import { count, driftLabels, forcesText, formatUtc, type StatusStyle } from './words.ts';
 
-const actionWords: Readonly<Record<Action, Pick<StatusWords, 'tone' | 'word'> & { readonly symbol: string }>> = {
+const actionStyles: Readonly<Record<Action, Pick<StatusStyle, 'tone' | 'word'> & { readonly symbol: string }>> = {
   'no-op': { symbol: '=', tone: 'same', word: 'unchanged' },
   read: { symbol: '=', tone: 'same', word: 'read only' },
   create: { symbol: '+', tone: 'done', word: 'create' },
@@ -33,7 +33,7 @@ const actionWords: Readonly<Record<Action, Pick<StatusWords, 'tone' | 'word'> & 
  * @param closedOutcome describes the result of a closed approval request.
  * @param diffFollows omits stack attributes because the caller prints the complete diff.
  */
-export function planText(plan: AskedPlan, paint: Painter, became?: (run: string, q: number) => string | undefined, diffFollows = false): string {
+export function planText(plan: PlanWithRequests, paint: Painter, closedOutcome?: (run: string, q: number) => string | undefined, diffFollows = false): string {
   const { digest, document } = plan;
   const { state, warnings = [] } = document;
   const lines = inPlanOrder(plan);
@@ -43,8 +43,8 @@ export function planText(plan: AskedPlan, paint: Painter, became?: (run: string,
     `  Effects  ${effectsDigest(document)} (digest of the changes only)`,
     `  Ledger   ${state.length === 0 ? 'empty when planned' : `${count(state.length, 'line')} when planned: ${state.map(({ line }) => plain(line)).join(', ')}`}`,
     ...plan.questions.map(({ run, q, expiresAt, state: is }) => {
-      const until = utc(new Date(expiresAt).toISOString());
-      return `  Approval request ${q} of run ${run.slice(0, 12)}: ${is === 'open' ? `open until ${until}` : (became?.(run, q) ?? 'closed')}`;
+      const until = formatUtc(new Date(expiresAt).toISOString());
+      return `  Approval request ${q} of run ${run.slice(0, 12)}: ${is === 'open' ? `open until ${until}` : (closedOutcome?.(run, q) ?? 'closed')}`;
     }),
     ...lines.flatMap((line) => ['', ...lineTexts(line, plan, paint, diffFollows)]),
     ...(warnings.length > 0 ? ['', `Warnings: ${warnings.join(', ')}`] : []),
@@ -52,17 +52,18 @@ export function planText(plan: AskedPlan, paint: Painter, became?: (run: string,
   return `${rows.join('\n')}\n`;
 }
 
-const changesOf = ({ shown }: Pick<AskedPlan, 'shown'>, line: string): readonly ShownChange[] => shown?.lines.find(({ id }) => id === line)?.changes ?? [];
+const changesOf = ({ shown }: Pick<PlanWithRequests, 'shown'>, line: string): readonly ShownChange[] =>
+  shown?.lines.find(({ id }) => id === line)?.changes ?? [];
 
 /** Sorts lines as approvers saw them, which can differ from the document's order. */
-function inPlanOrder({ document: { lines }, shown }: AskedPlan): readonly PlannedLine[] {
+function inPlanOrder({ document: { lines }, shown }: PlanWithRequests): readonly PlannedLine[] {
   const order = new Map((shown?.lines ?? []).map(({ id }, at) => [id, at]));
   const last = order.size;
   return lines.toSorted((one, other) => (order.get(one.id) ?? last) - (order.get(other.id) ?? last));
 }
 
 /** Looks up the resource labels that approvers saw, falling back to the key. */
-function labelIn({ shown }: AskedPlan): (key: string) => string {
+function labelIn({ shown }: PlanWithRequests): (key: string) => string {
   const seen = (shown?.drift ?? []).map(({ resource: { key, label = key } }) => ({ key, label }));
   const labels = new Map([...seen, ...(shown?.lines ?? []).flatMap(({ changes }) => changes)].map(({ key, label }) => [key, label]));
   return (key) => labels.get(key) ?? key;
@@ -70,7 +71,7 @@ function labelIn({ shown }: AskedPlan): (key: string) => string {
 
 function lineTexts(
   { id, adapter, op, effects, accepted = [], drift = [], ignored = [], redeploys, warnings = [] }: PlannedLine,
-  plan: AskedPlan,
+  plan: PlanWithRequests,
   paint: Painter,
   diffFollows: boolean,
 ): string[] {
@@ -80,9 +81,9 @@ function lineTexts(
   return [
     `${plain(id)}  ${plain(adapter)}.${plain(op)}${effects.length === 0 ? '  no changes' : ''}`,
     ...effects.flatMap((effect) => effectTexts(effect, changes, paint, isToolLine({ adapter }))),
-    ...accepted.map((one) => `  = ${plain(label(resourceOf(one)))}: drift accepted until ${utc(one.until)}${listed(one.paths)}`),
+    ...accepted.map((one) => `  = ${plain(label(resourceOf(one)))}: drift accepted until ${formatUtc(one.until)}${listed(one.paths)}`),
     ...drift.map(({ kind, resource, replaced }) => {
-      const what = `${driftWords[kind]}${replaced ? ' (replaced)' : ''}`;
+      const what = `${driftLabels[kind]}${replaced ? ' (replaced)' : ''}`;
       return kind === 'unmanaged' ? `  = ${plain(label(resource))}: ${what}, left unchanged` : `  ! ${plain(label(resource))}: ${what}`;
     }),
     ...(ignored.length > 0 ? [`  Ignored: ${ignored.map((path) => plain(path)).join(', ')}`] : []),
@@ -93,7 +94,7 @@ function lineTexts(
 
 function effectTexts(effect: Effect, changes: readonly ShownChange[], paint: Painter, ofStack: boolean): string[] {
   const { symbol, tone, word } =
-    effect.order?.[0] === 'create' ? { ...actionWords.replace, symbol: '+/-', word: 'create, then delete' } : actionWords[effect.action];
+    effect.order?.[0] === 'create' ? { ...actionStyles.replace, symbol: '+/-', word: 'create, then delete' } : actionStyles[effect.action];
   const change = changes.find(({ key }) => key === resourceOf(effect));
   const waits = effect.waitsFor.length === 0 ? '' : `, waiting for ${effect.waitsFor.map((reference) => plain(reference)).join(', ')}`;
   return [
@@ -118,7 +119,7 @@ export function pathText({ waitsFor }: Pick<PathEffect, 'waitsFor'>, field: Show
 
 const listed = (paths: readonly string[]): string => (paths.length === 0 ? '' : ` (${paths.map((path) => plain(path)).join(', ')})`);
 
-const headWords: Readonly<Record<PlanComparison['head'][number], string>> = {
+const headLabels: Readonly<Record<PlanComparison['head'][number], string>> = {
   kind: 'The run kind (apply, destroy or prune) differs.',
   repository: 'The repository differs.',
   environment: 'The environment differs.',
@@ -127,18 +128,18 @@ const headWords: Readonly<Record<PlanComparison['head'][number], string>> = {
   plan: 'The plan file differs.',
 };
 
-const stateWords = { new: 'was added', gone: 'was removed', changed: 'was updated' } as const;
+const stateLabels = { new: 'was added', gone: 'was removed', changed: 'was updated' } as const;
 
 /** Renders the differences between two plans. */
-export function comparisonText(earlier: AskedPlan, later: AskedPlan, found: PlanComparison, paint: Painter): string {
+export function comparisonText(earlier: PlanWithRequests, later: PlanWithRequests, found: PlanComparison, paint: Painter): string {
   const rows = [
     `From plan ${shortDigest(earlier.digest)} to plan ${shortDigest(later.digest)}`,
     ...verdictOf(found),
-    ...found.head.map((name) => `- ${headWords[name]}`),
-    ...found.state.map(({ line, what }) => `- Ledger line ${plain(line)} ${stateWords[what]}.`),
+    ...found.head.map((name) => `- ${headLabels[name]}`),
+    ...found.state.map(({ line, what }) => `- Ledger line ${plain(line)} ${stateLabels[what]}.`),
     ...found.told.map(({ line, what }) => {
-      const [then, now] = [earlier, later].map((plan) => toldIn(plan, line, what)) as [string, string];
-      return `- ${line === undefined ? 'The plan' : `Line ${plain(line)}`} has different ${tellingWords[what]}: ${then}; now ${now}.`;
+      const [then, now] = [earlier, later].map((plan) => annotationText(plan, line, what)) as [string, string];
+      return `- ${line === undefined ? 'The plan' : `Line ${plain(line)}`} has different ${annotationLabels[what]}: ${then}; now ${now}.`;
     }),
     ...(found.resources.length > 0 ? [''] : []),
     ...found.resources.flatMap((resource) => resourceTexts(resource, earlier, later, paint)),
@@ -147,21 +148,21 @@ export function comparisonText(earlier: AskedPlan, later: AskedPlan, found: Plan
 }
 
 /** Formats an informational field of a plan or line, such as its warnings. */
-function toldIn(plan: AskedPlan, line: string | undefined, what: keyof typeof tellingWords): string {
+function annotationText(plan: PlanWithRequests, line: string | undefined, what: keyof typeof annotationLabels): string {
   const label = labelIn(plan);
   const from = line === undefined ? { warnings: plan.document.warnings } : plan.document.lines.find(({ id }) => id === line);
-  const told = (from as Partial<PlannedLine> | undefined)?.[what];
-  if (told === undefined || told.length === 0) return 'none';
-  if (typeof told === 'string') return plain(told);
-  return told
+  const annotation = (from as Partial<PlannedLine> | undefined)?.[what];
+  if (annotation === undefined || annotation.length === 0) return 'none';
+  if (typeof annotation === 'string') return plain(annotation);
+  return annotation
     .map((one) => {
       if (typeof one === 'string') return plain(one);
-      return 'kind' in one ? `${plain(label(one.resource))} ${driftWords[one.kind]}` : `${plain(label(resourceOf(one)))} until ${utc(one.until)}`;
+      return 'kind' in one ? `${plain(label(one.resource))} ${driftLabels[one.kind]}` : `${plain(label(resourceOf(one)))} until ${formatUtc(one.until)}`;
     })
     .join(', ');
 }
 
-const tellingWords = {
+const annotationLabels = {
   accepted: 'accepted drift',
   drift: 'drift',
   ignored: 'ignored paths',
@@ -174,7 +175,12 @@ function verdictOf({ same, sameEffects }: PlanComparison): string[] {
   return [sameEffects ? 'The plans make the same changes, but each needs its own approval.' : 'The plans make different changes.'];
 }
 
-function resourceTexts({ line, resource, what, before, after, paths }: ResourceComparison, earlier: AskedPlan, later: AskedPlan, paint: Painter): string[] {
+function resourceTexts(
+  { line, resource, what, before, after, paths }: ResourceComparison,
+  earlier: PlanWithRequests,
+  later: PlanWithRequests,
+  paint: Painter,
+): string[] {
   const [then, now] = [earlier, later].map((plan) => changesOf(plan, line).find(({ key }) => key === resource)) as [
     ShownChange | undefined,
     ShownChange | undefined,

@@ -3,7 +3,7 @@ import { code, prose } from './escape.ts';
 import { problemText } from './sections.ts';
 
 /** A comment command or button click that Lockkeeper refused. */
-export interface RefusedAnswer {
+export interface RefusedCommand {
   /** GitHub login. */
   readonly author: string;
   /** The command, such as `approve 3f2a9c81e4d0`. */
@@ -14,12 +14,12 @@ export interface RefusedAnswer {
 }
 
 /** Explains the refusal, for display in a check or comment. */
-export function refusedAnswer({ author, asked, problem, stack }: RefusedAnswer, onPullRequest: boolean): string {
+export function refusedCommandText({ author, asked, problem, stack }: RefusedCommand, onPullRequest: boolean): string {
   return `⛔ ${prose(author)}’s ${code(asked)} was not accepted.\n\n- ${problemText(problem, onPullRequest, stack)}\n`;
 }
 
 /** Renders the reply comment. The marker allows one reply per inbound event. */
-export function renderRefusedAnswer(intake: string, refused: RefusedAnswer): { readonly marker: string; readonly body: string } {
-  const marker = `<!-- lockkeeper: answer to ${intake} -->`;
-  return { marker, body: `${marker}\n${refusedAnswer(refused, true)}` };
+export function renderRefusedCommand(eventId: string, refused: RefusedCommand): { readonly marker: string; readonly body: string } {
+  const marker = `<!-- lockkeeper: answer to ${eventId} -->`;
+  return { marker, body: `${marker}\n${refusedCommandText(refused, true)}` };
 }

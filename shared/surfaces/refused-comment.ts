@@ -8,8 +8,8 @@ import { problemText } from './sections.ts';
 type Place = Pick<RunReport, 'environment'> & { readonly plan: { readonly path: string } };
 
 /** Renders the reply to a refused line command. @param place set if the refusal applies to only one plan and environment. */
-export function renderRefusedComment(intake: string, { verb, line }: Said, author: string, problem: Problem, place?: Place): Comment {
-  const marker = `<!-- lockkeeper: answer to ${intake} -->`;
+export function renderRefusedComment(eventId: string, { verb, line }: Said, author: string, problem: Problem, place?: Place): Comment {
+  const marker = `<!-- lockkeeper: answer to ${eventId} -->`;
   const where = place ? ` for the plan ${code(place.plan.path)} in ${code(place.environment)}` : '';
   return {
     marker,

@@ -2,38 +2,38 @@ import type { Side } from '../engine/value.ts';
 import { codes } from '../errors/codes.ts';
 import type { Problem } from '../errors/error.ts';
 import { type DriftItem, isRemoval, type LineReport, type RunReport } from '../run/report.ts';
-import { deedCounts, deedsOf } from './deeds.ts';
+import { countByChangeType, lineChanges } from './deeds.ts';
 import { code, htmlCode, message, prose } from './escape.ts';
-import { badLines, everyProblem, isProblemOf } from './outcome.ts';
+import { everyProblem, failedLines, isProblemOf } from './outcome.ts';
 import type { Block } from './shorten.ts';
 import type { ShownReport } from './shown-report.ts';
 import { sideMarkup } from './side.ts';
-import { spoken } from './spoken.ts';
+import { qualifyCommands } from './spoken.ts';
 import { valuesHintSentences } from './values-hint.ts';
 import {
-  changeWord,
+  changeLabel,
   count,
-  driftWords,
+  driftLabels,
   forcesText,
   isReplaced,
+  lineStyle,
   replaceSymbol,
-  type StatusWords,
+  type StatusStyle,
   sentence,
-  statusWords,
-  undoOf,
-  wholeMessage,
-  wordsOf,
+  standaloneDriftMessage,
+  statusStyles,
+  undoCommand,
 } from './words.ts';
 
 /** Lists errors with their hints, run-level errors first. */
-export function problems(report: ShownReport): Block {
-  const bad = badLines(report);
+export function problemsSection(report: ShownReport): Block {
+  const bad = failedLines(report);
   const ofRun = report.problem ? everyProblem(report.problem).filter((problem) => !bad.some((line) => isProblemOf(line, problem))) : [];
-  const told = (problem: Problem) => problemText(problem, report.pullRequest !== undefined, report.stack);
-  const ofLines = bad.map((line) => `- ${code(line.id)} ${statusWords[line.status].word}${line.problem ? `: ${told(line.problem)}` : '.'}`);
+  const format = (problem: Problem) => problemText(problem, report.pullRequest !== undefined, report.stack);
+  const ofLines = bad.map((line) => `- ${code(line.id)} ${statusStyles[line.status].word}${line.problem ? `: ${format(line.problem)}` : '.'}`);
   return {
     head: '\n',
-    items: [...ofRun.map((problem) => `- ${told(problem)}`), ...ofLines],
+    items: [...ofRun.map((problem) => `- ${format(problem)}`), ...ofLines],
     tail: '',
     left: (n) => count(n, 'error', 'errors'),
     rank: 0,
@@ -42,27 +42,27 @@ export function problems(report: ShownReport): Block {
 }
 
 /** Lists the updates that a failed run did not roll back. */
-export const notUndone = (report: RunReport): Block =>
+export const notUndoneSection = (report: RunReport): Block =>
   list('**Not undone.** These updates remain in effect:', report.notUndone, (n) => `${count(n, 'update')} not undone`, 1);
 
 /** Lists the changes that a run applied before it ended early. */
-export const stays = (report: ShownReport): Block =>
+export const alreadyAppliedSection = (report: ShownReport): Block =>
   list(
-    `**Already applied.** To remove the resources that this run created, run ${message(spoken(`\`${undoOf(report)}\``, report.pullRequest !== undefined, report.stack))}:`,
+    `**Already applied.** To remove the resources that this run created, run ${message(qualifyCommands(`\`${undoCommand(report)}\``, report.pullRequest !== undefined, report.stack))}:`,
     report.stays ?? [],
     (n) => count(n, 'applied resource'),
     1,
   );
 
 /** Lists the resources that a destroy or rollback did not delete, with the reasons. */
-export const kept = (report: RunReport): Block =>
+export const keptSection = (report: RunReport): Block =>
   list(isRemoval(report.kind) ? '**Kept**, but no longer managed:' : '**Kept**:', report.kept, (n) => count(n, 'kept resource'), 3);
 
-export function lines(report: RunReport): Block {
+export function linesTable(report: RunReport): Block {
   const row = (line: LineReport) => {
-    const { glyph, word } = plannedWords(line, report);
-    const said = isNamedAbove(line, report) ? named(line) : what(line);
-    return `| ${glyph} | ${code(line.id)} | ${code(`${line.adapter}.${line.op}`)} | ${word} | ${said} |`;
+    const { glyph, word } = plannedStyle(line, report);
+    const summary = isNamedAbove(line, report) ? named(line) : detailsCell(line);
+    return `| ${glyph} | ${code(line.id)} | ${code(`${line.adapter}.${line.op}`)} | ${word} | ${summary} |`;
   };
   return {
     head: '\n| | Line | Op | Status | Details |\n|---|---|---|---|---|\n',
@@ -75,10 +75,10 @@ export function lines(report: RunReport): Block {
 }
 
 /** Shows counts for a line with several change types, because its status names only one. */
-function plannedWords(line: LineReport, report: RunReport): Pick<StatusWords, 'glyph' | 'word'> {
-  const words = wordsOf(line, report);
-  if (words !== statusWords[line.status] || !planned.has(line.status)) return words;
-  const counts = deedCounts(deedsOf(line));
+function plannedStyle(line: LineReport, report: RunReport): Pick<StatusStyle, 'glyph' | 'word'> {
+  const words = lineStyle(line, report);
+  if (words !== statusStyles[line.status] || !planned.has(line.status)) return words;
+  const counts = countByChangeType(lineChanges(line));
   const { glyph } = isReplaced(line) ? { glyph: '♻️' } : words;
   if (counts.length > 1) return { glyph, word: counts.map(([type, n]) => `${type} ${n}`).join(', ') };
   return { glyph, word: isReplaced(line) ? 'replace' : words.word };
@@ -87,16 +87,16 @@ function plannedWords(line: LineReport, report: RunReport): Pick<StatusWords, 'g
 const planned: ReadonlySet<LineReport['status']> = new Set(['create', 'update', 'delete', 'adopt']);
 
 /** Lists the resources that differ from the ledger. */
-export function drift(report: RunReport): Block {
+export function driftSection(report: RunReport): Block {
   const row = (item: DriftItem) => {
-    const [whole, where] = [wholeMessage(item), item.line === undefined ? '' : ` (line ${code(item.line)})`];
+    const [whole, where] = [standaloneDriftMessage(item), item.line === undefined ? '' : ` (line ${code(item.line)})`];
     if (whole !== undefined) return `- ${message(whole)}${where}.`;
-    return `- ${code(item.resource.label ?? item.resource.key)} ${driftWords[item.kind]}${where}: ${message(item.message)}`;
+    return `- ${code(item.resource.label ?? item.resource.key)} ${driftLabels[item.kind]}${where}: ${message(item.message)}`;
   };
   return { head: '\n**Drift**\n', items: report.drift.map(row), tail: '', left: (n) => `${count(n, 'drift finding')}`, rank: 3 };
 }
 
-export function warnings(report: ShownReport): Block {
+export function warningsSection(report: ShownReport): Block {
   return {
     head: '\n**Warnings**\n',
     items: report.warnings.map((warning) => `- ${problemText(warning, false, report.stack)}`),
@@ -107,7 +107,7 @@ export function warnings(report: ShownReport): Block {
 }
 
 /** Renders a collapsible attribute diff for each changed line. */
-export function details(report: RunReport): Block {
+export function detailsSection(report: RunReport): Block {
   const items = report.lines.filter((line) => !isNamedAbove(line, report) && (changesOf(line).length > 0 || hasNotes(line))).map(lineDetails);
   return { head: '', items, tail: '', left: (n) => `the details of ${count(n, 'line')}`, rank: 5 };
 }
@@ -134,7 +134,7 @@ const named = ({ changes }: LineReport): string => `${count(changes.length, 'res
 export function problemText(problem: Problem, onPullRequest = false, stack?: string): string {
   const { file, line, column } = problem.at ?? {};
   const at = file === undefined ? '' : ` at ${code(`${file}:${line}:${column}`)}`;
-  return `**${problem.code}**${at}: ${message(sentence(problem.message))} **Next:** ${message(spoken(problem.hint ?? codes[problem.code].hint, onPullRequest, stack))}`;
+  return `**${problem.code}**${at}: ${message(sentence(problem.message))} **Next:** ${message(qualifyCommands(problem.hint ?? codes[problem.code].hint, onPullRequest, stack))}`;
 }
 
 function list(title: string, entries: readonly string[], left: Block['left'], rank: number): Block {
@@ -144,7 +144,7 @@ function list(title: string, entries: readonly string[], left: Block['left'], ra
 const changesOf = (line: LineReport): LineReport['changes'] => line.changes.filter((change) => change.kind !== 'unchanged');
 
 /** The last table cell: the line's wait reason, error code or changes. Adoptions are always named. */
-function what(line: LineReport): string {
+function detailsCell(line: LineReport): string {
   const changes = changesOf(line);
   const adopted = changes.filter(({ adopts }) => adopts).map(({ label }) => code(label));
   const taken = adopted.length === 0 ? '' : `, adopt ${adopted.join(', ')}`;
@@ -154,12 +154,12 @@ function what(line: LineReport): string {
   if (line.notes?.['accepted'] !== undefined) return message(line.notes['accepted']);
   if (line.earlier && changes.length === 0) return line.earlier.map((label) => code(label)).join(', ');
   if (line.notes?.['ignored'] !== undefined && changes.length === 0) return message(`ignored: ${line.notes['ignored']}`);
-  const named = changes.toSorted((one, other) => weightOf(one) - weightOf(other)).filter((change, at) => at < mostNamed || change.adopts);
+  const named = changes.toSorted((one, other) => weightOf(one) - weightOf(other)).filter((change, at) => at < maxNamesPerRow || change.adopts);
   const more = changes.length > named.length ? ` and ${changes.length - named.length} more` : '';
   return `${named.map((change) => `${changeText(change)} ${code(change.label)}`).join(', ')}${more}`;
 }
 
-const mostNamed = 3;
+const maxNamesPerRow = 3;
 
 /** Sorts destructive changes first, then adoptions. */
 const weightOf = ({ kind, replaces, adopts }: LineReport['changes'][number]): number => (kind === 'delete' || replaces ? 0 : adopts ? 1 : 2);
@@ -167,7 +167,7 @@ const weightOf = ({ kind, replaces, adopts }: LineReport['changes'][number]): nu
 const isIdle = ({ status, earlier }: LineReport): boolean => status === 'unchanged' && earlier === undefined;
 
 const changeText = (change: LineReport['changes'][number]): string =>
-  change.replaces ? `${code(replaceSymbol(change))} **${change.createsFirst ? 'create and delete' : 'delete and create'}**` : changeWord(change);
+  change.replaces ? `${code(replaceSymbol(change))} **${change.createsFirst ? 'create and delete' : 'delete and create'}**` : changeLabel(change);
 
 function lineDetails(line: LineReport): string {
   const changes = changesOf(line);

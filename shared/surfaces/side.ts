@@ -3,10 +3,10 @@ import { plain } from './escape.ts';
 import { showLiteral } from './literal.ts';
 
 /** The old or new value of a change: a visible `literal`, or a placeholder (`mark`). */
-type SideWords = { readonly literal: string } | { readonly mark: string };
+type SideDisplay = { readonly literal: string } | { readonly mark: string };
 
 /** A placeholder can contain a line id, so the caller must escape it. */
-function sideWords(side: Side): SideWords {
+function displaySide(side: Side): SideDisplay {
   switch (side.state) {
     case 'literal':
       return { literal: String(side.value) };
@@ -27,9 +27,9 @@ function sideWords(side: Side): SideWords {
 
 /** Formats a value as plain text. Literals are quoted, so they cannot imitate a placeholder. */
 export function sideText(side: Side, other?: Side): string {
-  const words = sideWords(side);
-  if ('mark' in words) return plain(words.mark);
-  const { quoted, note } = showLiteral(words.literal, 200);
+  const display = displaySide(side);
+  if ('mark' in display) return plain(display.mark);
+  const { quoted, note } = showLiteral(display.literal, 200);
   return quoted + note + typeNote(side, other);
 }
 
@@ -42,9 +42,9 @@ export interface SideMarkup {
 
 /** Formats the old or new value of a change for a channel. @param other the opposite value. */
 export function sideMarkup(side: Side, other: Side, { code, mark, longest }: SideMarkup): string {
-  const words = sideWords(side);
-  if ('mark' in words) return mark(words.mark);
-  const { bare, note } = showLiteral(words.literal, longest);
+  const display = displaySide(side);
+  if ('mark' in display) return mark(display.mark);
+  const { bare, note } = showLiteral(display.literal, longest);
   return code(bare, bare.length) + note + typeNote(side, other);
 }
 

@@ -1,10 +1,10 @@
 import { codes } from '../errors/codes.ts';
 import type { LineReport, PlanStale, ReportedDecision, RunReport } from '../run/report.ts';
 import { asciiJson, jsonBlock } from './escape.ts';
-import { badLines } from './outcome.ts';
-import { statusWords } from './words.ts';
+import { failedLines } from './outcome.ts';
+import { statusStyles } from './words.ts';
 
-export const LONGEST_STATUS_BLOCK = 8 * 1024;
+export const MAX_STATUS_BLOCK_BYTES = 8 * 1024;
 
 /** One line in a status block. */
 export interface LineState {
@@ -50,23 +50,23 @@ export function statusBlock(report: RunReport): string {
 /** Fits the JSON to the limit by dropping unchanged lines, then hints, then the least urgent lines. */
 export function statusJson(report: RunReport): string {
   const all = report.lines;
-  const moved = all.filter((line) => statusWords[line.status].tone !== 'same');
+  const changed = all.filter((line) => statusStyles[line.status].tone !== 'same');
   for (const [lines, hints] of [
     [all, true],
-    [moved, true],
-    [moved, false],
+    [changed, true],
+    [changed, false],
   ] as const) {
     const json = asciiJson(blockOf(report, lines, hints));
-    if (json.length <= LONGEST_STATUS_BLOCK) return json;
+    if (json.length <= MAX_STATUS_BLOCK_BYTES) return json;
   }
-  return asciiJson(blockOf(report, mostUrgent(report, moved), false));
+  return asciiJson(blockOf(report, mostUrgent(report, changed), false));
 }
 
 /** Selects the lines that fit, preferring failed and then waiting ones. Keeps the report's order. */
 function mostUrgent(report: RunReport, lines: readonly LineReport[]): readonly LineReport[] {
-  const bad = new Set(badLines(report));
-  const urgency = (line: LineReport) => (bad.has(line) ? 0 : statusWords[line.status].tone === 'done' ? 2 : 1);
-  let room = LONGEST_STATUS_BLOCK - asciiJson(blockOf(report, [], false)).length - String(report.lines.length).length;
+  const bad = new Set(failedLines(report));
+  const urgency = (line: LineReport) => (bad.has(line) ? 0 : statusStyles[line.status].tone === 'done' ? 2 : 1);
+  let room = MAX_STATUS_BLOCK_BYTES - asciiJson(blockOf(report, [], false)).length - String(report.lines.length).length;
   const fitting = new Set<LineReport>();
   for (const line of lines.toSorted((a, b) => urgency(a) - urgency(b))) {
     room -= asciiJson(stateOf(line, false)).length + 1;
@@ -90,13 +90,13 @@ function blockOf(report: RunReport, lines: readonly LineReport[], hints: boolean
     commit: short(commit),
     managed,
     ...(problem ? { code: problem.code, hint: short(problem.hint ?? codes[problem.code].hint) } : {}),
-    ...gateOf(report, short),
+    ...approvalFields(report, short),
     lines: lines.map((line) => stateOf(line, hints)),
     omitted: report.lines.length - lines.length,
   };
 }
 
-function gateOf(
+function approvalFields(
   { question, decisions, stops, frozen }: RunReport,
   short: (text: string) => string,
 ): Pick<StatusBlock, 'question' | 'frozenUntil' | 'decisions' | 'stale'> {

@@ -5,29 +5,29 @@ import { sentence } from './words.ts';
 import { wrap } from './wrap.ts';
 
 /** Formats a problem on one line: position, code, message and hint. */
-export const problemText = (problem: Problem): string => `${whatHappened(problem)} ${wayOn(problem)}`;
+export const problemText = (problem: Problem): string => `${whatHappened(problem)} ${hintOf(problem)}`;
 
 function whatHappened({ code, message, at }: Problem): string {
   const place = at ? `${plain(at.file)}:${at.line}:${at.column}: ` : '';
   return `${place}${code}: ${plain(sentence(message))}`;
 }
 
-const wayOn = ({ code, hint }: Problem): string => plain(hint ?? codes[code].hint);
+const hintOf = ({ code, hint }: Problem): string => plain(hint ?? codes[code].hint);
 
 /**
  * Wraps a problem to `width` columns. If the hint has several options, each command gets its own row so that it can be copied.
  * @param indent prefix for continuation rows.
  */
-export function problemRows(problem: Problem, hang: string, width: number, start = hang): string[] {
-  const hint = wayOn(problem);
-  const ways = hint.split(/(?<=`\.) /);
-  if (ways.length < 2) return wrap(problemText(problem), hang, width, start);
-  return [...wrap(whatHappened(problem), hang, width, start), ...ways.flatMap((way) => wayRows(way, hang, width))];
+export function problemRows(problem: Problem, indent: string, width: number, start = indent): string[] {
+  const hint = hintOf(problem);
+  const options = hint.split(/(?<=`\.) /);
+  if (options.length < 2) return wrap(problemText(problem), indent, width, start);
+  return [...wrap(whatHappened(problem), indent, width, start), ...options.flatMap((option) => optionRows(option, indent, width))];
 }
 
 /** Puts an option's trailing command on its own row. */
-function wayRows(way: string, hang: string, width: number): string[] {
-  const [words, typed] = /^([^`]*)`(lockkeeper [^`]+)`\.?$/.exec(way)?.slice(1) ?? [];
-  if (typed === undefined) return wrap(way, `${hang}  `, width, hang);
-  return [...(words ? wrap(words.trim(), `${hang}  `, width, hang) : []), `${hang}  ${typed}`];
+function optionRows(option: string, indent: string, width: number): string[] {
+  const [words, typed] = /^([^`]*)`(lockkeeper [^`]+)`\.?$/.exec(option)?.slice(1) ?? [];
+  if (typed === undefined) return wrap(option, `${indent}  `, width, indent);
+  return [...(words ? wrap(words.trim(), `${indent}  `, width, indent) : []), `${indent}  ${typed}`];
 }

@@ -1,11 +1,11 @@
 import { freezeText } from '../freeze/frozen.ts';
 import type { RunReport } from '../run/report.ts';
-import { approvalsText, earlierTexts, isOutlasted, keptBy, shortDigest } from './approval.ts';
+import { approvalsText, blockingFreeze, changedValueTexts, expiresDuringFreeze, shortDigest } from './approval.ts';
 import { plain } from './escape.ts';
-import { utc } from './words.ts';
+import { formatUtc } from './words.ts';
 import { wrap } from './wrap.ts';
 
-export interface Asking {
+export interface ApprovalDisplayOptions {
   readonly commands?: { readonly approve: string; readonly reject: string };
   /** Explains how the approved run resumes after a freeze. */
   readonly goesOn?: string;
@@ -19,30 +19,30 @@ export interface Asking {
 type Row = readonly [name: string, text: string, command?: 'command'];
 
 /** Renders an open approval request and the commands to approve or reject it. */
-export function questionTexts(report: RunReport, asking: Asking, width: number): string[] {
+export function approvalRequestRows(report: RunReport, options: ApprovalDisplayOptions, width: number): string[] {
   const { question } = report;
   if (report.status !== 'awaiting' || !question) return [];
   const earlier = question.earlier === undefined ? [] : ['', `Changed since the previous plan, ${shortDigest(question.earlier.digest)}:`];
   return [
     ...earlier,
-    ...earlierTexts(question).map((text) => `  ${plain(text)}`),
+    ...changedValueTexts(question).map((text) => `  ${plain(text)}`),
     '',
-    keptBy(report) ? 'Approved, but blocked by a freeze:' : 'This plan requires approval:',
-    ...rowsOf(report, question, asking).flatMap(([name, text, kind]) => {
+    blockingFreeze(report) ? 'Approved, but blocked by a freeze:' : 'This plan requires approval:',
+    ...rowsOf(report, question, options).flatMap(([name, text, kind]) => {
       const start = `  ${name.padEnd(8)} `;
       return kind === 'command' ? [start + plain(text)] : wrap(plain(text), ' '.repeat(start.length), width, start);
     }),
   ];
 }
 
-function rowsOf(report: RunReport, question: NonNullable<RunReport['question']>, { commands, goesOn, decides, asTyped }: Asking): Row[] {
+function rowsOf(report: RunReport, question: NonNullable<RunReport['question']>, { commands, goesOn, decides, asTyped }: ApprovalDisplayOptions): Row[] {
   const { frozen, done = [] } = report;
-  const kept = keptBy(report);
+  const kept = blockingFreeze(report);
   const approved = approvalsText(question) ?? (kept && `by ${(question.approvedBy ?? []).join(', ')}`);
   const rows: (Row | undefined)[] = [
     ['Plan', shortDigest(question.digest)],
     ['Digest', question.digest],
-    ['Expires', utc(question.expiresAt)],
+    ['Expires', formatUtc(question.expiresAt)],
     done.length > 0 ? ['Applied', done.join(', ')] : undefined,
     decides !== undefined && !kept ? ['Approver', decides] : undefined,
     approved !== undefined ? ['Approved', approved] : undefined,
@@ -56,13 +56,13 @@ function rowsOf(report: RunReport, question: NonNullable<RunReport['question']>,
 /** Describes the freeze and, for an approved plan, the commands that end the wait. */
 function frozenRows(report: RunReport, frozen: NonNullable<RunReport['frozen']>, goesOn: string | undefined, typed: (command: string) => string): Row[] {
   const { question, run } = report;
-  const then: Row[] = isOutlasted(report)
+  const then: Row[] = expiresDuringFreeze(report)
     ? [
-        ['Next', `The approval request expires first, at ${utc(question?.expiresAt ?? '')}, so the plan will not be applied. After the freeze, run:`],
+        ['Next', `The approval request expires first, at ${formatUtc(question?.expiresAt ?? '')}, so the plan will not be applied. After the freeze, run:`],
         ['', typed(`lockkeeper retry ${run.slice(0, 12)}`), 'command'],
       ]
     : [['Next', goesOn ?? 'Approved changes wait until the freeze ends.']];
-  const ways: Row[] = keptBy(report)
+  const ways: Row[] = blockingFreeze(report)
     ? [
         ['Unfreeze', typed(`lockkeeper unfreeze ${frozen.environment}`), 'command'],
         ['Withdraw', typed(`lockkeeper withdraw ${shortDigest(question?.digest ?? '')}`), 'command'],

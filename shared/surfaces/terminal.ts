@@ -1,18 +1,29 @@
 import type { Problem } from '../errors/error.ts';
 import { isRemoval, type LineReport, type RunReport } from '../run/report.ts';
-import { decidedTexts, knownOf, shortDigest, stopText } from './approval.ts';
+import { decisionTexts, resourceLabelsOf, shortDigest, stopText } from './approval.ts';
 import { plain } from './escape.ts';
 import { instructionLines } from './instructions.ts';
-import { asksForWord, everyProblem, isProblemOf, outcomeOf } from './outcome.ts';
+import { acceptsConfirmation, everyProblem, isProblemOf, outcomeOf } from './outcome.ts';
 import { type Painter, painter } from './paint.ts';
 import { sideText } from './side.ts';
 import { problemRows, problemText } from './terminal-problem.ts';
-import { type Asking, questionTexts } from './terminal-question.ts';
+import { type ApprovalDisplayOptions, approvalRequestRows } from './terminal-question.ts';
 import { valuesHint } from './values-hint.ts';
-import { changeWord, count, driftWords, forcesText, replaceSymbol, statusWords, undoOf, utc, wholeMessage, wordsOf } from './words.ts';
+import {
+  changeLabel,
+  count,
+  driftLabels,
+  forcesText,
+  formatUtc,
+  lineStyle,
+  replaceSymbol,
+  standaloneDriftMessage,
+  statusStyles,
+  undoCommand,
+} from './words.ts';
 import { wrap } from './wrap.ts';
 
-export interface TerminalOptions extends Partial<Asking> {
+export interface TerminalOptions extends Partial<ApprovalDisplayOptions> {
   readonly colour: boolean;
   /** The wrap width in columns. Values and commands are never split. */
   readonly width: number;
@@ -23,7 +34,7 @@ export interface TerminalOptions extends Partial<Asking> {
 /** Renders a run report for the terminal: each line with its changes, then the outcome. */
 export function renderTerminal(
   report: RunReport,
-  { colour, width, columns = Number.POSITIVE_INFINITY, asTyped = (text) => text, ...asking }: TerminalOptions,
+  { colour, width, columns = Number.POSITIVE_INFINITY, asTyped = (text) => text, ...approval }: TerminalOptions,
 ): string {
   const paint = painter(colour);
   const widest = Math.min(40, Math.max(0, ...report.lines.map((line) => plain(line.id).length)));
@@ -39,19 +50,19 @@ export function renderTerminal(
     ...hintRows(report, asTyped, width),
     ...section(
       stopsHeading(report),
-      (report.stops ?? []).map((stop) => stopText(stop, report.round, knownOf(report))),
+      (report.stops ?? []).map((stop) => stopText(stop, report.round, resourceLabelsOf(report))),
       width,
     ),
     ...todoTexts(report),
     ...section('Recovery', recoveryTexts(report).map(asTyped), width),
     ...section('Drift', driftTexts(report), width),
     ...section('Not undone (these updates remain in effect)', report.notUndone, width),
-    ...section(asTyped(`Already applied (run \`${undoOf(report)}\` to remove the resources that this run created)`), report.stays ?? [], width),
+    ...section(asTyped(`Already applied (run \`${undoCommand(report)}\` to remove the resources that this run created)`), report.stays ?? [], width),
     ...section(isRemoval(report.kind) ? 'Kept, but no longer managed' : 'Kept', report.kept, width),
     ...section('Warnings', report.warnings.map(problemText), width),
-    ...section('Decisions', decidedTexts(report), width),
+    ...section('Decisions', decisionTexts(report), width),
     ...ownProblems(report).flatMap((problem, at) => [...(at === 0 ? [''] : []), ...problemRows(problem, '  ', width, `${paint('bad', '!')} `)]),
-    ...questionTexts(report, { ...asking, asTyped }, width),
+    ...approvalRequestRows(report, { ...approval, asTyped }, width),
     '',
     ...wrap(`${outcomeOf(report).title}. ${managedText(report)}${plain(report.run)}.`, '  ', columns),
   ];
@@ -59,24 +70,24 @@ export function renderTerminal(
 }
 
 /** Each command has a row of its own, so that it can be copied. */
-function hintRows(report: RunReport, asTyped: Asking['asTyped'], width: number): string[] {
+function hintRows(report: RunReport, asTyped: ApprovalDisplayOptions['asTyped'], width: number): string[] {
   const hint = valuesHint(report);
   return hint ? ['', ...wrap(hint.text, '', width), ...hint.commands.map((command) => `  ${plain(asTyped(command).slice(1, -1))}`)] : [];
 }
 
 function stopsHeading(report: RunReport): string {
   if (report.stops?.every(({ waited }) => waited)) return 'Planned in stages';
-  return isAskedAnew(report) ? 'Stopped because the approved plan was out of date' : 'Stopped earlier in this run because the approved plan was out of date';
+  return isReapproval(report) ? 'Stopped because the approved plan was out of date' : 'Stopped earlier in this run because the approved plan was out of date';
 }
 
 /** Whether the open approval request resulted from the latest stop. */
-const isAskedAnew = ({ status, stops, question }: RunReport): boolean =>
+const isReapproval = ({ status, stops, question }: RunReport): boolean =>
   status === 'awaiting' && question !== undefined && stops?.at(-1)?.replanned === question.digest;
 
 /** States an unsuccessful outcome first, so that the planned changes below are not mistaken for applied ones. */
 function verdictTexts(report: RunReport, paint: Painter, columns: number): string[] {
   const { status, question, stops, done = [], lines } = report;
-  if (isAskedAnew(report)) {
+  if (isReapproval(report)) {
     const [before, now] = [shortDigest(stops?.at(-1)?.approved ?? ''), shortDigest(question?.digest ?? '')];
     const stop = stops?.at(-1);
     if (stop?.waited) return wrap(`The dependencies of line ${plain(stop.step)} are applied. Review and approve the next plan, ${now}.`, '', columns);
@@ -93,7 +104,7 @@ function todoTexts(report: RunReport): string[] {
     if (!manual) return [];
     const undoing = manual.action === 'undo' ? 'Undo: ' : '';
     const seen = manual.observable ? ' (unless detected automatically)' : '';
-    const then = asksForWord(report) ? [`  When done${seen}, run: ${plain(manual.confirm ?? `lockkeeper confirm ${id}`)}`] : [];
+    const then = acceptsConfirmation(report) ? [`  When done${seen}, run: ${plain(manual.confirm ?? `lockkeeper confirm ${id}`)}`] : [];
     return ['', `Manual step for line ${plain(id)}: ${undoing}${plain(manual.title)}`, ...instructionLines(manual).map((row) => `  │ ${row}`), ...then];
   });
 }
@@ -106,7 +117,7 @@ const ownProblems = ({ problem, lines }: RunReport): readonly Problem[] =>
 const managedText = ({ kind, managed }: RunReport): string => (kind === 'plan' || kind === 'drift' ? 'Run ' : `${count(managed, 'resource')} managed; run `);
 
 function lineText(line: LineReport, report: RunReport, widest: number, paint: Painter, width: number): string[] {
-  const { symbol, word, tone } = wordsOf(line, report);
+  const { symbol, word, tone } = lineStyle(line, report);
   const waits = line.waitingFor ?? (line.waitingOn === undefined ? undefined : `line ${line.waitingOn}`);
   const state =
     waits === undefined
@@ -119,13 +130,13 @@ function lineText(line: LineReport, report: RunReport, widest: number, paint: Pa
     first,
     ...changeTexts(line),
     ...noteTexts(line, width),
-    ...(line.problem && !isSaidByHand(line, report) ? problemRows(line.problem, '    ', width) : []),
+    ...(line.problem && !isShownAsManualStep(line, report) ? problemRows(line.problem, '    ', width) : []),
   ];
 }
 
 /** Pending manual steps have their own section, so their problem is not repeated. */
-const isSaidByHand = ({ manual, problem }: LineReport, report: RunReport): boolean =>
-  problem?.code === 'MANUAL_STEP_PENDING' && manual !== undefined && asksForWord(report);
+const isShownAsManualStep = ({ manual, problem }: LineReport, report: RunReport): boolean =>
+  problem?.code === 'MANUAL_STEP_PENDING' && manual !== undefined && acceptsConfirmation(report);
 
 const noteTexts = ({ notes }: LineReport, width: number): string[] =>
   Object.entries(notes ?? {}).flatMap(([name, text]) => wrap(`${plain(name)}: ${plain(text)}`, '      ', width, '    '));
@@ -139,7 +150,7 @@ function changeTexts(line: LineReport): string[] {
   return line.changes
     .filter((change) => change.kind !== 'unchanged')
     .flatMap((change) => [
-      `    ${change.replaces ? replaceSymbol(change) : statusWords[change.kind].symbol} ${change.adopts || change.as ? `${changeWord(change)} ` : ''}${plain(change.label)}${replacedText(change)}`,
+      `    ${change.replaces ? replaceSymbol(change) : statusStyles[change.kind].symbol} ${change.adopts || change.as ? `${changeLabel(change)} ` : ''}${plain(change.label)}${replacedText(change)}`,
       ...change.fields.map(
         (field) => `        ${plain(field.path)}: ${sideText(field.before, field.after)} → ${sideText(field.after, field.before)}${forcesText(field)}`,
       ),
@@ -152,8 +163,8 @@ function recoveryTexts({ recovery }: RunReport): string[] {
   const { from, skipped, lines, head, dry } = recovery;
   const verbs = { restore: dry ? 'would be restored' : 'restored', keep: 'unchanged', lost: 'not restored (corrupt, and not in any receipt)' } as const;
   return [
-    `from the receipt of run ${from.run} (${utc(from.at)}); later runs use a fence above ${from.fence}`,
-    ...skipped.map(({ version, at, why }) => `skipped receipt version ${version} (${utc(at)}): ${why}`),
+    `from the receipt of run ${from.run} (${formatUtc(from.at)}); later runs use a fence above ${from.fence}`,
+    ...skipped.map(({ version, at, why }) => `skipped receipt version ${version} (${formatUtc(at)}): ${why}`),
     ...(head === 'restore' ? [`scope head ${verbs.restore}`] : []),
     ...lines.map(({ line, does, resources }) => `line ${line} ${verbs[does]}${resources.length > 0 ? `: ${resources.join(', ')}` : ''}`),
     ...lines.flatMap(({ foreign }) => foreign.map(({ label, owner }) => `${label} skipped: it belongs to ${owner}`)),
@@ -163,8 +174,8 @@ function recoveryTexts({ recovery }: RunReport): string[] {
 
 const driftTexts = (report: RunReport): string[] =>
   report.drift.map((item) => {
-    const [whole, where] = [wholeMessage(item), item.line === undefined ? '' : ` (line ${item.line})`];
-    return whole === undefined ? `${item.resource.label ?? item.resource.key} ${driftWords[item.kind]}${where}: ${item.message}` : `${whole}${where}.`;
+    const [whole, where] = [standaloneDriftMessage(item), item.line === undefined ? '' : ` (line ${item.line})`];
+    return whole === undefined ? `${item.resource.label ?? item.resource.key} ${driftLabels[item.kind]}${where}: ${item.message}` : `${whole}${where}.`;
   });
 
 function section(title: string, entries: readonly string[], width: number): string[] {

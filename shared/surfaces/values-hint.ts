@@ -2,7 +2,7 @@ import type { ShownChange } from '../engine/op.ts';
 import type { RunReport } from '../run/report.ts';
 import { shortDigest } from './approval.ts';
 import type { ShownReport } from './shown-report.ts';
-import { spoken } from './spoken.ts';
+import { qualifyCommands } from './spoken.ts';
 
 /** How to see the values of a stack's changes. Commands are in backticks. */
 export interface ValuesHint {
@@ -13,7 +13,7 @@ export interface ValuesHint {
 /** Whether a line is planned by Terraform, OpenTofu or Pulumi. */
 export const isToolLine = ({ adapter }: { readonly adapter: string }): boolean => adapter === 'terraform' || adapter === 'pulumi';
 
-const mostCommands = 3;
+const maxCommands = 3;
 
 /** Undefined where no stack changes. A run that needs no approval has no digest: its diff is part of the tool's output. */
 export function valuesHint(report: RunReport, digest: string | undefined = report.question?.digest): ValuesHint | undefined {
@@ -23,13 +23,13 @@ export function valuesHint(report: RunReport, digest: string | undefined = repor
     ? 'Some values are not shown. List them under `drift.show` in lockkeeper.yaml, or read the complete diff:'
     : 'Read the complete diff:';
   if (digest !== undefined) return { text, commands: [`\`lockkeeper show ${shortDigest(digest)} --full\``] };
-  return { text, commands: lines.slice(0, mostCommands).map(({ id }) => `\`lockkeeper tool-output ${report.run.slice(0, 12)} ${id}\``) };
+  return { text, commands: lines.slice(0, maxCommands).map(({ id }) => `\`lockkeeper tool-output ${report.run.slice(0, 12)} ${id}\``) };
 }
 
 /** Formats {@link valuesHint} as one sentence for GitHub and Slack. Empty if there is no hint. */
 export function valuesHintSentences(report: ShownReport): string[] {
   const hint = valuesHint(report);
-  return hint ? [`${hint.text} ${spoken(hint.commands.join(', '), false, report.stack)}.`] : [];
+  return hint ? [`${hint.text} ${qualifyCommands(hint.commands.join(', '), false, report.stack)}.`] : [];
 }
 
 const hidesValues = ({ fields, as }: ShownChange): boolean =>

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { openWorkbench } from '../../test/ports/workbench.ts';
 import type { RunReport } from '../run/report.ts';
-import { wholeReport } from './whole-report.ts';
+import { validateStoredReport } from './whole-report.ts';
 
 async function stored(): Promise<RunReport> {
   const bench = openWorkbench();
@@ -12,7 +12,7 @@ async function stored(): Promise<RunReport> {
 describe('a stored report', () => {
   it('is shown as it is, with whatever a later version has added to it', async () => {
     const report = { ...(await stored()), added: 'later' };
-    expect(wholeReport(report, 'It')).toBe(report);
+    expect(validateStoredReport(report, 'It')).toBe(report);
   });
 
   it.each<[string, string, (report: RunReport) => object]>([
@@ -25,6 +25,6 @@ describe('a stored report', () => {
   ])('with %s is told to be damaged, and where', async (_what, at, change) => {
     const report = await stored();
     const damaged = { ...report, ...change(report) } as RunReport;
-    expect(() => wholeReport(damaged, 'The report of run r')).toThrow(`The report of run r is damaged at ${at}: it cannot be shown.`);
+    expect(() => validateStoredReport(damaged, 'The report of run r')).toThrow(`The report of run r is damaged at ${at}: it cannot be shown.`);
   });
 });

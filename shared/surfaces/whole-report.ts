@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { codes } from '../errors/codes.ts';
 import { LockkeeperError } from '../errors/error.ts';
 import type { RunKind, RunReport, RunStatus } from '../run/report.ts';
-import { driftWords, statusWords } from './words.ts';
+import { driftLabels, statusStyles } from './words.ts';
 
 /** Exhaustive by type, because a missing value would be reported as corruption. */
 const kinds: Readonly<Record<RunKind, true>> = { plan: true, apply: true, destroy: true, prune: true, recover: true, drift: true };
@@ -24,7 +24,7 @@ const oneOf = (known: Readonly<Record<string, unknown>>) => z.string().refine((w
 
 const text = z.string();
 const texts = z.array(text);
-const moment = text.refine((value) => !Number.isNaN(Date.parse(value)));
+const timestamp = text.refine((value) => !Number.isNaN(Date.parse(value)));
 const scalar = z.union([text, z.number(), z.boolean()]);
 
 /** A problem without a hint needs a known code, which supplies the default hint. */
@@ -55,7 +55,7 @@ const line = z.looseObject({
   id: text,
   adapter: text,
   op: text,
-  status: oneOf(statusWords),
+  status: oneOf(statusStyles),
   changes: z.array(change),
   outputs: z.record(text, scalar.nullable()),
   problem: problem.optional(),
@@ -67,16 +67,16 @@ const line = z.looseObject({
 });
 
 const drifted = z.looseObject({
-  kind: oneOf(driftWords),
+  kind: oneOf(driftLabels),
   line: text.optional(),
   message: text,
   resource: z.looseObject({ key: text, id: text.optional(), label: text.optional() }),
-  accepted: z.looseObject({ until: moment, by: text, reason: text }).optional(),
+  accepted: z.looseObject({ until: timestamp, by: text, reason: text }).optional(),
 });
 
 const question = z.looseObject({
   digest: text,
-  expiresAt: moment,
+  expiresAt: timestamp,
   approvers: texts.optional(),
   required: z.number().optional(),
   approvedBy: texts.optional(),
@@ -96,8 +96,8 @@ const stop = z.looseObject({
 
 const recovery = z.looseObject({
   dry: z.boolean(),
-  from: z.looseObject({ run: text, at: moment, fence: z.number() }),
-  skipped: z.array(z.looseObject({ version: text, at: moment, why: text })),
+  from: z.looseObject({ run: text, at: timestamp, fence: z.number() }),
+  skipped: z.array(z.looseObject({ version: text, at: timestamp, why: text })),
   head: z.enum(['restore', 'keep']),
   lines: z.array(
     z.looseObject({
@@ -128,20 +128,20 @@ const report = z.looseObject({
   stays: texts.optional(),
   kept: texts,
   question: question.optional(),
-  frozen: z.looseObject({ environment: text, reason: text, until: moment, by: text }).optional(),
-  decisions: z.array(z.looseObject({ verdict: z.enum(['approve', 'reject']), person: text, at: moment })).optional(),
+  frozen: z.looseObject({ environment: text, reason: text, until: timestamp, by: text }).optional(),
+  decisions: z.array(z.looseObject({ verdict: z.enum(['approve', 'reject']), person: text, at: timestamp })).optional(),
   stops: z.array(stop).optional(),
   done: texts.optional(),
   undoes: text.optional(),
   restores: z.literal(true).optional(),
   tookOver: text.optional(),
   recovery: recovery.optional(),
-  ticked: z.looseObject({ box: text, digest: text, by: text, at: moment }).optional(),
+  ticked: z.looseObject({ box: text, digest: text, by: text, at: timestamp }).optional(),
   managed: z.number(),
 });
 
 /** @param what names the report in the error message. @throws LockkeeperError RECEIPT_CORRUPT with the path of the invalid field. */
-export function wholeReport<R extends RunReport>(stored: R, what: string): R {
+export function validateStoredReport<R extends RunReport>(stored: R, what: string): R {
   const read = report.safeParse(stored);
   if (read.success) return stored;
   const at = read.error.issues[0]?.path.join('.') ?? '';

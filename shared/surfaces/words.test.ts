@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { lineOf } from '../../test/reports/report.ts';
-import { count, statusWords, wordsOf } from './words.ts';
+import { count, lineStyle, statusStyles } from './words.ts';
 
 describe('the words for a line’s status', () => {
   it.each([
@@ -15,18 +15,18 @@ describe('the words for a line’s status', () => {
     ['skipped', '?'],
     ['failed', '!'],
   ] as const)('%s shows as %s in a terminal', (status, symbol) => {
-    expect(statusWords[status].symbol).toBe(symbol);
+    expect(statusStyles[status].symbol).toBe(symbol);
   });
 
   it('that a run only planned are no deeds once it is over, and those that an earlier round did are', () => {
     const planned = lineOf('db', { status: 'create' });
-    expect(wordsOf(planned, { kind: 'apply', status: 'awaiting' })).toMatchObject({ symbol: '+', word: 'create', tone: 'done' });
-    expect(wordsOf(planned, { kind: 'plan', status: 'failed' })).toMatchObject({ word: 'create' });
-    expect(wordsOf(planned, { kind: 'apply', status: 'rejected' })).toMatchObject({ symbol: '=', word: 'not done (create)', tone: 'same' });
-    expect(wordsOf(lineOf('db'), { kind: 'apply', status: 'cancelled' })).toMatchObject({ word: 'applied' });
+    expect(lineStyle(planned, { kind: 'apply', status: 'awaiting' })).toMatchObject({ symbol: '+', word: 'create', tone: 'done' });
+    expect(lineStyle(planned, { kind: 'plan', status: 'failed' })).toMatchObject({ word: 'create' });
+    expect(lineStyle(planned, { kind: 'apply', status: 'rejected' })).toMatchObject({ symbol: '=', word: 'not done (create)', tone: 'same' });
+    expect(lineStyle(lineOf('db'), { kind: 'apply', status: 'cancelled' })).toMatchObject({ word: 'applied' });
     const unchanged = lineOf('db', { status: 'unchanged' });
-    expect(wordsOf(unchanged, { kind: 'apply', status: 'complete' }).word).toBe('unchanged');
-    expect(wordsOf({ ...unchanged, earlier: ['Neon branch live'] }, { kind: 'apply', status: 'complete' })).toMatchObject({
+    expect(lineStyle(unchanged, { kind: 'apply', status: 'complete' }).word).toBe('unchanged');
+    expect(lineStyle({ ...unchanged, earlier: ['Neon branch live'] }, { kind: 'apply', status: 'complete' })).toMatchObject({
       symbol: '+',
       word: 'applied before',
     });

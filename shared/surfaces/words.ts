@@ -1,10 +1,10 @@
 import type { ShownChange, ShownField } from '../engine/op.ts';
 import type { DriftItem, DriftKind, LineReport, LineStatus, RunReport, RunStatus } from '../run/report.ts';
 
-export { utc } from '../errors/moment.ts';
+export { formatUtc } from '../errors/moment.ts';
 
 /** How one status of a line is shown: `glyph` in Markdown, `symbol` in a terminal, `word` in both. */
-export interface StatusWords {
+export interface StatusStyle {
   readonly glyph: string;
   readonly symbol: '+' | '~' | '=' | '?' | '-' | '!';
   readonly word: string;
@@ -12,7 +12,7 @@ export interface StatusWords {
   readonly tone: 'bad' | 'open' | 'done' | 'same';
 }
 
-export const statusWords: Readonly<Record<LineStatus, StatusWords>> = {
+export const statusStyles: Readonly<Record<LineStatus, StatusStyle>> = {
   create: { glyph: '➕', symbol: '+', word: 'create', tone: 'done' },
   update: { glyph: '✏️', symbol: '~', word: 'update', tone: 'done' },
   delete: { glyph: '🗑️', symbol: '-', word: 'delete', tone: 'done' },
@@ -34,22 +34,22 @@ export const statusWords: Readonly<Record<LineStatus, StatusWords>> = {
 };
 
 /** Whether a removal deleted any of the line's resources, rather than only forgetting them. */
-export const isTaken = ({ status, notes }: LineReport): boolean => status === 'destroyed' && notes?.['destroyed'] !== undefined;
+export const deletedResources = ({ status, notes }: LineReport): boolean => status === 'destroyed' && notes?.['destroyed'] !== undefined;
 
-const would: ReadonlySet<LineStatus> = new Set(['create', 'update', 'delete', 'adopt', 'run', 'todo']);
+const plannedStatuses: ReadonlySet<LineStatus> = new Set(['create', 'update', 'delete', 'adopt', 'run', 'todo']);
 
-const cameToNothing: ReadonlySet<RunStatus> = new Set(['failed', 'rejected', 'expired', 'cancelled', 'superseded', 'stale', 'fenced-out']);
+const unsuccessfulStatuses: ReadonlySet<RunStatus> = new Set(['failed', 'rejected', 'expired', 'cancelled', 'superseded', 'stale', 'fenced-out']);
 
 /** A line's display status. Distinguishes forgotten from removed, applied in an earlier round from unchanged, and planned but never applied from applied. */
-export function wordsOf(line: LineReport, run?: Pick<RunReport, 'kind' | 'status' | 'restores'>): StatusWords {
-  const words = statusWords[line.status];
-  if (line.status === 'destroyed' && line.notes?.['restored'] !== undefined) return { ...statusWords.rolled_back, symbol: '~', word: 'restored' };
-  if (line.status === 'destroyed' && !isTaken(line) && run?.restores) return statusWords.unchanged;
-  if (line.status === 'destroyed' && !isTaken(line)) return { ...words, glyph: '▫️', word: 'forgotten' };
-  if (line.status === 'unchanged' && line.earlier) return { ...statusWords.applied, word: 'already applied' };
-  if (run && run.kind !== 'plan' && cameToNothing.has(run.status) && would.has(line.status))
-    return { glyph: '▫️', symbol: '=', word: `not applied (${words.word})`, tone: 'same' };
-  return words;
+export function lineStyle(line: LineReport, run?: Pick<RunReport, 'kind' | 'status' | 'restores'>): StatusStyle {
+  const style = statusStyles[line.status];
+  if (line.status === 'destroyed' && line.notes?.['restored'] !== undefined) return { ...statusStyles.rolled_back, symbol: '~', word: 'restored' };
+  if (line.status === 'destroyed' && !deletedResources(line) && run?.restores) return statusStyles.unchanged;
+  if (line.status === 'destroyed' && !deletedResources(line)) return { ...style, glyph: '▫️', word: 'forgotten' };
+  if (line.status === 'unchanged' && line.earlier) return { ...statusStyles.applied, word: 'already applied' };
+  if (run && run.kind !== 'plan' && unsuccessfulStatuses.has(run.status) && plannedStatuses.has(line.status))
+    return { glyph: '▫️', symbol: '=', word: `not applied (${style.word})`, tone: 'same' };
+  return style;
 }
 
 export const isReplaced = ({ changes }: Pick<LineReport, 'changes'>): boolean => changes.some(({ replaces }) => replaces === true);
@@ -66,16 +66,17 @@ export function byRelevance(fields: readonly ShownField[]): ShownField[] {
   return fields.toSorted((one, other) => rank(one) - rank(other));
 }
 
-export const changeWord = ({ kind, adopts, as }: Pick<ShownChange, 'kind' | 'adopts' | 'as'>): string => (adopts ? 'adopt' : as ? stateWords[as] : kind);
+export const changeLabel = ({ kind, adopts, as }: Pick<ShownChange, 'kind' | 'adopts' | 'as'>): string =>
+  adopts ? 'adopt' : as ? stateChangeLabels[as] : kind;
 
 /** Operations that change only a tool's state, not the resource. */
-export const stateWords: Readonly<Record<NonNullable<ShownChange['as']>, string>> = {
+export const stateChangeLabels: Readonly<Record<NonNullable<ShownChange['as']>, string>> = {
   import: 'import',
   forget: 'forget (not delete)',
   move: 'move',
 };
 
-export const driftWords: Readonly<Record<DriftKind, string>> = {
+export const driftLabels: Readonly<Record<DriftKind, string>> = {
   unmanaged: 'unmanaged',
   changed: 'changed outside Lockkeeper',
   missing: 'missing',
@@ -83,7 +84,7 @@ export const driftWords: Readonly<Record<DriftKind, string>> = {
 };
 
 /** Returns the message without its final period if it already names the resource. Otherwise returns undefined. */
-export function wholeMessage({ resource, message }: DriftItem): string | undefined {
+export function standaloneDriftMessage({ resource, message }: DriftItem): string | undefined {
   return message.includes(resource.label ?? resource.key) ? message.replace(/\.$/, '') : undefined;
 }
 
@@ -93,4 +94,4 @@ export const sentence = (message: string): string => (/[.!?…:]$/.test(message)
 /** `2 lines`, `1 line`. */
 export const count = (n: number, one: string, many = `${one}s`): string => `${n} ${n === 1 ? one : many}`;
 
-export const undoOf = ({ run }: Pick<RunReport, 'run'>): string => `lockkeeper undo ${run.slice(0, 12)}`;
+export const undoCommand = ({ run }: Pick<RunReport, 'run'>): string => `lockkeeper undo ${run.slice(0, 12)}`;

@@ -1,10 +1,10 @@
-const colours = new RegExp(`${String.fromCharCode(27)}\\[[0-9;]*m`, 'g');
+const ansiColors = new RegExp(`${String.fromCharCode(27)}\\[[0-9;]*m`, 'g');
 
 /** Text width, excluding color codes. */
-const columnsOf = (text: string): number => text.replace(colours, '').length;
+const columnsOf = (text: string): number => text.replace(ansiColors, '').length;
 
 /** Splits text into words, keeping each command in backticks together. */
-function unbroken(text: string): string[] {
+function tokenize(text: string): string[] {
   const parts: string[] = [];
   let open: string[] = [];
   for (const word of text.split(' ')) {
@@ -23,7 +23,7 @@ export function wrap(text: string, hang: string, width: number, start = ''): str
   const rows: string[] = [];
   let row = start;
   let empty = true;
-  for (const word of unbroken(text)) {
+  for (const word of tokenize(text)) {
     if (!empty && columnsOf(row) + 1 + columnsOf(word) > width) {
       rows.push(row);
       row = hang + word;
@@ -36,7 +36,7 @@ export function wrap(text: string, hang: string, width: number, start = ''): str
 }
 
 /** Wraps each line to `width`, indenting continuation rows by two more columns. */
-export function fitted(text: string, width = Number.POSITIVE_INFINITY): string {
+export function wrapLines(text: string, width = Number.POSITIVE_INFINITY): string {
   const row = (one: string): string => {
     const indent = /^ */.exec(one)?.[0] ?? '';
     // Keep a standalone command on one row so that it can be copied.

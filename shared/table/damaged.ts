@@ -7,12 +7,12 @@ import type { Item } from '../ports/table.ts';
  * @param newest the newest supported format. An item without `format` has format 1.
  * @throws LockkeeperError RECEIPT_VERSION for a newer format; RECEIPT_CORRUPT for an invalid item.
  */
-export function refuseDamaged(item: Item, what: string, newest: number, isWhole: (item: Item) => boolean): void {
+export function assertReadableItem(item: Item, what: string, newest: number, isValid: (item: Item) => boolean): void {
   const format = item['format'] ?? 1;
   if (typeof format === 'number' && format > newest) {
     throw new LockkeeperError({ code: 'RECEIPT_VERSION', message: `${what} has format ${format}; this version reads format ${newest}.` });
   }
-  if (typeof format !== 'number' || format < 1 || !isWhole(item)) {
+  if (typeof format !== 'number' || format < 1 || !isValid(item)) {
     throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: `${what} is damaged: required fields are missing or invalid.` });
   }
 }

@@ -14,17 +14,17 @@ export interface ScopeAddress {
  * Escapes a key segment so that `#` and `/` are not read as separators.
  * @throws LockkeeperError INTERNAL for a lone surrogate, because replacing it could give two names the same key.
  */
-function part(text: string): string {
+function encodePart(text: string): string {
   if (!text.isWellFormed())
     throw new LockkeeperError({ code: 'INTERNAL', message: 'A name contains invalid Unicode (a lone surrogate) and cannot be used as a key.' });
   return encodeURIComponent(text);
 }
 
 /** The scope as one string: `<repo>#<plan>#<env>#<scope>`; equal strings are equal scopes. */
-export const scopeKey = (at: ScopeAddress): string => [at.repository, at.plan, at.environment, at.scope].map(part).join('#');
+export const scopeKey = (at: ScopeAddress): string => [at.repository, at.plan, at.environment, at.scope].map(encodePart).join('#');
 
 /** Like {@link scopeKey} with slashes, for object keys. */
-export const scopePath = (at: ScopeAddress): string => [at.repository, at.plan, at.environment, at.scope].map(part).join('/');
+export const scopePath = (at: ScopeAddress): string => [at.repository, at.plan, at.environment, at.scope].map(encodePart).join('/');
 
 /** Formats a scope key or partition key for display. */
 export const scopeText = (scope: string): string =>
@@ -37,39 +37,39 @@ export const scopeText = (scope: string): string =>
 export const scopePartition = (scope: string): string => `SCOPE#${scope}`;
 export const leaseKey = (scope: string): Key => ({ pk: scopePartition(scope), sk: 'LEASE' });
 export const headKey = (scope: string): Key => ({ pk: scopePartition(scope), sk: 'HEAD' });
-export const surfaceKey = (scope: string): Key => ({ pk: scopePartition(scope), sk: 'SURFACE' });
+export const channelKey = (scope: string): Key => ({ pk: scopePartition(scope), sk: 'SURFACE' });
 export const ledgerPrefix = 'LEDGER#';
-export const ledgerKey = (scope: string, line: string): Key => ({ pk: scopePartition(scope), sk: `${ledgerPrefix}${part(line)}` });
+export const ledgerKey = (scope: string, line: string): Key => ({ pk: scopePartition(scope), sk: `${ledgerPrefix}${encodePart(line)}` });
 
 /** A user's override for one line (`lift` allows adoption). Not fenced, and separate from the ledger. */
-export const rulingKey = (scope: string, kind: 'accept' | 'lift' | 'confirm', line: string): Key => ({
+export const overrideKey = (scope: string, kind: 'accept' | 'lift' | 'confirm', line: string): Key => ({
   pk: scopePartition(scope),
-  sk: `${kind.toUpperCase()}#${part(line)}`,
+  sk: `${kind.toUpperCase()}#${encodePart(line)}`,
 });
 
 /** The unmanaged or drifted state that a run last refused and showed to users. Not fenced, and separate from the ledger. */
-export const foundKey = (scope: string, word: 'accept' | 'lift', line: string): Key => ({
+export const shownStateKey = (scope: string, kind: 'accept' | 'lift', line: string): Key => ({
   pk: scopePartition(scope),
-  sk: `${word === 'lift' ? 'FOUND' : 'EDITED'}#${part(line)}`,
+  sk: `${kind === 'lift' ? 'FOUND' : 'EDITED'}#${encodePart(line)}`,
 });
 
 /** Scan findings for one line. Not fenced, and separate from the ledger. */
 export const driftFoundPrefix = 'DRIFT#';
-export const driftFoundKey = (scope: string, line: string): Key => ({ pk: scopePartition(scope), sk: `${driftFoundPrefix}${part(line)}` });
+export const driftFoundKey = (scope: string, line: string): Key => ({ pk: scopePartition(scope), sk: `${driftFoundPrefix}${encodePart(line)}` });
 
 export const claimKey = (identityHash: string): Key => ({ pk: `CLAIM#${identityHash}`, sk: 'CLAIM' });
 /** The lock on a parent object shared by several lines. */
 export const parentLockKey = (identityHash: string): Key => ({ pk: `PARENT#${identityHash}`, sk: 'LEASE' });
-export const pauseKey = (adapter: string, account: string): Key => ({ pk: `PROVIDER#${part(adapter)}#${part(account)}`, sk: 'PAUSE' });
+export const pauseKey = (adapter: string, account: string): Key => ({ pk: `PROVIDER#${encodePart(adapter)}#${encodePart(account)}`, sk: 'PAUSE' });
 
 /** An environment's freeze, which covers all plans and scopes of the repository. */
-export const freezeKey = (repository: string, environment: string): Key => ({ pk: `ENV#${part(repository)}#${part(environment)}`, sk: 'FREEZE' });
+export const freezeKey = (repository: string, environment: string): Key => ({ pk: `ENV#${encodePart(repository)}#${encodePart(environment)}`, sk: 'FREEZE' });
 
 /** An environment's scan schedule, shared by all plans. */
-export const scanKey = (repository: string, environment: string): Key => ({ pk: `ENV#${part(repository)}#${part(environment)}`, sk: 'SCAN' });
+export const scanKey = (repository: string, environment: string): Key => ({ pk: `ENV#${encodePart(repository)}#${encodePart(environment)}`, sk: 'SCAN' });
 
 /** Looks up a repository by name. Lowercased because GitHub names are case-insensitive. */
-export const repositoryNameKey = (owner: string, name: string): Key => ({ pk: `NAME#${part(`${owner}/${name}`.toLowerCase())}`, sk: 'REPOSITORY' });
+export const repositoryNameKey = (owner: string, name: string): Key => ({ pk: `NAME#${encodePart(`${owner}/${name}`.toLowerCase())}`, sk: 'REPOSITORY' });
 
 /** A user's command. It has its own partition, so that permission to write `COMMAND#*` gives no access to runs, ledgers or decisions. */
 export const commandKey = (id: string): Key => ({ pk: `COMMAND#${id}`, sk: 'COMMAND' });
@@ -87,55 +87,58 @@ export const deliveryKey = (id: string): Key => ({ pk: `DELIVERY#${id.replace(':
 
 export const runPartition = (run: string): string => `RUN#${run}`;
 export const runKey = (run: string): Key => ({ pk: runPartition(run), sk: 'META' });
-export const sealedKey = (run: string): Key => ({ pk: runPartition(run), sk: 'SEALED' });
+export const runSecretsKey = (run: string): Key => ({ pk: runPartition(run), sk: 'SEALED' });
 export const linePrefix = 'LINE#';
-export const lineKey = (run: string, line: string): Key => ({ pk: runPartition(run), sk: `${linePrefix}${part(line)}` });
+export const lineKey = (run: string, line: string): Key => ({ pk: runPartition(run), sk: `${linePrefix}${encodePart(line)}` });
 // mutation-point: phase.work-key
 export const openPrefix = (round: number, phase: string): string => `OPEN#${round}#${phase}#`;
 export const openKey = (run: string, round: number, phase: string, line: string): Key => ({
   pk: runPartition(run),
-  sk: `${openPrefix(round, phase)}${part(line)}`,
+  sk: `${openPrefix(round, phase)}${encodePart(line)}`,
 });
 export const logPrefix = 'LOG#';
 export const logKey = (run: string, id: string): Key => ({ pk: runPartition(run), sk: `${logPrefix}${id}` });
 
 /** Items with the location and key of state that a tool job could not save to its backend. */
-export const unsavedStatePrefix = (line: string): string => `UNSAVED#${part(line)}#`;
+export const unsavedStatePrefix = (line: string): string => `UNSAVED#${encodePart(line)}#`;
 export const unsavedStateKey = (run: string, line: string, token: string): Key => ({ pk: runPartition(run), sk: `${unsavedStatePrefix(line)}${token}` });
 
 /** The users who requested a run from the dashboard. */
-export const tickerPrefix = 'TICKED#';
-export const tickerKey = (run: string, login: string): Key => ({ pk: runPartition(run), sk: `${tickerPrefix}${part(login)}` });
+export const requesterPrefix = 'TICKED#';
+export const requesterKey = (run: string, login: string): Key => ({ pk: runPartition(run), sk: `${requesterPrefix}${encodePart(login)}` });
 
 /** The location of a run's chat message, by purpose, so that it is edited instead of posted again. */
-export const chatKey = (run: string, purpose: string): Key => ({ pk: runPartition(run), sk: `CHAT#${part(purpose)}` });
+export const chatKey = (run: string, purpose: string): Key => ({ pk: runPartition(run), sk: `CHAT#${encodePart(purpose)}` });
 
 /** The reason why a round went stale. Written once; the first cause wins (P7). */
 export const staleKey = (run: string, round: number): Key => ({ pk: runPartition(run), sk: `STALE#${round}` });
 
 export const planPartition = (digest: string): string => `PLAN#${digest}`;
-export const questionKey = (digest: string, run: string, q: number): Key => ({ pk: planPartition(digest), sk: `QUESTION#${run}#${q}` });
+export const approvalRequestKey = (digest: string, run: string, q: number): Key => ({ pk: planPartition(digest), sk: `QUESTION#${run}#${q}` });
 /** The location and key of a stack line's full diff. */
-export const planDiffKey = (digest: string, line: string): Key => ({ pk: planPartition(digest), sk: `DIFF#${part(line)}` });
+export const planDiffKey = (digest: string, line: string): Key => ({ pk: planPartition(digest), sk: `DIFF#${encodePart(line)}` });
 // mutation-point: decision.key-prefix
 export const decisionPrefix = (run: string, q: number): string => `DECISION#${run}#${q}#`;
 export const decisionKey = (digest: string, run: string, q: number, person: string): Key => ({
   // mutation-point: decision.key-partition
   pk: planPartition(digest),
-  sk: `${decisionPrefix(run, q)}${part(person)}`,
+  sk: `${decisionPrefix(run, q)}${encodePart(person)}`,
 });
 
 /** A repository's dashboard rows, requests and issue. */
-export const dashboardPartition = (repository: string): string => `DASH#${part(repository)}`;
+export const dashboardPartition = (repository: string): string => `DASH#${encodePart(repository)}`;
 export const issueKey = (repository: string): Key => ({ pk: dashboardPartition(repository), sk: 'ISSUE' });
 export const rowPrefix = 'ROW#';
 /** @param line set for a stack line, which has its own row. */
 export const rowKey = (repository: string, plan: string, environment: string, line?: string): Key => ({
   pk: dashboardPartition(repository),
-  sk: `${rowPrefix}${part(plan)}#${part(environment)}${line === undefined ? '' : `#${part(line)}`}`,
+  sk: `${rowPrefix}${encodePart(plan)}#${encodePart(environment)}${line === undefined ? '' : `#${encodePart(line)}`}`,
 });
 /** The rows of a plan's stacks. */
-export const stackRowPrefix = (plan: string, environment: string): string => `${rowPrefix}${part(plan)}#${part(environment)}#`;
-export const tickPrefix = 'TICK#';
+export const stackRowPrefix = (plan: string, environment: string): string => `${rowPrefix}${encodePart(plan)}#${encodePart(environment)}#`;
+export const dashboardRequestPrefix = 'TICK#';
 /** @param checkbox the checkbox id, already encoded. */
-export const tickKey = (repository: string, box: string): Key => ({ pk: dashboardPartition(repository), sk: `${tickPrefix}${box}` });
+export const dashboardRequestKey = (repository: string, checkbox: string): Key => ({
+  pk: dashboardPartition(repository),
+  sk: `${dashboardRequestPrefix}${checkbox}`,
+});

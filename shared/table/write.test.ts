@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { countingIds } from '../../test/ports/counting-ids.ts';
 import type { Effect } from '../../test/ports/faults.ts';
 import { memoryTable, written } from '../../test/ports/memory-table.ts';
-import { AnswerLost } from '../ports/table.ts';
+import { ResponseLost } from '../ports/table.ts';
 import { absent, always, equal, present } from './condition.ts';
 import { write } from './write.ts';
 
@@ -93,7 +93,7 @@ test.each<Effect>(['done', 'never'])('a delete whose answer is lost (%s) is done
 test('two attempts without an answer are given up, and the caller cannot know', async () => {
   const { memory, writer } = bench();
   memory.faults.loseAnswer(written('P'), 'never', 2);
-  await expect(write(writer, key, { put: { a: 1 } }, absent)).rejects.toBeInstanceOf(AnswerLost);
+  await expect(write(writer, key, { put: { a: 1 } }, absent)).rejects.toBeInstanceOf(ResponseLost);
 });
 
 test('what the write replaced comes back with it, for whoever judges by what was there', async () => {

@@ -1,5 +1,5 @@
 import type { Ids } from '../ports/ids.ts';
-import { AnswerLost, type Change, type Item, type Key, type Table } from '../ports/table.ts';
+import { type Change, type Item, type Key, ResponseLost, type Table } from '../ports/table.ts';
 import type { Condition } from './condition.ts';
 
 /** `won`: the write took effect, even if its response was lost. Otherwise `found` is the current item, read with strong consistency. */
@@ -22,12 +22,12 @@ export async function write({ table, ids }: Writer, key: Key, change: Change | (
   const stamped = stamp(typeof change === 'function' ? change(writeId) : change, writeId);
   for (let attempt = 1; ; attempt += 1) {
     try {
-      const answer = await table.write(key, stamped, when);
-      if (answer.applied) return answer.before === undefined ? { won: true, writeId } : { won: true, writeId, before: answer.before };
+      const response = await table.write(key, stamped, when);
+      if (response.applied) return response.before === undefined ? { won: true, writeId } : { won: true, writeId, before: response.before };
       const found = await table.get(key);
       return isOurs(stamped, found, writeId) ? { won: true, writeId } : { won: false, found };
     } catch (error) {
-      if (!(error instanceof AnswerLost)) throw error;
+      if (!(error instanceof ResponseLost)) throw error;
       const found = await table.get(key);
       if (isOurs(stamped, found, writeId)) return { won: true, writeId };
       if (attempt === 2) throw error;

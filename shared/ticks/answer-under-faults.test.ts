@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { mayFail, sweepFaults } from '../../test/ports/fault-sweep.ts';
 import { commitOf, type Workbench } from '../../test/ports/workbench.ts';
-import { decide } from '../approvals/decision.ts';
+import { recordDecision } from '../approvals/decision.ts';
 import type { Run } from '../run/items.ts';
 import { effectOn, onMain, released, type ShownBox, showRow, tickAs, ticks } from './on-a-dashboard.fixture.ts';
 
@@ -17,7 +17,7 @@ async function first(bench: Workbench): Promise<void> {
   const [f] = bench.memory.items().filter(({ sk, phase }) => sk === 'META' && phase === 'awaiting');
   const run = await bench.run(String(f?.['id']));
   const { q, digest } = run.question as NonNullable<Run['question']>;
-  await decide(
+  await recordDecision(
     { table: bench.memory.table, ids: bench.world().ids },
     { q, digest, run: run.id },
     { verdict: 'approve', person: { name: 'kim', through: 'github' }, at: new Date(bench.clock.now()).toISOString() },

@@ -1,34 +1,34 @@
 import type { Problem } from '../errors/error.ts';
-import { frozen, frozenProblem } from '../freeze/frozen.ts';
+import { findActiveFreeze, frozenProblem } from '../freeze/frozen.ts';
 import type { Policy } from '../policy/types.ts';
 import { closeEarly } from '../run/close-early.ts';
 import type { Run } from '../run/items.ts';
-import type { ControlWorld } from '../run/world.ts';
-import { readTickers } from './tickers.ts';
-import { whyNotTick } from './who-may-tick.ts';
+import type { Ports } from '../run/world.ts';
+import { readRequesters } from './tickers.ts';
+import { authorizeRequester } from './who-may-tick.ts';
 
 /**
  * The final check for a dashboard run that needs no approval: the request has not expired, there is no freeze, and a requester is still
  * authorized. Otherwise ends the run and returns false.
  */
-export async function honourTicked(world: ControlWorld, run: Run, policy: Policy): Promise<boolean> {
-  const found = await refusal(world, run, policy);
+export async function recheckDashboardRequest(ports: Ports, run: Run, policy: Policy): Promise<boolean> {
+  const found = await refusal(ports, run, policy);
   if (!found) return true;
-  await closeEarly(world, run, found.code === 'EXPIRED' ? 'expired' : 'failed', found.message, found);
+  await closeEarly(ports, run, found.code === 'EXPIRED' ? 'expired' : 'failed', found.message, found);
   return false;
 }
 
-async function refusal(world: ControlWorld, run: Run, policy: Policy): Promise<Problem | undefined> {
+async function refusal(ports: Ports, run: Run, policy: Policy): Promise<Problem | undefined> {
   const { ticked } = run.options;
-  if (ticked && ticked.expiresAt <= world.clock.now())
+  if (ticked && ticked.expiresAt <= ports.clock.now())
     return { code: 'EXPIRED', message: 'The dashboard request expired. Nothing was applied.', hint: 'Select the checkbox again.' };
-  const freeze = await frozen(world, run);
+  const freeze = await findActiveFreeze(ports, run);
   if (freeze) return frozenProblem(freeze);
-  if (world.codeHost.unverified) return { code: 'TICK_UNVERIFIED', message: 'GitHub is unavailable, so the requester’s permissions could not be verified.' };
+  if (ports.codeHost.unverified) return { code: 'TICK_UNVERIFIED', message: 'GitHub is unavailable, so the requester’s permissions could not be verified.' };
   const place = { repository: run.repository, environment: run.environment, commit: run.commit, protects: [] };
   let why: Problem = { code: 'TICK_UNVERIFIED', message: 'No requester is recorded for this run.' };
-  for (const { login } of await readTickers(world.table, run)) {
-    const refused = await whyNotTick(world, policy, place, login);
+  for (const { login } of await readRequesters(ports.table, run)) {
+    const refused = await authorizeRequester(ports, policy, place, login);
     // mutation-point: dashboard.reauthorize
     if (!refused) return undefined;
     why = refused;

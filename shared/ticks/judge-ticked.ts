@@ -1,34 +1,38 @@
 import { canonicalJson } from '../approvals/canonical-json.ts';
-import { amongApproved, type Effect } from '../approvals/effect.ts';
-import { findEffects, type LineEffects, writingOf } from '../approvals/effects-document.ts';
+import { areEffectsApproved, type Effect } from '../approvals/effect.ts';
+import { findEffects, type LineEffects, normalizeWrites } from '../approvals/effects-document.ts';
 import type { PlanDocument } from '../approvals/plan-document.ts';
 import type { Problem } from '../errors/error.ts';
 import { listed } from '../errors/quoted.ts';
 import type { Run, RunLine } from '../run/items.ts';
-import type { ControlWorld } from '../run/world.ts';
-import type { Ticked } from './ticked.ts';
+import type { Ports } from '../run/world.ts';
+import type { RequestedChanges } from './ticked.ts';
 
 /** `moved`: the plan has changes that were not requested. `left`: some or all requested changes are no longer needed. */
-export type TickedStands = { readonly moved: Problem } | { readonly left?: Problem };
+export type RequestComparison = { readonly moved: Problem } | { readonly left?: Problem };
 
 /** Line errors that mean the live state changed after the checkbox was shown. */
-const moves: ReadonlySet<string> = new Set(['ADOPT_REQUIRED', 'OWNED_BY_OTHER_SCOPE', 'DRIFT_CHANGED']);
+const staleCodes: ReadonlySet<string> = new Set(['ADOPT_REQUIRED', 'OWNED_BY_OTHER_SCOPE', 'DRIFT_CHANGED']);
 
 /** Checks that a fresh plan contains only requested changes. Each line checks again just before its first write (P7). @throws LockkeeperError PLAN_CORRUPT. */
-export async function judgeTicked(world: Pick<ControlWorld, 'objects'>, ticked: Ticked, { lines }: Pick<PlanDocument, 'lines'>): Promise<TickedStands> {
-  const fresh = writingOf(lines);
+export async function compareWithRequested(
+  ports: Pick<Ports, 'objects'>,
+  ticked: RequestedChanges,
+  { lines }: Pick<PlanDocument, 'lines'>,
+): Promise<RequestComparison> {
+  const fresh = normalizeWrites(lines);
   if (fresh.length === 0) return { left: { code: 'DRIFT_GONE', message: goneText } };
-  const approved = new Map((await findEffects(world.objects, ticked.digest)).map(({ id, effects }) => [id, effects]));
-  const others = fresh.filter(({ id, effects }) => !isAmong(effects, approved.get(id) ?? []));
+  const approved = new Map((await findEffects(ports.objects, ticked.digest)).map(({ id, effects }) => [id, effects]));
+  const others = fresh.filter(({ id, effects }) => !isSubset(effects, approved.get(id) ?? []));
   if (others.length > 0) return { moved: stale(ticked, others) };
-  const left = [...approved].flatMap(([id, effects]) => leftOf(id, effects, fresh.find((line) => line.id === id)?.effects ?? []));
-  return left.length === 0 ? {} : { left: leftOut(left, [...approved.values()].flat().length) };
+  const left = [...approved].flatMap(([id, effects]) => skippedResources(id, effects, fresh.find((line) => line.id === id)?.effects ?? []));
+  return left.length === 0 ? {} : { left: skippedProblem(left, [...approved.values()].flat().length) };
 }
 
 const goneText = 'The requested changes are no longer needed. Nothing was applied.';
 
 /** Names a line's requested resources that the fresh plan does not change. */
-function leftOf(id: string, approved: readonly Effect[], fresh: LineEffects[number]['effects']): string[] {
+function skippedResources(id: string, approved: readonly Effect[], fresh: LineEffects[number]['effects']): string[] {
   // Compare counts first, because an address changes once its outputs are resolved.
   if (approved.length === fresh.length) return [];
   const now = new Set(fresh.map(({ address }) => address));
@@ -37,31 +41,31 @@ function leftOf(id: string, approved: readonly Effect[], fresh: LineEffects[numb
 
 const keyOf = (address: string): string => String((JSON.parse(address) as readonly unknown[])[2]);
 
-function leftOut(left: readonly string[], all: number): Problem {
+function skippedProblem(left: readonly string[], all: number): Problem {
   const message = `Skipped ${left.length} of ${all} requested resources: ${listed(left, 'and', 10)}. The drift is already resolved, accepted or ignored by policy.`;
   return { code: 'DRIFT_GONE', message };
 }
 
 /** Returns TICK_STALE if lines were blocked only because the live state changed. Undefined for other failures. */
-export function refusedSince({ options: { ticked } }: Pick<Run, 'options'>, lines: readonly RunLine[]): Problem | undefined {
+export function staleRequestProblem({ options: { ticked } }: Pick<Run, 'options'>, lines: readonly RunLine[]): Problem | undefined {
   if (ticked === undefined) return undefined;
   const stopped = lines.flatMap(({ spec, result }) => (result?.status === 'blocked' || result?.status === 'error' ? [{ id: spec.id, result }] : []));
-  const refused = stopped.filter(({ result: { problem } }) => problem !== undefined && moves.has(problem.code));
+  const refused = stopped.filter(({ result: { problem } }) => problem !== undefined && staleCodes.has(problem.code));
   const others = stopped.filter(({ result: { problem } }) => problem?.code !== 'DEPENDENCY_BLOCKED' && !refused.some((one) => one.result.problem === problem));
   return refused.length > 0 && others.length === 0 ? stale(ticked, refused) : undefined;
 }
 
-function stale({ digest, box }: Ticked, lines: readonly { readonly id: string }[]): Problem {
+function stale({ digest, box }: RequestedChanges, lines: readonly { readonly id: string }[]): Problem {
   const what = box === 'repair' ? 'The drift has' : 'The planned changes have';
   const message = `${what} changed since the dashboard request (${digest.slice(0, 12)}): line${lines.length === 1 ? '' : 's'} ${listed(lines.map(({ id }) => id))}.`;
   return { code: 'TICK_STALE', message };
 }
 
 /** Like `areEffectsApproved`, but also accepts an identical effect with unresolved outputs. */
-function isAmong(fresh: LineEffects[number]['effects'], approved: readonly Effect[]): boolean {
+function isSubset(fresh: LineEffects[number]['effects'], approved: readonly Effect[]): boolean {
   const left = [...approved];
   return fresh.every((effect) => {
-    const at = left.findIndex((one) => canonicalJson(one) === canonicalJson(effect) || amongApproved([effect], [one], new Map()));
+    const at = left.findIndex((one) => canonicalJson(one) === canonicalJson(effect) || areEffectsApproved([effect], [one], new Map()));
     return at >= 0 && left.splice(at, 1).length === 1;
   });
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { commitOf, planOf, planPath, repository, type Workbench } from '../../test/ports/workbench.ts';
 import { benchWithBoard, edited, pushed, rowsNow, setPolicy, ticking, ticksNow } from '../dashboard/dashboard-bench.fixture.ts';
-import { stateOf } from '../dashboard/row.ts';
+import { rowState } from '../dashboard/row.ts';
 import { startScan } from '../scans/start-scan.ts';
 
 const staging = '{drift: {enabled: true}}';
@@ -38,7 +38,7 @@ async function ticked(bench: Workbench, box: string): Promise<void> {
 
 const found = (bench: Workbench, line: string) => bench.memory.items().find(({ sk }) => sk === `DRIFT#${line}`);
 const notices = (bench: Workbench): number => bench.logged.filter(({ level, message }) => level === 'bus' && message === 'drift.found').length;
-const state = (bench: Workbench): string => rowsNow(bench).map(stateOf).join();
+const state = (bench: Workbench): string => rowsNow(bench).map(rowState).join();
 
 test.each([
   [

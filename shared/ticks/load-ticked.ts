@@ -1,27 +1,27 @@
 import type { Effect } from '../approvals/effect.ts';
 import { findEffects, type LineEffects } from '../approvals/effects-document.ts';
 import { LockkeeperError } from '../errors/error.ts';
-import { withNeeds } from '../plan/with-needs.ts';
+import { withDependencies } from '../plan/with-needs.ts';
 import { closeEarly } from '../run/close-early.ts';
 import type { Run } from '../run/items.ts';
-import { type LoadedPlan, loadOrEnd } from '../run/load-plan.ts';
-import type { ControlWorld } from '../run/world.ts';
+import { type LoadedPlan, loadPlanOrEndRun } from '../run/load-plan.ts';
+import type { Ports } from '../run/world.ts';
 
-export interface TickedPlan {
+export interface RequestedPlan {
   readonly loaded: LoadedPlan;
   readonly effects: LineEffects;
 }
 
 /** Loads only the requested lines and their dependencies. If the plan or stored effects are unreadable, ends the run and returns undefined. */
-export async function loadTicked(world: ControlWorld, run: Run): Promise<TickedPlan | undefined> {
-  const loaded = await loadOrEnd(world, run);
+export async function loadRequestedPlan(ports: Ports, run: Run): Promise<RequestedPlan | undefined> {
+  const loaded = await loadPlanOrEndRun(ports, run);
   if (!loaded) return undefined;
   try {
-    const effects = await findEffects(world.objects, run.options.ticked?.digest ?? '');
+    const effects = await findEffects(ports.objects, run.options.ticked?.digest ?? '');
     return {
       loaded: {
         ...loaded,
-        lines: withNeeds(
+        lines: withDependencies(
           loaded.lines,
           effects.map(({ id }) => id),
         ),
@@ -30,10 +30,10 @@ export async function loadTicked(world: ControlWorld, run: Run): Promise<TickedP
     };
   } catch (error) {
     if (!(error instanceof LockkeeperError) || error.code !== 'PLAN_CORRUPT') throw error;
-    await closeEarly(world, run, 'failed', error.message, error.problem);
+    await closeEarly(ports, run, 'failed', error.message, error.problem);
     return undefined;
   }
 }
 
 /** Lines included only as dependencies have no entry. */
-export const tickedByLine = (effects: LineEffects): ReadonlyMap<string, readonly Effect[]> => new Map(effects.map((line) => [line.id, line.effects]));
+export const effectsByLine = (effects: LineEffects): ReadonlyMap<string, readonly Effect[]> => new Map(effects.map((line) => [line.id, line.effects]));

@@ -1,18 +1,18 @@
 import { LockkeeperError } from '../errors/error.ts';
 import type { Run } from '../run/items.ts';
-import type { ControlWorld } from '../run/world.ts';
+import type { Ports } from '../run/world.ts';
 import { startScan } from '../scans/start-scan.ts';
 
 /** Starts at most one scan per run to refresh its row. Uses the default branch's tip, or the run's commit if GitHub is unavailable. */
-export async function lookAgain(world: ControlWorld, { id, repository, plan, environment, commit, options }: Run): Promise<void> {
+export async function rescanRow(ports: Ports, { id, repository, plan, environment, commit, options }: Run): Promise<void> {
   const person = options.ticked?.by;
   const scan = { by: 'person', slot: id, ...(person === undefined ? {} : { person }) } as const;
-  await startScan(world, { repository, plan: { name: plan.name, path: plan.path }, environment, commit: (await tipOf(world, repository)) ?? commit, scan });
+  await startScan(ports, { repository, plan: { name: plan.name, path: plan.path }, environment, commit: (await tipOf(ports, repository)) ?? commit, scan });
 }
 
-async function tipOf(world: ControlWorld, repository: Run['repository']): Promise<string | undefined> {
+async function tipOf(ports: Ports, repository: Run['repository']): Promise<string | undefined> {
   try {
-    return await world.codeHost.defaultTip(repository);
+    return await ports.codeHost.defaultTip(repository);
   } catch (error) {
     if (error instanceof LockkeeperError) return undefined;
     throw error;

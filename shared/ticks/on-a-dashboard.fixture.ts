@@ -4,15 +4,15 @@ import { stackKeys } from '../../test/ports/stack-keys.ts';
 import { commitOf, planOf, planPath, repository, type Workbench } from '../../test/ports/workbench.ts';
 import type { Effect } from '../approvals/effect.ts';
 import { type LineEffects, storeEffects } from '../approvals/effects-document.ts';
-import { boxId } from '../dashboard/box.ts';
-import { type Tick, tickOf } from '../dashboard/tick.ts';
+import { checkboxId } from '../dashboard/box.ts';
+import { type DashboardRequest, parseDashboardRequest } from '../dashboard/tick.ts';
 import { hashOfValue } from '../engine/value.ts';
 import { policyPath } from '../policy/policy-file.ts';
 import { fingerprint } from '../secrets/fingerprint.ts';
 import { always } from '../table/condition.ts';
-import { dashboardPartition, issueKey, rowKey, tickKey } from '../table/keys.ts';
+import { dashboardPartition, dashboardRequestKey, issueKey, rowKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
-import type { RowBox } from './ticked.ts';
+import type { RowCheckboxKind } from './ticked.ts';
 
 const of = (value: string) => fingerprint(stackKeys.fingerprint, hashOfValue(value));
 
@@ -44,7 +44,7 @@ export async function released(bench: Workbench, commit: string, environment = '
 }
 
 export interface ShownBox {
-  readonly box: RowBox;
+  readonly box: RowCheckboxKind;
   readonly digest: string;
   readonly run: string;
   readonly environment: string;
@@ -55,7 +55,7 @@ export async function showRow(
   bench: Workbench,
   shown: { readonly pending?: LineEffects; readonly drift?: LineEffects },
   environment = 'preview',
-): Promise<Readonly<Record<RowBox, ShownBox>>> {
+): Promise<Readonly<Record<RowCheckboxKind, ShownBox>>> {
   const source = { run: `scan ${bench.clock.now()}`, commit: commitOf('seen'), asOf: { fence: 1, at: new Date(bench.clock.now()).toISOString() } };
   const { objects } = bench.bucket;
   const pending = shown.pending && { ...source, digest: await storeEffects(objects, shown.pending), counts: {}, changes: [] };
@@ -63,7 +63,7 @@ export async function showRow(
   const row = { format: 1, repository: repository.id, plan: 'main', environment, ...(pending && { pending }), ...(drift && { drift }), seen: source };
   await write(writerOf(bench), rowKey(repository.id, 'main', environment), (version) => ({ put: { ...row, version } }), always);
   await write(writerOf(bench), issueKey(repository.id), { put: { format: 1, repository, number: 1 } }, always);
-  const boxOf = (box: RowBox, digest = ''): ShownBox => ({ box, digest, run: source.run, environment });
+  const boxOf = (box: RowCheckboxKind, digest = ''): ShownBox => ({ box, digest, run: source.run, environment });
   return { apply: boxOf('apply', pending?.digest), repair: boxOf('repair', drift?.digest) };
 }
 
@@ -72,10 +72,10 @@ export async function ticks(
   bench: Workbench,
   shown: ShownBox,
   by: { readonly login: string; readonly type?: string } = { login: 'kim' },
-  more: Partial<Tick> = {},
+  more: Partial<DashboardRequest> = {},
 ): Promise<string> {
   const marker = { box: shown.box, plan: 'main', environment: shown.environment, digest: shown.digest, run: shown.run, no: 0, ...more };
-  const key = tickKey(repository.id, boxId(marker));
+  const key = dashboardRequestKey(repository.id, checkboxId(marker));
   const at = new Date(bench.clock.now()).toISOString();
   const put = { format: 1, repository: repository.id, by: { type: 'User', ...by }, at, state: 'asked', ...marker };
   await write(writerOf(bench), key, (version) => ({ put: { ...put, version } }), always);
@@ -86,8 +86,8 @@ export async function ticks(
 export const tellOf = (bench: Workbench, sk: string): Promise<void> =>
   bench.queues.queues.control({ format: 5, look: 'dashboard', tick: sk, group: repository.id });
 
-export async function tickAs(bench: Workbench, sk: string): Promise<Tick> {
+export async function tickAs(bench: Workbench, sk: string): Promise<DashboardRequest> {
   const item = await bench.memory.table.get({ pk: dashboardPartition(repository.id), sk });
   if (!item) throw new Error(`there is no tick ${sk}`);
-  return tickOf(item);
+  return parseDashboardRequest(item);
 }

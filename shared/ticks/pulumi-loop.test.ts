@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { openPulumiBench, type PulumiBench, pulumiLine } from '../../test/ports/pulumi-bench.ts';
 import { commitOf, planOf, planPath, repository } from '../../test/ports/workbench.ts';
 import { bodyNow, edited, onBoard, pushed, rowsNow, setPolicy, ticking, ticksNow } from '../dashboard/dashboard-bench.fixture.ts';
-import { type Row, stateOf } from '../dashboard/row.ts';
+import { type Row, rowState } from '../dashboard/row.ts';
 import { startScan } from '../scans/start-scan.ts';
 
 /** The row of a stack of Pulumi, with the driver of the tool job and a Pulumi that is none. */
@@ -35,7 +35,7 @@ async function released(): Promise<PulumiBench> {
 const row = ({ bench }: PulumiBench): Row | undefined => rowsNow(bench).find(({ line }) => line === 'net');
 const state = (self: PulumiBench): string | undefined => {
   const found = row(self);
-  return found && stateOf(found);
+  return found && rowState(found);
 };
 
 test('edited by hand and removed, found by a scan, ticked, put back, in sync; a clean check refreshes nothing (R2.11, R2.17, R2.24)', async () => {

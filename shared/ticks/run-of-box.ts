@@ -1,22 +1,22 @@
 import { createHash } from 'node:crypto';
-import type { Tick } from '../dashboard/tick.ts';
+import type { DashboardRequest } from '../dashboard/tick.ts';
 import { runIdOf } from '../run/create-run.ts';
 import type { Run } from '../run/items.ts';
 import { readRun } from '../run/run-store.ts';
-import type { JobWorld } from '../run/world.ts';
-import { readTickers } from './tickers.ts';
+import type { BasePorts } from '../run/world.ts';
+import { readRequesters } from './tickers.ts';
 
 /** A safety limit on runs for the same checkbox and digest. */
-const mostAttempts = 100;
+const maxAttempts = 100;
 
 /** The idempotency key of a checkbox's nth run. */
-const startOf = ({ repository, box, plan, environment, line, digest, run }: Tick, attempt: number): string =>
+const startOf = ({ repository, box, plan, environment, line, digest, run }: DashboardRequest, attempt: number): string =>
   `tick#${createHash('sha256')
     .update(JSON.stringify([repository, box, plan, environment, digest, run, attempt, ...(line === undefined ? [] : [line])]))
     .digest('hex')}`;
 
 /** Identifies a checkbox's existing or next run. */
-export interface BoxRun {
+export interface CheckboxRun {
   readonly start: string;
   readonly id: string;
   /** The run, if it exists and is unfinished. */
@@ -29,15 +29,15 @@ export interface BoxRun {
  * Finds the checkbox's unfinished run, so that concurrent requesters share it, or else the next free run id. A redelivered request gets its
  * original run, even if finished.
  */
-export async function runOfBox(world: Pick<JobWorld, 'table'>, tick: Tick, sk: string): Promise<BoxRun> {
-  for (let attempt = 0; attempt < mostAttempts; attempt += 1) {
-    const start = startOf(tick, attempt);
-    const id = runIdOf(start, { plan: { name: tick.plan }, environment: tick.environment });
-    const run = await readRun(world.table, id);
+export async function findCheckboxRun(ports: Pick<BasePorts, 'table'>, request: DashboardRequest, sk: string): Promise<CheckboxRun> {
+  for (let attempt = 0; attempt < maxAttempts; attempt += 1) {
+    const start = startOf(request, attempt);
+    const id = runIdOf(start, { plan: { name: request.plan }, environment: request.environment });
+    const run = await readRun(ports.table, id);
     if (!run) return { start, id };
-    const isMine = (await readTickers(world.table, run)).some((one) => one.tick === sk);
+    const isMine = (await readRequesters(ports.table, run)).some((one) => one.tick === sk);
     // mutation-point: dashboard.reuse-run
     if (run.phase !== 'done' || isMine) return { start, id, ...(run.phase === 'done' ? {} : { open: run }), ...(isMine ? { mine: id } : {}) };
   }
-  throw new Error(`a checkbox for ${tick.plan} in ${tick.environment} has already started ${mostAttempts} runs for the same changes`);
+  throw new Error(`a checkbox for ${request.plan} in ${request.environment} has already started ${maxAttempts} runs for the same changes`);
 }

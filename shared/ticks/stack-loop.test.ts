@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { openStackBench, type StackBench, stackLine } from '../../test/ports/stack-bench.ts';
 import { commitOf, planOf, planPath, repository } from '../../test/ports/workbench.ts';
 import { bodyNow, boxesNow, edited, onBoard, pushed, rowsNow, setPolicy, ticking, ticksNow } from '../dashboard/dashboard-bench.fixture.ts';
-import { type Row, stateOf } from '../dashboard/row.ts';
+import { type Row, rowState } from '../dashboard/row.ts';
 import type { ReadDocument } from '../drift/read-document.ts';
 import { startScan } from '../scans/start-scan.ts';
 import type { ToolFailure, ToolOutcome } from '../stacks/tool-work.ts';
@@ -36,7 +36,7 @@ async function released(policy = watched): Promise<StackBench> {
 }
 
 const rows = ({ bench }: StackBench): Record<string, Row> => Object.fromEntries(rowsNow(bench).map((row) => [row.line ?? 'plan', row]));
-const states = (self: StackBench): Record<string, string> => Object.fromEntries(Object.entries(rows(self)).map(([name, row]) => [name, stateOf(row)]));
+const states = (self: StackBench): Record<string, string> => Object.fromEntries(Object.entries(rows(self)).map(([name, row]) => [name, rowState(row)]));
 const documents = ({ bench }: StackBench): ReadDocument[] =>
   bench.bucket
     .keys()

@@ -1,15 +1,15 @@
-import { isStanding, type Tick, tickOf } from '../dashboard/tick.ts';
-import type { ControlWorld } from '../run/world.ts';
+import { type DashboardRequest, isActiveRequest, parseDashboardRequest } from '../dashboard/tick.ts';
+import type { Ports } from '../run/world.ts';
 import { dashboardPartition } from '../table/keys.ts';
-import { answerTick } from './answer-tick.ts';
-import { lookAfter } from './look-after.ts';
+import { processDashboardRequest } from './answer-tick.ts';
+import { finishDashboardRequest } from './look-after.ts';
 
 /** Processes a new request, or updates one from its run's state. Idempotent. @param sk the request item's sort key. */
-export async function tickStep(world: ControlWorld, repository: string, sk: string): Promise<void> {
-  const item = await world.table.get({ pk: dashboardPartition(repository), sk });
-  if (!item) return world.log.warn('queue message refers to an unknown dashboard request', { repository, tick: sk });
-  const tick: Tick = tickOf(item);
+export async function advanceDashboardRequest(ports: Ports, repository: string, sk: string): Promise<void> {
+  const item = await ports.table.get({ pk: dashboardPartition(repository), sk });
+  if (!item) return ports.log.warn('queue message refers to an unknown dashboard request', { repository, tick: sk });
+  const request: DashboardRequest = parseDashboardRequest(item);
   // mutation-point: dashboard.process-once
-  if (tick.state === 'asked') return answerTick(world, tick, sk);
-  if (tick.started !== undefined && (isStanding(tick) || tick.say === undefined)) return lookAfter(world, tick);
+  if (request.state === 'asked') return processDashboardRequest(ports, request, sk);
+  if (request.started !== undefined && (isActiveRequest(request) || request.say === undefined)) return finishDashboardRequest(ports, request);
 }

@@ -1,10 +1,10 @@
-import type { Box } from '../dashboard/box.ts';
+import type { CheckboxKind } from '../dashboard/box.ts';
 
-export type RowBox = Exclude<Box, 'rescan'>;
+export type RowCheckboxKind = Exclude<CheckboxKind, 'rescan'>;
 
 /** The changes that a run started from the dashboard is limited to. They were verified against the stored row, since the issue text is untrusted. */
-export interface Ticked {
-  readonly box: RowBox;
+export interface RequestedChanges {
+  readonly box: RowCheckboxKind;
   /** The line id, for a stack's row. */
   readonly line?: string;
   /** Digest of the stored effects. See `findEffects`. */

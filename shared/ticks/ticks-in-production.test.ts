@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { commitOf, openWorkbench, type Workbench } from '../../test/ports/workbench.ts';
 import { freeze } from '../freeze/freeze.ts';
 import type { Run } from '../run/items.ts';
-import { decidedTexts } from '../surfaces/approval.ts';
+import { decisionTexts } from '../surfaces/approval.ts';
 import { effectOn, onMain, released, type ShownBox, showRow, tickAs, ticks } from './on-a-dashboard.fixture.ts';
 
 const plan = [{ id: 'a', things: { x: '1' } }];
@@ -17,7 +17,7 @@ async function drifted(production: object = {}): Promise<{ readonly bench: Workb
   bench.code.authors.set(commitOf('one'), ['alex']);
   await released(bench, 'one', 'production');
   const [first] = bench.memory.items().filter(({ sk, phase }) => sk === 'META' && phase === 'awaiting');
-  const { decide } = await import('../approvals/decision.ts');
+  const { recordDecision: decide } = await import('../approvals/decision.ts');
   const run = await bench.run(String(first?.['id']));
   const { q, digest } = run.question as NonNullable<Run['question']>;
   for (const name of ['kim', 'robin'])
@@ -128,7 +128,7 @@ test('receipt, terminal and check say whose tick it was, beside who decided', ()
   const at = '2026-01-05T10:00:00.000Z';
   const ticked = { box: 'repair', digest: 'a'.repeat(64), by: 'kim', at } as const;
   const decisions = [{ verdict: 'approve', person: 'kim', standing: 'verified', through: 'tick', at }] as const;
-  expect(decidedTexts({ ticked, decisions, question: { digest: 'b'.repeat(64), expiresAt: at } })).toEqual([
+  expect(decisionTexts({ ticked, decisions, question: { digest: 'b'.repeat(64), expiresAt: at } })).toEqual([
     'kim ticked Repair (aaaaaaaaaaaa) on the dashboard at 2026-01-05 10:00 UTC',
     'kim approved plan bbbbbbbbbbbb at 2026-01-05 10:00 UTC',
   ]);

@@ -1,13 +1,13 @@
-import { electorateFor, type PeopleWorld } from '../approvals/electorate.ts';
-import { standingOf } from '../approvals/judge-decisions.ts';
-import type { Tick } from '../dashboard/tick.ts';
+import { type ApproverPorts, loadEligibleApprovers } from '../approvals/electorate.ts';
+import { checkEligibility } from '../approvals/judge-decisions.ts';
+import type { DashboardRequest } from '../dashboard/tick.ts';
 import type { Problem } from '../errors/error.ts';
 import type { Policy } from '../policy/types.ts';
 import type { Permission, Repository } from '../ports/code-host.ts';
 
 const mayPush: ReadonlySet<Permission> = new Set(['write', 'maintain', 'admin']);
 
-export interface TickedPlace {
+export interface RequestTarget {
   readonly repository: Repository;
   readonly environment: string;
   readonly commit: string;
@@ -19,17 +19,17 @@ export interface TickedPlace {
  * Returns a problem if the user may not make this request. Protected environments require an approver; others require write access.
  * @throws code host errors, so that a failed lookup never authorizes a request.
  */
-export async function whyNotTick(world: PeopleWorld, policy: Policy, place: TickedPlace, login: string): Promise<Problem | undefined> {
+export async function authorizeRequester(ports: ApproverPorts, policy: Policy, target: RequestTarget, login: string): Promise<Problem | undefined> {
   const person = { name: login, through: 'tick' } as const;
-  if (place.protects.length > 0) {
-    const standing = standingOf(person, 'approve', await electorateFor(world, policy, place, [person]));
-    return standing.allowed ? undefined : { code: standing.code, message: `In ${place.protects.join(', ')}: ${standing.why}` };
+  if (target.protects.length > 0) {
+    const eligibility = checkEligibility(person, 'approve', await loadEligibleApprovers(ports, policy, target, [person]));
+    return eligibility.allowed ? undefined : { code: eligibility.code, message: `In ${target.protects.join(', ')}: ${eligibility.why}` };
   }
-  return whyNotPush(world, place.repository, login);
+  return checkWriteAccess(ports, target.repository, login);
 }
 
 /** Returns a problem unless the login is a personal account with write access. */
-export async function whyNotPush({ codeHost }: Pick<PeopleWorld, 'codeHost'>, repository: Repository, login: string): Promise<Problem | undefined> {
+export async function checkWriteAccess({ codeHost }: Pick<ApproverPorts, 'codeHost'>, repository: Repository, login: string): Promise<Problem | undefined> {
   if (!(await codeHost.isPerson(repository, login))) return notAPerson(login);
   if (mayPush.has(await codeHost.permission(repository, login))) return undefined;
   return {
@@ -45,7 +45,7 @@ export const notAPerson = (login: string): Problem => ({
   hint: 'Apps cannot use dashboard checkboxes. Use a personal GitHub account.',
 });
 
-export function whoTicked({ by }: Pick<Tick, 'by'>): { readonly login: string } | Problem {
+export function identifyRequester({ by }: Pick<DashboardRequest, 'by'>): { readonly login: string } | Problem {
   if (!by) return { code: 'TICK_UNVERIFIED', message: 'The issue’s edit history does not show who selected the checkbox.' };
   return by.type === 'User' ? { login: by.login } : notAPerson(by.login);
 }

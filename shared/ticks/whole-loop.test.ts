@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { repository, type Workbench } from '../../test/ports/workbench.ts';
 import { benchWithBoard, bodyNow, boxesNow, edited, pushed, rowsNow, setPolicy, theIssue, ticking, ticksNow } from '../dashboard/dashboard-bench.fixture.ts';
-import { stateOf } from '../dashboard/row.ts';
+import { rowState } from '../dashboard/row.ts';
 import { startScan } from '../scans/start-scan.ts';
 
 const plan = [
@@ -28,7 +28,7 @@ async function released(): Promise<Workbench> {
   return bench;
 }
 
-const states = (bench: Workbench): string[] => rowsNow(bench).map(stateOf);
+const states = (bench: Workbench): string[] => rowsNow(bench).map(rowState);
 
 test('edited by hand, found by a scan, ticked, repaired, in sync (R2.17, R2.24)', async () => {
   const bench = await released();

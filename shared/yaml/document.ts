@@ -14,9 +14,9 @@ export interface YamlDocument {
 }
 
 /** Later errors are usually caused by the first few. */
-const MOST_ERRORS = 50;
+const MAX_ERRORS = 50;
 
-export function yamlDocument(text: string, file: string, kind: FileKind): { readonly document?: YamlDocument; readonly problems: readonly Problem[] } {
+export function parseYamlDocument(text: string, file: string, kind: FileKind): { readonly document?: YamlDocument; readonly problems: readonly Problem[] } {
   const lines = new LineCounter();
   const position = (offset: number): Position => {
     const { line, col } = lines.linePos(offset);
@@ -34,12 +34,12 @@ export function yamlDocument(text: string, file: string, kind: FileKind): { read
   const [document, second] = firstTwo(composer.compose(tokens, true, text.length));
   if (document === undefined) return { document: { text, root: null, kind, position }, problems: [] };
   // The library warns only about tags. Treat those as errors, because it would guess the value's type.
-  const errors: readonly YAMLError[] = [...document.errors, ...document.warnings].slice(0, MOST_ERRORS);
+  const errors: readonly YAMLError[] = [...document.errors, ...document.warnings].slice(0, MAX_ERRORS);
   // A file in which no key is recognised parses as one long text.
   const firstError = errors.length === 0 && isScalar(document.contents) ? document.contents.range[0] : Math.min(...errors.map(({ pos }) => pos[0]));
   const cause = Number.isFinite(firstError) ? pasteMistake(text, firstError) : undefined;
   if (cause !== undefined) return refused(...cause);
-  if (errors.length > 0) return { problems: errors.flatMap((error) => refused(...explained(error, document)).problems) };
+  if (errors.length > 0) return { problems: errors.flatMap((error) => refused(...explainError(error, document)).problems) };
   // A trailing `---` does not count as a second document.
   if (second !== undefined && text.slice(second.range[0]).trim() !== '---') return refused('a second YAML document starts here: keep one', second.range[0]);
   return { document: { text, root: document.contents, kind, position }, problems: [] };
@@ -55,7 +55,7 @@ function firstTwo<T>(items: Iterable<T>): T[] {
 }
 
 /** Returns a message with a suggested fix, and the most useful offset. */
-function explained(error: YAMLError, document: Document): [message: string, offset: number] {
+function explainError(error: YAMLError, document: Document): [message: string, offset: number] {
   const at = error.pos[0];
   const quote = error.code === 'MISSING_CHAR' ? unclosedQuote(document, at) : undefined;
   if (quote !== undefined) return ['the quote that opens here is never closed: close it', quote];

@@ -49,12 +49,12 @@ export function keyName(key: Node | null, targets: AliasTargets): string | undef
 
 /** Returns a merge key's maps or map aliases, in order of precedence. Undefined if it refers to anything else. */
 export function mergeSources(value: Node | null, targets: AliasTargets): readonly Node[] | undefined {
-  const inside = followed(value, targets);
+  const inside = resolveAlias(value, targets);
   const sources = isSeq(inside) ? (inside.items as Node[]) : value === null ? [] : [value];
-  return sources.length > 0 && sources.every((source) => isMap(followed(source, targets))) ? sources : undefined;
+  return sources.length > 0 && sources.every((source) => isMap(resolveAlias(source, targets))) ? sources : undefined;
 }
 
-export function followed(node: Node | null, targets: AliasTargets): Node | null {
+export function resolveAlias(node: Node | null, targets: AliasTargets): Node | null {
   return node !== null && isAlias(node) ? (targets.get(node) ?? null) : node;
 }
 
@@ -80,7 +80,7 @@ export function pairFinder(targets: AliasTargets): PairFinder {
     if (own !== undefined || depth > MAX_DEPTH) return own;
     for (const { value } of pairsOf(map).filter(({ key }) => isMergeKey(key))) {
       for (const source of mergeSources(value, targets) ?? []) {
-        const inside = followed(source, targets);
+        const inside = resolveAlias(source, targets);
         const found = isMap(inside) ? find(inside, name, depth + 1) : undefined;
         if (found !== undefined) return found;
       }

@@ -6,8 +6,8 @@ interface Mistake {
   readonly message: (found: string) => string;
 }
 
-const unseen = String.raw`(?! )[\p{Zs}\p{Cf}]`;
-const unseenMessage = (found: string): string =>
+const invisible = String.raw`(?! )[\p{Zs}\p{Cf}]`;
+const invisibleMessage = (found: string): string =>
   /\p{Zs}/u.test(found)
     ? `this is a non-breaking or other special space (${codePointName(found)}): replace it with a plain space`
     : `this is an invisible character (${codePointName(found)}): remove it`;
@@ -24,7 +24,7 @@ const foreignLines: readonly Mistake[] = [
 /** Valid inside a quoted or block text, so only blamed next to a syntax error. */
 const inLine: readonly Mistake[] = [
   { pattern: /(?<=^ *)\t(?=\s*[^\s#])/, message: () => 'the indentation contains a tab: indent with spaces' },
-  { pattern: new RegExp(`(?<=^[ -]*(?:[\\w.-]+:)?)${unseen}`, 'u'), message: unseenMessage },
+  { pattern: new RegExp(`(?<=^[ -]*(?:[\\w.-]+:)?)${invisible}`, 'u'), message: invisibleMessage },
   { pattern: /(?<=^[ -]*[\w.-]+)：/, message: () => 'this is a full-width colon: write `:` and a space' },
   { pattern: /(?<=^ *)[–—•−](?= )/, message: () => 'this is a typographic dash or bullet: start a list item with `-`' },
   { pattern: /(?<=^[ -]*[\w.-]+: +)[“”‘’„]/, message: () => 'this is a curly quote: use straight quotes' },
@@ -53,13 +53,13 @@ function firstIn(mistakes: readonly Mistake[], text: string, offset: number): [s
   return undefined;
 }
 
-const atStart = new RegExp(`^${unseen}`, 'u');
-const atEdge = new RegExp(`^${unseen}|(?![\\u{E007F}])${unseen}$|(?<=^\\w{1,100}:)${unseen}`, 'u');
+const atStart = new RegExp(`^${invisible}`, 'u');
+const atEdge = new RegExp(`^${invisible}|(?![\\u{E007F}])${invisible}$|(?<=^\\w{1,100}:)${invisible}`, 'u');
 
 /** Indentation with special spaces parses, as part of the key. */
 export function pastedKeyMistake(key: string): string | undefined {
   const found = atStart.exec(key);
-  return found ? unseenMessage(found[0]) : undefined;
+  return found ? invisibleMessage(found[0]) : undefined;
 }
 
 /** Warns about curly quotes or invisible characters around an unquoted value. */

@@ -1,6 +1,6 @@
 import { isMap, isSeq, type Node } from 'yaml';
 import type { YamlDocument } from './document.ts';
-import { type AliasTargets, followed, pairFinder, startOf, type YamlPair } from './map.ts';
+import { type AliasTargets, pairFinder, resolveAlias, startOf, type YamlPair } from './map.ts';
 import type { PositionOf } from './place.ts';
 
 /** Looks up positions on demand, because most files have no errors to locate. */
@@ -10,7 +10,7 @@ export function positionsIn(document: YamlDocument, targets: AliasTargets): Posi
     let node: Node | null = document.root;
     let offset = node === null ? 0 : startOf(node);
     for (const [index, step] of path.entries()) {
-      const inside = followed(node, targets);
+      const inside = resolveAlias(node, targets);
       const keyWanted = of === 'key' && index === path.length - 1;
       const found = isSeq(inside) ? itemAt(inside.items, step) : isMap(inside) ? entryAt(pairNamed(inside, String(step)), keyWanted) : undefined;
       if (found === undefined) break;

@@ -1,6 +1,6 @@
 /** Reads a YAML file into plain data with source positions. Shared by the plan and policy parsers. */
 import type { Problem } from '../errors/error.ts';
-import { yamlDocument } from './document.ts';
+import { parseYamlDocument } from './document.ts';
 import type { FileKind } from './file-kind.ts';
 import { fileText } from './text.ts';
 import { type YamlTree, yamlTree } from './tree.ts';
@@ -13,6 +13,6 @@ export type YamlRead = { readonly tree: YamlTree; readonly hash: string } | { re
 export function readYaml(bytes: Uint8Array | string, file: string, kind: FileKind, choose?: ChooseReading): YamlRead {
   const text = fileText(bytes, file, kind);
   if ('problem' in text) return { problems: [text.problem] };
-  const { document, problems } = yamlDocument(text.text, file, kind);
+  const { document, problems } = parseYamlDocument(text.text, file, kind);
   return document === undefined ? { problems } : { tree: yamlTree(document, choose), hash: text.hash };
 }

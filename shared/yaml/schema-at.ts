@@ -13,12 +13,12 @@ export function exampleAt(schema: z.ZodType, path: readonly PropertyKey[]): stri
 
 /** Every schema that a value at a path may match. */
 export function schemasAt(schema: z.ZodType, path: readonly PropertyKey[]): readonly z.ZodType[] {
-  let here: readonly z.ZodType[] = unwrapped(schema);
-  for (const step of path) here = here.flatMap((one) => below(one, step)).flatMap(unwrapped);
-  return here;
+  let current: readonly z.ZodType[] = unwrap(schema);
+  for (const step of path) current = current.flatMap((one) => childSchemas(one, step)).flatMap(unwrap);
+  return current;
 }
 
-function below(schema: z.ZodType, step: PropertyKey): readonly z.ZodType[] {
+function childSchemas(schema: z.ZodType, step: PropertyKey): readonly z.ZodType[] {
   if (schema instanceof z.ZodObject) {
     const found = Object.hasOwn(schema.shape, step) ? schema.shape[String(step)] : undefined;
     return found === undefined ? [] : [found as z.ZodType];
@@ -29,11 +29,11 @@ function below(schema: z.ZodType, step: PropertyKey): readonly z.ZodType[] {
 }
 
 /** Unwraps optional, default, union and similar wrappers to their underlying schemas. */
-function unwrapped(schema: z.ZodType): readonly z.ZodType[] {
-  if (schema instanceof z.ZodOptional || schema instanceof z.ZodNullable || schema instanceof z.ZodReadonly) return unwrapped(schema.unwrap() as z.ZodType);
-  if (schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault || schema instanceof z.ZodLazy) return unwrapped(schema.unwrap() as z.ZodType);
-  if (schema instanceof z.ZodUnion) return schema.options.flatMap((option) => unwrapped(option as z.ZodType));
-  if (schema instanceof z.ZodIntersection) return [schema.def.left, schema.def.right].flatMap((side) => unwrapped(side as z.ZodType));
-  if (schema instanceof z.ZodPipe) return unwrapped(schema.in as z.ZodType);
+function unwrap(schema: z.ZodType): readonly z.ZodType[] {
+  if (schema instanceof z.ZodOptional || schema instanceof z.ZodNullable || schema instanceof z.ZodReadonly) return unwrap(schema.unwrap() as z.ZodType);
+  if (schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault || schema instanceof z.ZodLazy) return unwrap(schema.unwrap() as z.ZodType);
+  if (schema instanceof z.ZodUnion) return schema.options.flatMap((option) => unwrap(option as z.ZodType));
+  if (schema instanceof z.ZodIntersection) return [schema.def.left, schema.def.right].flatMap((side) => unwrap(side as z.ZodType));
+  if (schema instanceof z.ZodPipe) return unwrap(schema.in as z.ZodType);
   return [schema];
 }

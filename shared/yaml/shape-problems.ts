@@ -3,12 +3,12 @@ import type { z } from 'zod';
 import type { Code } from '../errors/codes.ts';
 import type { Problem } from '../errors/error.ts';
 import { didYouMean } from '../errors/nearest.ts';
-import { isPlainMap, kindOf, listed, quoted } from '../errors/quoted.ts';
+import { describeType, isPlainMap, listed, quoted } from '../errors/quoted.ts';
 import type { Path, PositionOf } from './place.ts';
 import { exampleAt, knownKeys } from './schema-at.ts';
 
 /** A value from the file and the schema to validate it against. */
-export interface Judged {
+export interface SchemaCheck {
   readonly code: Code;
   readonly schema: z.ZodType;
   readonly value: unknown;
@@ -25,37 +25,39 @@ export interface Judged {
 
 type Issue = z.core.$ZodIssue;
 
-export function shapeProblems(judged: Judged): Problem[] {
-  const result = judged.schema.safeParse(judged.value);
-  return result.success ? [] : result.error.issues.flatMap((issue) => problemsOf(issue, [], judged));
+export function shapeProblems(check: SchemaCheck): Problem[] {
+  const result = check.schema.safeParse(check.value);
+  return result.success ? [] : result.error.issues.flatMap((issue) => problemsOf(issue, [], check));
 }
 
-function problemsOf(issue: Issue, outer: readonly PropertyKey[], judged: Judged): Problem[] {
+function problemsOf(issue: Issue, outer: readonly PropertyKey[], check: SchemaCheck): Problem[] {
   const path = [...outer, ...issue.path];
-  const value = valueAt(judged.value, path);
-  if (path.length > 0 && isPlainMap(value) && judged.alreadyReported?.(value) === true) return [];
+  const value = valueAt(check.value, path);
+  if (path.length > 0 && isPlainMap(value) && check.alreadyReported?.(value) === true) return [];
   const pasted = pastedSyntax(issue, value);
-  if (pasted !== undefined && path.length > 0) return [problem(`${judged.opening}${quoted(path.join('.'))} ${pasted}`, path, 'value', judged)];
-  if (issue.code === 'unrecognized_keys') return issue.keys.map((key) => unknownKey(key, path, judged));
+  if (pasted !== undefined && path.length > 0) return [problem(`${check.opening}${quoted(path.join('.'))} ${pasted}`, path, 'value', check)];
+  if (issue.code === 'unrecognized_keys') return issue.keys.map((key) => unknownKey(key, path, check));
   if (issue.code === 'invalid_union') {
-    const meant = meantBranch(issue.errors);
-    if (meant !== undefined) return meant.flatMap((inner) => withQuoteAdvice(problemsOf(inner, path, judged), issue, inner));
+    const meant = intendedBranch(issue.errors);
+    if (meant !== undefined) return meant.flatMap((inner) => withQuoteAdvice(problemsOf(inner, path, check), issue, inner));
   }
   const subject = path.length === 0 ? 'this' : quoted(path.join('.'));
   const absent = value === undefined || value === null;
   const own = issue.code === 'invalid_key' ? issue.issues[0] : issue;
-  if (!absent && own !== undefined && isOwnWording(own)) {
-    return [problem(`${judged.opening}${subject}: ${own.message}`, path, issue.code === 'invalid_key' ? 'key' : 'value', judged)];
+  if (!absent && own !== undefined && hasCustomMessage(own)) {
+    return [problem(`${check.opening}${subject}: ${own.message}`, path, issue.code === 'invalid_key' ? 'key' : 'value', check)];
   }
-  const message = absent ? `${subject} is missing: ${remedy(issue, path, value, judged.schema)}` : `${subject} ${remedy(issue, path, value, judged.schema)}`;
-  return [problem(`${judged.opening}${message}`, path, 'value', judged)];
+  const message = absent
+    ? `${subject} is missing: ${describeIssue(issue, path, value, check.schema)}`
+    : `${subject} ${describeIssue(issue, path, value, check.schema)}`;
+  return [problem(`${check.opening}${message}`, path, 'value', check)];
 }
 
 const quoteAdvice = '. If the value is JSON text, put it in single quotes';
 
 /** Unquoted JSON parses as a map with unknown keys, where the union would have taken it as text. */
 function withQuoteAdvice(problems: Problem[], union: Issue, inner: Issue): Problem[] {
-  if (inner.code !== 'unrecognized_keys' || inner.path.length > 0 || !kindsTaken(union).includes('text')) return problems;
+  if (inner.code !== 'unrecognized_keys' || inner.path.length > 0 || !acceptedKinds(union).includes('text')) return problems;
   return problems.map((one) => ({ ...one, message: one.message + quoteAdvice }));
 }
 
@@ -66,22 +68,22 @@ function pastedSyntax(issue: Issue, value: unknown): string | undefined {
   return typeof first === 'string' && /^(export )?\w+ ?=/.test(first) ? 'takes a map, not `.env` syntax: write each line as `NAME: value`' : undefined;
 }
 
-function unknownKey(key: string, path: readonly PropertyKey[], judged: Judged): Problem {
-  const known = [...knownKeys(judged.schema, path), ...(path.length === 0 ? (judged.extraKeys ?? []) : [])];
+function unknownKey(key: string, path: readonly PropertyKey[], check: SchemaCheck): Problem {
+  const known = [...knownKeys(check.schema, path), ...(path.length === 0 ? (check.extraKeys ?? []) : [])];
   const instead = known.length === 0 ? 'remove it; no keys are allowed here' : `valid keys are ${listed(known)}`;
-  return problem(`${judged.opening}unknown key ${quoted(key)}${didYouMean(key, known)}: ${instead}`, [...path, key], 'key', judged);
+  return problem(`${check.opening}unknown key ${quoted(key)}${didYouMean(key, known)}: ${instead}`, [...path, key], 'key', check);
 }
 
-function problem(message: string, path: readonly PropertyKey[], of: 'key' | 'value', { code, positionOf, path: base }: Judged): Problem {
+function problem(message: string, path: readonly PropertyKey[], of: 'key' | 'value', { code, positionOf, path: base }: SchemaCheck): Problem {
   const steps = path.map((step) => (typeof step === 'symbol' ? String(step) : step));
   return { code, message, at: positionOf([...base, ...steps], of) };
 }
 
 /** Picks the first union branch that accepts the value's type, preferring one that also knows all its keys. */
-function meantBranch(branches: readonly (readonly Issue[])[]): readonly Issue[] | undefined {
+function intendedBranch(branches: readonly (readonly Issue[])[]): readonly Issue[] | undefined {
   const agreeing = branches.filter((issues) => !issues.some(isOtherKind));
-  const ofItsKeys = agreeing.find((issues) => !issues.some((issue) => issue.code === 'unrecognized_keys'));
-  if (ofItsKeys !== undefined) return ofItsKeys;
+  const withKnownKeys = agreeing.find((issues) => !issues.some((issue) => issue.code === 'unrecognized_keys'));
+  if (withKnownKeys !== undefined) return withKnownKeys;
   const unknownKeys = agreeing.length > 1 ? agreeing[0]?.filter((issue) => issue.code === 'unrecognized_keys') : undefined;
   return unknownKeys !== undefined && unknownKeys.length > 0 ? unknownKeys : agreeing[0];
 }
@@ -92,19 +94,19 @@ function isOtherKind(issue: Issue): boolean {
   return issue.code === 'invalid_type' || (issue.code === 'invalid_union' && issue.errors.every((branch) => branch.some(isOtherKind)));
 }
 
-function kindsTaken(issue: Issue): readonly string[] {
+function acceptedKinds(issue: Issue): readonly string[] {
   if (issue.code === 'invalid_type') return [expected(issue.expected)];
-  return issue.code === 'invalid_union' ? issue.errors.flat().filter(isOtherKind).flatMap(kindsTaken) : [];
+  return issue.code === 'invalid_union' ? issue.errors.flat().filter(isOtherKind).flatMap(acceptedKinds) : [];
 }
 
 /** Returns the part of the message that follows the value's name. */
-function remedy(issue: Issue, path: readonly PropertyKey[], value: unknown, schema: z.ZodType): string {
+function describeIssue(issue: Issue, path: readonly PropertyKey[], value: unknown, schema: z.ZodType): string {
   const absent = value === undefined || value === null;
   const last = path.at(-1);
   if (typeof value === 'string' && typeof last === 'string' && issue.code === 'invalid_type' && issue.expected === 'array') {
     return `must be a list: write \`${last}: [${value.length <= 40 ? value : '…'}]\``;
   }
-  const not = absent ? '' : `, not ${kindOf(value)}`;
+  const not = absent ? '' : `, not ${describeType(value)}`;
   const asIn = (opening: string): string => {
     const example = exampleAt(schema, path);
     return example === undefined ? '' : `${opening}${quoted(example)}`;
@@ -113,10 +115,10 @@ function remedy(issue: Issue, path: readonly PropertyKey[], value: unknown, sche
     case 'invalid_type':
       return absent ? `write ${expected(issue.expected)}${asIn(', as in ')}` : `must be ${expected(issue.expected)}${not}${asIn(': for example, ')}`;
     case 'invalid_union': {
-      const kinds = [...new Set(kindsTaken(issue))];
+      const kinds = [...new Set(acceptedKinds(issue))];
       const plain = kinds.length > 1 ? kinds.filter((kind) => kind !== 'a map') : kinds;
-      const words = plain.length === 0 ? 'another value' : plain.join(' or ');
-      return absent ? `write ${words}` : `must be ${words}${not}${typeof value === 'object' && kinds.includes('text') ? quoteAdvice : ''}`;
+      const typeNames = plain.length === 0 ? 'another value' : plain.join(' or ');
+      return absent ? `write ${typeNames}` : `must be ${typeNames}${not}${typeof value === 'object' && kinds.includes('text') ? quoteAdvice : ''}`;
     }
     case 'invalid_value': {
       const allowed = issue.values.map(String);
@@ -136,10 +138,10 @@ function remedy(issue: Issue, path: readonly PropertyKey[], value: unknown, sche
 }
 
 /** Whether the schema supplied its own message for a format, key or refinement. */
-const isOwnWording = (issue: { readonly code?: string; readonly message: string }): boolean =>
+const hasCustomMessage = (issue: { readonly code?: string; readonly message: string }): boolean =>
   issue.code === 'custom' || (issue.code === 'invalid_format' && !issue.message.startsWith('Invalid '));
 
-const words: Readonly<Record<string, string>> = {
+const typeNames: Readonly<Record<string, string>> = {
   string: 'text',
   number: 'a number',
   int: 'a whole number',
@@ -148,14 +150,14 @@ const words: Readonly<Record<string, string>> = {
   object: 'a map',
   record: 'a map',
 };
-const expected = (type: string): string => words[type] ?? type;
+const expected = (type: string): string => typeNames[type] ?? type;
 
 /** The value at a path; undefined where there is none. */
 export function valueAt(value: unknown, path: readonly PropertyKey[]): unknown {
-  let here = value;
+  let current = value;
   for (const step of path) {
-    if (typeof here !== 'object' || here === null || !Object.hasOwn(here, step)) return undefined;
-    here = (here as Record<PropertyKey, unknown>)[step];
+    if (typeof current !== 'object' || current === null || !Object.hasOwn(current, step)) return undefined;
+    current = (current as Record<PropertyKey, unknown>)[step];
   }
-  return here;
+  return current;
 }

@@ -10,8 +10,8 @@ export function fileText(bytes: Uint8Array | string, file: string, kind: FileKin
   const start = { file, line: 1, column: 1 };
   const { syntax, size } = kind.codes;
   if (raw.length > kind.maxBytes) {
-    const most = `the limit is ${kind.maxBytes} (${inUnits(kind.maxBytes)})`;
-    return { problem: { code: size, message: `the ${kind.noun} has ${raw.length} bytes; ${most}: split it`, at: start } };
+    const limit = `the limit is ${kind.maxBytes} (${formatSize(kind.maxBytes)})`;
+    return { problem: { code: size, message: `the ${kind.noun} has ${raw.length} bytes; ${limit}: split it`, at: start } };
   }
   if ((raw[0] === 0xff && raw[1] === 0xfe) || (raw[0] === 0xfe && raw[1] === 0xff)) {
     return { problem: { code: syntax, message: 'the file starts with the byte order mark of UTF-16: save it as UTF-8', at: start } };
@@ -20,7 +20,7 @@ export function fileText(bytes: Uint8Array | string, file: string, kind: FileKin
     return { problem: { code: syntax, message: 'the file is UTF-16, UTF-32 or binary: save it as UTF-8', at: start } };
   }
   // YAML allows a lone CR as a line break; the parser does not. Offsets stay the same.
-  const text = decoded(raw)?.replace(/\r(?!\n)/g, '\n');
+  const text = decodeUtf8(raw)?.replace(/\r(?!\n)/g, '\n');
   if (text === undefined) {
     return { problem: { code: syntax, message: 'this byte is not UTF-8: save the file as UTF-8', at: { file, ...firstBadByte(raw) } } };
   }
@@ -29,9 +29,9 @@ export function fileText(bytes: Uint8Array | string, file: string, kind: FileKin
   return { text, hash: createHash('sha256').update(raw).digest('hex') };
 }
 
-const inUnits = (bytes: number): string => (bytes < 1024 * 1024 ? `${bytes / 1024} KiB` : `${bytes / 1024 / 1024} MiB`);
+const formatSize = (bytes: number): string => (bytes < 1024 * 1024 ? `${bytes / 1024} KiB` : `${bytes / 1024 / 1024} MiB`);
 
-function decoded(bytes: Uint8Array): string | undefined {
+function decodeUtf8(bytes: Uint8Array): string | undefined {
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
   } catch {
@@ -43,7 +43,7 @@ function decoded(bytes: Uint8Array): string | undefined {
 function firstBadByte(bytes: Uint8Array): { line: number; column: number } {
   let line = 1;
   let from = 0;
-  for (let end = lineEnd(bytes, from); decoded(bytes.subarray(from, end)) !== undefined && end < bytes.length; end = lineEnd(bytes, from)) {
+  for (let end = lineEnd(bytes, from); decodeUtf8(bytes.subarray(from, end)) !== undefined && end < bytes.length; end = lineEnd(bytes, from)) {
     line += 1;
     from = end;
   }

@@ -21,9 +21,9 @@ export const MAX_CHARACTERS = 8 * 1024 * 1024;
 /** Maximum string length in UTF-16 units, based on providers' limits for one variable. */
 export const MAX_TEXT = 65_536;
 /** More problems than this usually share one cause. */
-export const MOST_PROBLEMS = 500;
+export const MAX_PROBLEMS = 500;
 /** Limit per kind of warning, because warnings are stored in the run's item. */
-export const MOST_WARNINGS = 20;
+export const MAX_WARNINGS = 20;
 
 const TAGS = ['str', 'int', 'float', 'bool', 'null', 'map', 'seq'].map((name) => `tag:yaml.org,2002:${name}`);
 
@@ -64,24 +64,24 @@ function readTree(
   { problems, warnings }: Record<'problems' | 'warnings', Problem[]>,
 ): unknown {
   /** Anchors currently being expanded, to detect cycles. Limit errors are reported at the `outermost` alias. */
-  const open = new Set<Node>();
+  const expanding = new Set<Node>();
   let outermost: Alias | undefined;
   /** Offsets already reported, so that a node reached through several aliases is reported once. */
-  const told = new Set<number>();
+  const reported = new Set<number>();
   const warned = new Set<Node>();
   let values = 0;
   let characters = 0;
 
   const refuse = (what: keyof FileKind['codes'], message: string, node: Node): null => {
     const offset = startOf(node);
-    if (!told.has(offset)) problems.push({ code: document.kind.codes[what], message, at: document.position(offset) });
-    told.add(offset);
-    if (problems.length >= MOST_PROBLEMS) throw new Stopped();
+    if (!reported.has(offset)) problems.push({ code: document.kind.codes[what], message, at: document.position(offset) });
+    reported.add(offset);
+    if (problems.length >= MAX_PROBLEMS) throw new Stopped();
     return null;
   };
 
   const warn = (message: string | undefined, node: Node): void => {
-    if (message === undefined || warned.has(node) || warned.size >= MOST_WARNINGS) return;
+    if (message === undefined || warned.has(node) || warned.size >= MAX_WARNINGS) return;
     warned.add(node);
     warnings.push({ code: 'VALUE_AMBIGUOUS', message, at: document.position(startOf(node)) });
   };
@@ -117,12 +117,12 @@ function readTree(
         `the alias ${name} has no matching anchor above it: define one, or use a literal value (text that starts with \`*\` needs quotes)`,
         alias,
       );
-    if (open.has(target)) return refuse('syntax', `the alias ${name} is used inside its own anchor: use a literal value`, alias);
+    if (expanding.has(target)) return refuse('syntax', `the alias ${name} is used inside its own anchor: use a literal value`, alias);
     const outer = outermost;
     outermost ??= alias;
-    open.add(target);
+    expanding.add(target);
     const value = read(target, depth);
-    open.delete(target);
+    expanding.delete(target);
     outermost = outer;
     return value;
   };

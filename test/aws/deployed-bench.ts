@@ -1,7 +1,7 @@
-import { deadJob } from '../../functions/dead-letter/job.ts';
+import { deadLetterJob } from '../../functions/dead-letter/job.ts';
 import { lineJob } from '../../functions/line-worker/job.ts';
 import { controlJob } from '../../functions/run-controller/job.ts';
-import type { ControlWorld, Timing } from '../../shared/run/world.ts';
+import type { Ports, Timing } from '../../shared/run/world.ts';
 import { playOut, simulatedWaits, type Waits } from '../bench/domain/simulated-time.ts';
 import { type Jobs, post } from '../house/mail.ts';
 import type { Workbench } from '../ports/workbench.ts';
@@ -14,8 +14,8 @@ export const awsError = (name: string, message: string, httpStatusCode = 400): E
   Object.assign(new Error(message), { name, $metadata: { httpStatusCode } });
 
 /** The three queue handlers on a workbench. `change` replaces ports of one function, as its IAM role could. */
-export function jobsOf(bench: Workbench, change: (of: keyof Jobs, world: ControlWorld) => Partial<ControlWorld> = () => ({})): Jobs {
-  const open = (of: keyof Jobs): ControlWorld => {
+export function jobsOf(bench: Workbench, change: (of: keyof Jobs, world: Ports) => Partial<Ports> = () => ({})): Jobs {
+  const open = (of: keyof Jobs): Ports => {
     const world = bench.world();
     return { ...world, ...change(of, world) };
   };
@@ -33,7 +33,7 @@ export function jobsOf(bench: Workbench, change: (of: keyof Jobs, world: Control
         () => open('lines').log,
       ),
     dead: (handBack) =>
-      deadJob(
+      deadLetterJob(
         () => open('dead'),
         handBack,
         () => open('dead').log,

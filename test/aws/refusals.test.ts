@@ -1,18 +1,18 @@
 import { expect, test } from 'vitest';
 import { redeliverySeconds } from '../../functions/redelivery.ts';
-import { unreachable } from '../../shared/platform/failure.ts';
-import type { ControlWorld } from '../../shared/run/world.ts';
+import { awsRequestError } from '../../shared/platform/failure.ts';
+import type { Ports } from '../../shared/run/world.ts';
 import { type Jobs, recordOf } from '../house/mail.ts';
 import type { Fate } from '../ports/mortal.ts';
 import { openWorkbench, type Workbench } from '../ports/workbench.ts';
 import { awsError, drain, jobsOf, timing } from './deployed-bench.ts';
 
 const canary = 'canary-in-a-refusal-4711';
-const denial = unreachable('calling AWS', awsError('AccessDeniedException', `the role is not authorized ${canary}`));
+const denial = awsRequestError('calling AWS', awsError('AccessDeniedException', `the role is not authorized ${canary}`));
 const reason = '(AccessDeniedException, HTTP 400): the role is not authorized [REDACTED]';
 const deny = (): Promise<never> => Promise.reject(denial);
 
-type Denied = (world: ControlWorld) => Partial<ControlWorld>;
+type Denied = (world: Ports) => Partial<Ports>;
 const sendingLines: Denied = ({ queues }) => ({ queues: { ...queues, lines: deny } });
 const ledgerWrites: Denied = ({ table }) => ({
   table: { ...table, write: (key, ...rest) => (key.pk.startsWith('RUN#') ? table.write(key, ...rest) : deny()) },

@@ -7,7 +7,7 @@ import { listenOnLoopback } from '../../infra/local/http/loopback.ts';
 import { table as sample } from '../../infra/local/sample-template.ts';
 import { dynamoReads, dynamoWrites } from '../../shared/platform/clients.ts';
 import { dynamoTable } from '../../shared/platform/dynamo-table.ts';
-import { unreachable } from '../../shared/platform/failure.ts';
+import { awsRequestError } from '../../shared/platform/failure.ts';
 import type { Table } from '../../shared/ports/table.ts';
 import { absent } from '../../shared/table/condition.ts';
 import { itemRegistry } from '../bench/domain/item-op.ts';
@@ -99,7 +99,7 @@ test.each([
   const until = bench.clock.now() + 60_000;
   const jobs = jobsOf(bench, (of, { table }) => {
     const write: Table['write'] = async (key, ...rest) => {
-      if (of === job && bench.clock.now() < until && key.pk.startsWith('RUN#') === (writes !== 'ledger')) throw unreachable('writing', throttle);
+      if (of === job && bench.clock.now() < until && key.pk.startsWith('RUN#') === (writes !== 'ledger')) throw awsRequestError('writing', throttle);
       return table.write(key, ...rest);
     };
     return { table: { ...table, write } };

@@ -1,6 +1,6 @@
 import { sendCommand } from '../../functions/cli/backends/remote/command.ts';
 import { stackOf } from '../../functions/cli/backends/remote/installation.ts';
-import { openOf } from '../../shared/run/questions.ts';
+import { openRequestOf } from '../../shared/run/questions.ts';
 import { deliverPull, openPull, planOf, type Stage, until } from '../e2e/stage.ts';
 import { roleOf, signedIn } from './signed-in.ts';
 
@@ -11,7 +11,7 @@ export async function throughCliApi(stage: Stage): Promise<void> {
   const pull = openPull(stage, 'cli-api', planOf('  - { id: live, adapter: vercel, op: env, target: production, values: { CLI_MODE: first } }\n'));
   await deliverPull(stage, pull, 'opened');
   const run = await stage.runOf(pull.sha, ({ phase }) => phase === 'awaiting');
-  const { q, digest } = await until('the approval request', () => openOf(stage, run));
+  const { q, digest } = await until('the approval request', () => openRequestOf(stage, run));
   const stack = stackOf('Lockkeeper', stage.stack.outputs, await signedIn(stage, 'robin'));
   await stack.api.decide({ action: 'approve', requestId: stack.store.ids.fresh(), run: run.id, q, digest });
   await stack.api.decide({ action: 'withdraw', run: run.id, q, digest });

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { SendMessageCommand } from '@aws-sdk/client-sqs';
-import { readEvent } from '../../functions/github-webhook/intake-of.ts';
+import { parseEvent } from '../../functions/github-webhook/intake-of.ts';
 import { recordAndQueue } from '../../functions/github-webhook/record.ts';
-import { type Decision, decide, type Person } from '../../shared/approvals/decision.ts';
+import { type Decision, type Person, recordDecision } from '../../shared/approvals/decision.ts';
 import { sqs } from '../../shared/platform/clients.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { ulids } from '../../shared/platform/ids.ts';
@@ -158,7 +158,7 @@ async function scan(stage: Stage): Promise<void> {
 async function lostDelivery(stage: Stage): Promise<void> {
   const pull = openPull(stage, 'unqueued', planOf(db('unqueued')));
   const hook = stage.sim.control.webhook('pull_request.opened', { number: pull.number });
-  const happening = readEvent(hook.event, hook.payload);
+  const happening = parseEvent(hook.event, hook.payload);
   if (happening === undefined || happening === 'nothing') throw new Error('an opened pull request starts nothing');
   const ports = { table: stage.table, queues: { control: async () => undefined }, clock: { now: () => Date.now() - 120_000 }, ids: ulids() };
   await recordAndQueue(ports, randomUUID(), happening);
@@ -273,7 +273,7 @@ async function decideOn(stage: Stage, run: Run, verdict: Decision['verdict'], pe
   const { question } = run;
   if (question === undefined) throw new Error(`run ${run.id} asks nothing`);
   const decision = { verdict, person, at: new Date().toISOString() };
-  await decide({ table: stage.table, ids: ulids() }, { ...question, run: run.id }, decision);
+  await recordDecision({ table: stage.table, ids: ulids() }, { ...question, run: run.id }, decision);
   await send(stage, 'ControlQueueUrl', stepMessage(run));
 }
 

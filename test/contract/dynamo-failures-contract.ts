@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { AnswerLost } from '../../shared/ports/table.ts';
+import { ResponseLost } from '../../shared/ports/table.ts';
 import { absent, always } from '../../shared/table/condition.ts';
 import type { Loss } from './losing-proxy.ts';
 import type { ProxiedTable } from './table-at.ts';
@@ -23,14 +23,14 @@ export function dynamoFailuresContract(name: string, start: () => Promise<Proxie
     ])('a write is sent once and its answer is lost: %s', async (loss, effect) => {
       const { table, proxy } = await under.connect();
       proxy.next(loss);
-      await expect(table.write(key(loss), { put: {} }, absent)).rejects.toBeInstanceOf(AnswerLost);
+      await expect(table.write(key(loss), { put: {} }, absent)).rejects.toBeInstanceOf(ResponseLost);
       expect(await under.table.get(key(loss))).toEqual(effect ? key(loss) : undefined);
     });
 
     test('a write that is never answered ends with its time-out', async () => {
       const { table, proxy } = await under.connect(50);
       proxy.next('never answered');
-      await expect(table.write(key('slow'), { put: {} }, absent)).rejects.toBeInstanceOf(AnswerLost);
+      await expect(table.write(key('slow'), { put: {} }, absent)).rejects.toBeInstanceOf(ResponseLost);
     });
 
     test('a read is sent again', async () => {

@@ -10,7 +10,7 @@ import {
 import { expect, vi } from 'vitest';
 import { sqs } from '../../shared/platform/clients.ts';
 import { sqsQueues } from '../../shared/platform/sqs-queues.ts';
-import { handBack } from '../../shared/platform/visibility.ts';
+import { deferMessage } from '../../shared/platform/visibility.ts';
 import { manualClock } from '../ports/manual-clock.ts';
 import { receives } from '../ports/redelivery.ts';
 import { type AwsTarget, endpointOf, patience, uniqueName } from './aws-target.ts';
@@ -55,7 +55,7 @@ async function createQueues({ environment, pollSeconds }: AwsTarget, defer: (ste
       message: JSON.parse(Body),
       receives: Number(Attributes.ApproximateReceiveCount),
       group: Attributes.MessageGroupId,
-      handBack: (seconds) => handBack(client, url, ReceiptHandle, seconds),
+      handBack: (seconds) => deferMessage(client, url, ReceiptHandle, seconds),
       finish: async () => void (await finish(url, message)),
     };
   }

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { AnswerLost, type Item, type Key, type Table } from '../../shared/ports/table.ts';
+import { type Item, type Key, ResponseLost, type Table } from '../../shared/ports/table.ts';
 import { absent, all, always, any, atMost, below, type Condition, equal, has, lacks, present } from '../../shared/table/condition.ts';
 import { write } from '../../shared/table/write.ts';
 import { countingIds } from '../ports/counting-ids.ts';
@@ -296,7 +296,7 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
       ] as const)('is told apart from a refusal, be the effect there or not: %s', async (effect, content) => {
         const key = fresh();
         under.loseNextWrite(effect);
-        await expect(table.write(key, { put: { n: 1 } }, absent)).rejects.toBeInstanceOf(AnswerLost);
+        await expect(table.write(key, { put: { n: 1 } }, absent)).rejects.toBeInstanceOf(ResponseLost);
         expect(await table.get(key)).toEqual(content && { ...key, ...content });
       });
     });

@@ -1,5 +1,5 @@
 /** What people do in production, where others are asked: pushes, answers, second thoughts and stops, at any moment of what is under way (P7). */
-import { decide, withdraw } from '../../shared/approvals/decision.ts';
+import { recordDecision, withdrawDecision } from '../../shared/approvals/decision.ts';
 import { cancelRun } from '../../shared/run/cancel.ts';
 import type { Run } from '../../shared/run/items.ts';
 import { houseTiming } from '../house/house.ts';
@@ -61,7 +61,7 @@ async function answer(scene: Scene): Promise<string> {
   const verdict = random.chance(0.85) ? 'approve' : 'reject';
   const at = simulator.bench.clock.now();
   const made = { verdict, person: { name, through: 'github' }, at: new Date(at).toISOString() } as const;
-  const stands = await decide(outside(scene), { q, digest, run: run.id }, made);
+  const stands = await recordDecision(outside(scene), { q, digest, run: run.id }, made);
   if (stands === made) simulator.answers.push({ run: run.id, q, digest, verdict, inTime: true, at, by: name });
   await simulator.bench.queues.queues.control({ format: 1, run: run.id, group: run.repository.id });
   return `${name} says ${verdict} to question ${q} of run ${run.id.slice(0, 6)}`;
@@ -76,7 +76,7 @@ async function takeBack(scene: Scene): Promise<string> {
   const { q, digest } = run.question;
   const now = new Date(simulator.bench.clock.now()).toISOString();
   const given = { approve: '9999', reject: '0000' };
-  const came = await withdraw(outside(scene), { q, digest, run: run.id }, { name, through: 'github' }, now, given);
+  const came = await withdrawDecision(outside(scene), { q, digest, run: run.id }, { name, through: 'github' }, now, given);
   const { answers } = simulator;
   // What is taken back in time lets nothing go.
   if (came === 'withdrawn')

@@ -1,14 +1,14 @@
 /** The handlers that are deployed, each invocation on a world of its own. */
 import type { APIGatewayProxyEventV2, Context, SQSBatchResponse, SQSRecord } from 'aws-lambda';
-import { deadJob } from '../../functions/dead-letter/job.ts';
+import { deadLetterJob } from '../../functions/dead-letter/job.ts';
 import { allowList } from '../../functions/github-webhook/allow-list.ts';
 import { webhook } from '../../functions/github-webhook/webhook.ts';
 import { lineJob } from '../../functions/line-worker/job.ts';
-import type { HandBack } from '../../functions/queue-job.ts';
+import type { Requeue } from '../../functions/queue-job.ts';
 import { controlJob } from '../../functions/run-controller/job.ts';
-import { night } from '../../functions/schedule/night.ts';
-import { tick } from '../../functions/schedule/tick.ts';
-import { interaction } from '../../functions/slack-interaction/interaction.ts';
+import { requestNightlyCleanup } from '../../functions/schedule/night.ts';
+import { runPeriodicTasks } from '../../functions/schedule/tick.ts';
+import { handleInteraction } from '../../functions/slack-interaction/interaction.ts';
 import { signingSecret } from '../ports/in-slack.ts';
 import type { Mail } from '../ports/redelivery.ts';
 import { repository, type Workbench } from '../ports/workbench.ts';
@@ -23,7 +23,7 @@ export interface Answered {
 
 export interface Handlers {
   /** Of the queue that the message lies in. */
-  message(mail: Mail, record: SQSRecord, handBack: HandBack): Promise<SQSBatchResponse>;
+  message(mail: Mail, record: SQSRecord, handBack: Requeue): Promise<SQSBatchResponse>;
   webhook(event: APIGatewayProxyEventV2): Promise<Answered>;
   click(event: APIGatewayProxyEventV2): Promise<Answered>;
   schedule(which: 'tick' | 'night'): Promise<unknown>;
@@ -36,13 +36,17 @@ export function handlersOf(bench: Workbench): Handlers {
   const log = () => bench.log;
   return {
     message(mail, record, handBack) {
-      const job = mail.dead ? deadJob(world, handBack, log) : mail.queue === 'control' ? controlJob(opened, handBack, log) : lineJob(opened, handBack, log);
+      const job = mail.dead
+        ? deadLetterJob(world, handBack, log)
+        : mail.queue === 'control'
+          ? controlJob(opened, handBack, log)
+          : lineJob(opened, handBack, log);
       return job({ Records: [record] }, context);
     },
     async webhook(event) {
       return webhook({ ...world(), secret: async () => webhookSecret, allows: allowList(`${repository.owner}/${repository.name}`) })(event, context);
     },
-    click: (event) => interaction({ ...world(), signingSecret: async () => signingSecret }, event),
-    schedule: (which) => (which === 'tick' ? tick(world()) : night(world())),
+    click: (event) => handleInteraction({ ...world(), signingSecret: async () => signingSecret }, event),
+    schedule: (which) => (which === 'tick' ? runPeriodicTasks(world()) : requestNightlyCleanup(world())),
   };
 }

@@ -3,7 +3,7 @@
  * happen (design, section 6; the method is told in docs/reliability.md). Nothing here knows the time of day or chance.
  */
 import type { APIGatewayProxyEventV2, SQSBatchResponse } from 'aws-lambda';
-import type { HandBack } from '../../functions/queue-job.ts';
+import type { Requeue } from '../../functions/queue-job.ts';
 import type { Run } from '../../shared/run/items.ts';
 import { houseTiming } from '../house/house.ts';
 import { recordOf } from '../house/mail.ts';
@@ -142,7 +142,7 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
     const received = (mail.received ?? 0) + 1;
     const takenAt = clock.now();
     let away: number | undefined;
-    const handBack: HandBack = async (_record, seconds) => {
+    const handBack: Requeue = async (_record, seconds) => {
       away = seconds;
     };
     const record = recordOf(mail, received, `m-${++records}`);

@@ -3,7 +3,7 @@
  * writes that the table had taken by then. Whoever watches also sends what the runner tells of an end, as EventBridge may: once, twice, never, late.
  */
 import { tokenVariable } from '../../shared/stacks/job-environment.ts';
-import { readToken } from '../../shared/stacks/tool-token.ts';
+import { parseToolToken } from '../../shared/stacks/tool-token.ts';
 import type { ToolProcess } from '../ports/memory-tool-runner.ts';
 import type { Workbench } from '../ports/workbench.ts';
 import { setTo } from '../property/oracles/table-writes.ts';
@@ -42,7 +42,7 @@ export function watchTools(bench: Workbench): ToolWatch {
       if (was === process.at) continue;
       if (process.at === 'working') {
         const root = runner.began.find(({ job }) => job === process.job)?.work.root.path ?? '';
-        const run = readToken(process.token)?.run ?? '';
+        const run = parseToolToken(process.token)?.run ?? '';
         if (process.purpose === 'apply') spells.push({ job: process.job, run, root, from: memory.writes.length, until: Number.POSITIVE_INFINITY });
       } else if (process.at === 'ended') {
         for (const spell of spells) if (spell.job === process.job) spell.until = memory.writes.length;

@@ -1,8 +1,8 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { startingEvents } from '../../functions/github-webhook/intake-of.ts';
-import { usualVersions } from '../../functions/tool-job/install/releases.ts';
+import { handledEvents } from '../../functions/github-webhook/intake-of.ts';
+import { defaultVersions } from '../../functions/tool-job/install/releases.ts';
 import { synthesizeTemplate } from '../../infra/template.ts';
 import { awsTiming } from '../../infra/timing.ts';
 import { stackRoles } from '../../infra/tool-projects.ts';
@@ -63,7 +63,7 @@ describe('docs/deploy.md', () => {
   const manifest = JSON.parse(/```json\n([\s\S]*?)```/.exec(page)?.[1] ?? '{}') as { default_permissions: unknown; default_events: unknown };
 
   it('says of stacks what is so: versions that are fetched, and what roles are called and trust', () => {
-    const { terraform, tofu, terragrunt, pulumi } = usualVersions;
+    const { terraform, tofu, terragrunt, pulumi } = defaultVersions;
     expect(page.replaceAll(/\s+/g, ' ')).toContain(`Terraform ${terraform}, OpenTofu ${tofu}, Terragrunt ${terragrunt} or Pulumi ${pulumi}`);
     expect(Object.keys(template.Outputs ?? {})).toContain('LineWorkerRoleArn');
     expect(page).toContain('output\n`LineWorkerRoleArn`');
@@ -94,7 +94,7 @@ describe('docs/deploy.md', () => {
       const what = needed[route];
       if (Array.isArray(what)) expect([route, covers(appPermissions[what[0]], what[1])]).toEqual([route, true]);
     }
-    expect(startingEvents.toSorted()).toEqual([...appEvents].sort());
+    expect(handledEvents.toSorted()).toEqual([...appEvents].sort());
   });
 
   it('names every secret, parameter and output by the name it has in the template', () => {

@@ -1,6 +1,6 @@
 import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { alwaysProtected, approversOf, isProtected, personBehind, personInSlack, policyOf, runsFor, teamsOf } from '../../shared/policy/policy.ts';
+import { alwaysProtected, approversOf, isProtected, loginForPrincipal, loginForSlackMember, policyOf, runsFor, teamsOf } from '../../shared/policy/policy.ts';
 import { readPolicy } from '../../shared/policy/read.ts';
 import type { Policy } from '../../shared/policy/types.ts';
 
@@ -54,8 +54,8 @@ describe('the examples of docs/policy.md', () => {
       'billing production',
     ]);
     expect(approversOf(policy, 'production')?.map(({ github }) => github)).toEqual(['ada', 'grace']);
-    expect(personBehind(policy, 'arn:aws:sts::111122223333:assumed-role/releases-ada/laptop')).toBe('ada');
-    expect(personInSlack(policy, 'U024BE7LH')).toBe('ada');
+    expect(loginForPrincipal(policy, 'arn:aws:sts::111122223333:assumed-role/releases-ada/laptop')).toBe('ada');
+    expect(loginForSlackMember(policy, 'U024BE7LH')).toBe('ada');
     expect(teamsOf(policy, 'production')).toEqual(['acme/releases']);
   });
 

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import type { APIGatewayProxyEventV2, Context, SQSEvent } from 'aws-lambda';
 import { beforeAll, expect, test, vi } from 'vitest';
 import { lambdaHandler } from '../../functions/chain.ts';
-import { interaction } from '../../functions/slack-interaction/interaction.ts';
+import { handleInteraction } from '../../functions/slack-interaction/interaction.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import { drain, jobsOf, timing } from '../aws/deployed-bench.ts';
 import { type Jobs, recordOf } from '../house/mail.ts';
@@ -68,7 +68,7 @@ async function failedClick(): Promise<void> {
   const world = { ...openWorkbench().world(), signingSecret: () => Promise.reject(new Error('the planted cause')) };
   const headers = { 'x-slack-signature': `v0=${'0'.repeat(64)}`, 'x-slack-request-timestamp': String(world.clock.now() / 1000) };
   const event = { headers, body: 'payload=1' } as unknown as APIGatewayProxyEventV2;
-  await lambdaHandler((_event, { log }) => interaction({ ...world, log }, event))(event, contextOf('SlackInteraction'));
+  await lambdaHandler((_event, { log }) => handleInteraction({ ...world, log }, event))(event, contextOf('SlackInteraction'));
 }
 
 beforeAll(async () => {

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { ulids } from '../../shared/platform/ids.ts';
-import { answerQuestion } from '../../shared/run/answer-question.ts';
+import { submitDecision } from '../../shared/run/answer-question.ts';
 import type { Run } from '../../shared/run/items.ts';
 import { latestChecks } from '../sim/github/checks.ts';
 import type { CheckRun } from '../sim/github/state.ts';
@@ -53,7 +53,7 @@ async function answer(run: Run, verdict: 'approve' | 'reject'): Promise<Run> {
   const timing = { leaseTtl: 900_000, skew: 0, functionTimeout: 100_000, storeTimeout: 5_000, httpTimeout: 30_000 };
   const quiet = { info: () => undefined, warn: () => undefined, error: () => undefined };
   const world = { table: stage.table, queues: queuesOf(stage), clock: systemClock, ids: ulids(), log: quiet, timing };
-  await answerQuestion(world, run, run.question as NonNullable<Run['question']>, { verdict, person: { name: 'robin', through: 'machine' } });
+  await submitDecision(world, run, run.question as NonNullable<Run['question']>, { verdict, person: { name: 'robin', through: 'machine' } });
   return stage.runOf(run.commit, rests);
 }
 

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { decide, type Person, readDecisions } from '../../shared/approvals/decision.ts';
+import { type Person, readDecisions, recordDecision } from '../../shared/approvals/decision.ts';
 import { ulids } from '../../shared/platform/ids.ts';
 import type { Run } from '../../shared/run/items.ts';
 import type { Webhook } from '../sim/github/webhook.ts';
@@ -178,7 +178,7 @@ function knowPeople(): void {
 /** Writes an approval, as whoever may write one, and wakes the run. Returns why it does not count. */
 async function answered(at: Stage, run: Run, person: Person): Promise<string> {
   const question = { ...(run.question as NonNullable<Run['question']>), run: run.id };
-  await decide({ table: at.table, ids: ulids() }, question, { verdict: 'approve', person, at: new Date().toISOString() });
+  await recordDecision({ table: at.table, ids: ulids() }, question, { verdict: 'approve', person, at: new Date().toISOString() });
   await queuesOf(at).control({ format: 1, run: run.id, group: run.repository.id });
   return advanceUntil(at.stack, `the answer of ${person.name} is judged`, async () => {
     const [mine] = (await readDecisions(at.table, question)).filter((one) => JSON.stringify(one.person) === JSON.stringify(person));

@@ -1,4 +1,4 @@
-import { decide } from '../../shared/approvals/decision.ts';
+import { recordDecision } from '../../shared/approvals/decision.ts';
 import { sqs } from '../../shared/platform/clients.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { ulids } from '../../shared/platform/ids.ts';
@@ -6,7 +6,7 @@ import { sqsQueues } from '../../shared/platform/sqs-queues.ts';
 import { cancelRun } from '../../shared/run/cancel.ts';
 import type { Run } from '../../shared/run/items.ts';
 import { queueStep } from '../../shared/run/phase.ts';
-import type { JobWorld } from '../../shared/run/world.ts';
+import type { BasePorts } from '../../shared/run/world.ts';
 import { type Play, version } from '../tools/terraform/play.ts';
 import type { House } from './house.ts';
 import { type Pull, planOf } from './stage.ts';
@@ -47,14 +47,14 @@ export function pushStack(house: House, { branch, number }: Pull): Pull {
 export async function approve(house: House, run: Run): Promise<void> {
   if (!run.question) throw new Error(`run ${run.id} asks nothing`);
   const decision = { verdict: 'approve', person: { name: 'kim', through: 'machine' }, at: new Date().toISOString() } as const;
-  await decide(watcher(house), { ...run.question, run: run.id }, decision);
+  await recordDecision(watcher(house), { ...run.question, run: run.id }, decision);
   await queueStep(watcher(house), run);
 }
 
 export const cancel = (house: House, run: Run) => cancelRun(watcher(house), run, { name: 'kim' });
 
 /** The stores of the stack, for whoever watches it: not as one of its functions. */
-function watcher({ stack, table }: House): JobWorld {
+function watcher({ stack, table }: House): BasePorts {
   const control = String(stack.outputs['ControlQueueUrl']);
   const queues = sqsQueues({ client: sqs(stack.environment), control, lines: String(stack.outputs['LinesQueueUrl']), clock: systemClock });
   const log = { info: () => undefined, warn: () => undefined, error: () => undefined };

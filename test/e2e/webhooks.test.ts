@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { MAX_BODY_BYTES } from '../../functions/github-webhook/admission.ts';
-import { type Happening, readEvent } from '../../functions/github-webhook/intake-of.ts';
+import { type ParsedEvent, parseEvent } from '../../functions/github-webhook/intake-of.ts';
 import { recordAndQueue } from '../../functions/github-webhook/record.ts';
 import { ulids } from '../../shared/platform/ids.ts';
 import { deliveryHeaders } from '../sim/github/deliver.ts';
@@ -134,7 +134,7 @@ describe('what was seen before (I10)', () => {
     };
     // The sweep leaves alone what is younger than a minute: this delivery came two minutes ago.
     const ports = { table: stage.table, queues: { control: dies }, clock: { now: () => Date.now() - 120_000 }, ids: ulids() };
-    await expect(recordAndQueue(ports, randomUUID(), readEvent(hook.event, hook.payload) as Happening)).rejects.toThrow('died');
+    await expect(recordAndQueue(ports, randomUUID(), parseEvent(hook.event, hook.payload) as ParsedEvent)).rejects.toThrow('died');
     expect(await stage.runs()).not.toContainEqual(expect.objectContaining({ commit: pull.sha }));
 
     stage.stack.fire(scheduleOf(stage));

@@ -3,26 +3,26 @@
  * cloud, table, queues, bucket and state machine in memory, and a clock that moves when nothing else is left to do.
  */
 import type { APIGatewayProxyEventV2, Context } from 'aws-lambda';
-import { deadJob } from '../../functions/dead-letter/job.ts';
+import { deadLetterJob } from '../../functions/dead-letter/job.ts';
 import { allowList } from '../../functions/github-webhook/allow-list.ts';
 import { webhook } from '../../functions/github-webhook/webhook.ts';
 import { lineJob } from '../../functions/line-worker/job.ts';
 import { controlJob } from '../../functions/run-controller/job.ts';
-import { night } from '../../functions/schedule/night.ts';
-import { tick } from '../../functions/schedule/tick.ts';
-import { interaction } from '../../functions/slack-interaction/interaction.ts';
+import { requestNightlyCleanup } from '../../functions/schedule/night.ts';
+import { runPeriodicTasks } from '../../functions/schedule/tick.ts';
+import { handleInteraction } from '../../functions/slack-interaction/interaction.ts';
 import { opBinder } from '../../shared/adapters/bind.ts';
 import { createRegistry, registry } from '../../shared/adapters/registry.ts';
 import type { Op } from '../../shared/engine/op.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import { githubCodeHost } from '../../shared/platform/github/code-host.ts';
 import { slackChat } from '../../shared/platform/slack/chat.ts';
-import { AnswerLost } from '../../shared/ports/table.ts';
+import { ResponseLost } from '../../shared/ports/table.ts';
 import { createRedactor } from '../../shared/redact/redactor.ts';
 import type { Run, RunLine } from '../../shared/run/items.ts';
 import type { RunReport } from '../../shared/run/report.ts';
 import { readRun, readRunLines } from '../../shared/run/run-store.ts';
-import type { ControlWorld, Timing } from '../../shared/run/world.ts';
+import type { Ports, Timing } from '../../shared/run/world.ts';
 import { countingIds } from '../ports/counting-ids.ts';
 import { type FakeStacks, fakeStacks } from '../ports/fake-stacks.ts';
 import { type MemoryObjects, memoryObjects } from '../ports/memory-objects.ts';
@@ -52,7 +52,7 @@ const botToken = 'xoxb-the-bot-token-of-the-house';
 
 export interface HouseOptions {
   /** A person's own machine, or an AWS account. */
-  readonly stack?: ControlWorld['stack'];
+  readonly stack?: Ports['stack'];
   readonly timing?: Partial<Timing>;
   /** Ops beside those that there are. */
   readonly adapters?: readonly Op[];
@@ -79,7 +79,7 @@ export interface MemoryHouse extends Pick<ClockedCloud, 'clock' | 'sim'> {
   /** Every input and output of the state machine. */
   readonly machineInputs: readonly string[];
   /** The world of one invocation. */
-  world(): ControlWorld;
+  world(): Ports;
   /** GitHub sends this, signed; under an id that was used before it is a redelivery. */
   webhook(hook: Webhook, delivery?: string): Promise<{ readonly status: number; readonly body: string; readonly delivery: string }>;
   /** Slack sends this. Returns the status of the answer. */
@@ -113,7 +113,7 @@ function withOps(more: readonly Op[]) {
 }
 
 const storeLost = (method: string): Error =>
-  method === 'write' ? new AnswerLost('the test lost this answer') : new LockkeeperError({ code: 'STORE_UNREACHABLE', message: 'the test lost this answer' });
+  method === 'write' ? new ResponseLost('the test lost this answer') : new LockkeeperError({ code: 'STORE_UNREACHABLE', message: 'the test lost this answer' });
 
 const serves = allowList(`${demo.owner}/${demo.repository}`);
 
@@ -146,7 +146,7 @@ export function openHouse(cloud: ClockedCloud, options: HouseOptions = {}): Memo
     deadline: cloud.deadline,
   });
   const chat = slackChat({ baseUrl: sim.urls.slack, botToken, clock, redact: (text) => text, fetch: cloud.fetch, deadline: cloud.deadline });
-  const heard: ControlWorld['machine'] = {
+  const heard: Ports['machine'] = {
     start: (name, input) => {
       machineInputs.push(`${name} ${JSON.stringify(input)}`);
       return states.machine.start(name, input);
@@ -157,7 +157,7 @@ export function openHouse(cloud: ClockedCloud, options: HouseOptions = {}): Memo
     },
   };
 
-  function world(): ControlWorld {
+  function world(): Ports {
     const life = fate.life();
     const redactor = createRedactor();
     const said = (level: string) => (message: string, fields?: Record<string, unknown>) =>
@@ -195,7 +195,7 @@ export function openHouse(cloud: ClockedCloud, options: HouseOptions = {}): Memo
         deadline: cloud.deadline,
       }),
       secrets: secretStores(secrets),
-      bus: { announce: async (what, detail) => void log.push(JSON.stringify({ announced: what, ...detail })) },
+      bus: { publish: async (what, detail) => void log.push(JSON.stringify({ announced: what, ...detail })) },
       stack: options.stack ?? 'deployed',
       serves,
     };
@@ -217,7 +217,7 @@ export function openHouse(cloud: ClockedCloud, options: HouseOptions = {}): Memo
           handBack,
           () => world().log,
         ),
-      dead: (handBack) => deadJob(world, handBack, () => world().log),
+      dead: (handBack) => deadLetterJob(world, handBack, () => world().log),
     },
     (6 * timing.functionTimeout) / 1000,
   );
@@ -275,7 +275,7 @@ export function openHouse(cloud: ClockedCloud, options: HouseOptions = {}): Memo
     },
     async click({ headers, body }) {
       const event = { headers, body, isBase64Encoded: false } as unknown as APIGatewayProxyEventV2;
-      return (await interaction({ ...world(), signingSecret: async () => signingSecret }, event)).statusCode ?? 200;
+      return (await handleInteraction({ ...world(), signingSecret: async () => signingSecret }, event)).statusCode ?? 200;
     },
     lineAtWork() {
       const mail = office.current();
@@ -288,11 +288,11 @@ export function openHouse(cloud: ClockedCloud, options: HouseOptions = {}): Memo
       states.expire();
       scheduledAt = again ? scheduledAt : clock.now() - late * 60_000;
       // A schedule that fails comes again; it promises nothing to whoever started it.
-      await tick(world(), scheduledAt).catch((error: unknown) => void log.push(String(error)));
+      await runPeriodicTasks(world(), scheduledAt).catch((error: unknown) => void log.push(String(error)));
       await quiet();
     },
     async night() {
-      await night(world());
+      await requestNightlyCleanup(world());
       await quiet();
     },
     async run(id) {

@@ -1,6 +1,6 @@
 /** The two queues and their dead letters, as SQS and Lambda drive the handlers: one record an invocation. */
 import type { Context, SQSBatchResponse, SQSEvent, SQSRecord } from 'aws-lambda';
-import type { HandBack } from '../../functions/queue-job.ts';
+import type { Requeue } from '../../functions/queue-job.ts';
 import type { ManualClock } from '../ports/manual-clock.ts';
 import type { MemoryQueues } from '../ports/memory-queues.ts';
 import { type Mail, putBack } from '../ports/redelivery.ts';
@@ -9,9 +9,9 @@ type Job = (event: SQSEvent, context: Context) => Promise<SQSBatchResponse>;
 
 /** The handlers, made with what hands a record back. */
 export interface Jobs {
-  readonly control: (handBack: HandBack) => Job;
-  readonly lines: (handBack: HandBack) => Job;
-  readonly dead: (handBack: HandBack) => Job;
+  readonly control: (handBack: Requeue) => Job;
+  readonly lines: (handBack: Requeue) => Job;
+  readonly dead: (handBack: Requeue) => Job;
 }
 
 export interface Post {
@@ -29,7 +29,7 @@ export function post(queues: MemoryQueues, clock: ManualClock, jobs: Jobs, hidde
   async function deliver(mail: Mail): Promise<void> {
     const received = (mail.received ?? 0) + 1;
     let away: number | undefined;
-    const handBack: HandBack = async (_record, seconds) => {
+    const handBack: Requeue = async (_record, seconds) => {
       away = seconds;
     };
     const outer = current;

@@ -1,7 +1,7 @@
 /** Secrets Manager and the parameter store in memory, behind the product's own sources. */
 import type { GetSecretValueCommand, SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import type { GetParameterCommand, SSMClient } from '@aws-sdk/client-ssm';
-import { byScheme, terminalOnly } from '../../shared/platform/by-scheme.ts';
+import { localOnlyReason, routeByScheme } from '../../shared/platform/by-scheme.ts';
 import { parameterSource } from '../../shared/platform/parameter-store.ts';
 import { anySecretSource, secretsManagerSource } from '../../shared/platform/secrets-manager.ts';
 import type { SecretSource } from '../../shared/secrets/source.ts';
@@ -28,11 +28,11 @@ export function secretStores(values: ReadonlyMap<string, string>): SecretSource 
       return { Parameter: { Value: value } };
     },
   } as unknown as SSMClient;
-  return byScheme({
+  return routeByScheme({
     env: secretsManagerSource(manager, prefix),
     'aws-sm': anySecretSource(manager, prefix),
     ssm: parameterSource(parameters, prefix),
-    doppler: terminalOnly('doppler', prefix),
-    op: terminalOnly('op', prefix),
+    doppler: localOnlyReason('doppler', prefix),
+    op: localOnlyReason('op', prefix),
   });
 }

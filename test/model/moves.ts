@@ -1,11 +1,11 @@
 /** What can happen next: one thing, by one of those who act. */
-import { type Decision, decide, withdraw } from '../../shared/approvals/decision.ts';
-import type { Question } from '../../shared/approvals/question.ts';
+import { type Decision, recordDecision, withdrawDecision } from '../../shared/approvals/decision.ts';
+import type { ApprovalRequest } from '../../shared/approvals/question.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import { freeze } from '../../shared/freeze/freeze.ts';
 import { grantLease, releaseLease } from '../../shared/lease/lease.ts';
 import type { Item } from '../../shared/ports/table.ts';
-import { answerQuestion } from '../../shared/run/answer-question.ts';
+import { submitDecision } from '../../shared/run/answer-question.ts';
 import { cancelRun } from '../../shared/run/cancel.ts';
 import type { Run } from '../../shared/run/items.ts';
 import { queueStep } from '../../shared/run/phase.ts';
@@ -27,8 +27,8 @@ export interface Move {
 
 const itemsOf = ({ bench }: Stage): readonly Item[] => bench.memory.each();
 const runsIn = (stage: Stage): Run[] => itemsOf(stage).flatMap((item) => (item['item'] === 'run' ? [item as unknown as Run] : []));
-const questionsIn = (stage: Stage): (Question & { pk: string })[] =>
-  itemsOf(stage).flatMap((item) => (item.sk.startsWith('QUESTION#') ? [item as unknown as Question & { pk: string }] : []));
+const questionsIn = (stage: Stage): (ApprovalRequest & { pk: string })[] =>
+  itemsOf(stage).flatMap((item) => (item.sk.startsWith('QUESTION#') ? [item as unknown as ApprovalRequest & { pk: string }] : []));
 
 /** Every move that the present state allows, but deaths and stand-stills, which befall deliveries. */
 export function movesFrom(stage: Stage, left: Budget): Move[] {
@@ -85,7 +85,7 @@ function answers(stage: Stage): Move[] {
   });
 }
 
-function answer(stage: Stage, run: Run, question: Question, person: string, verdict: Said['verdict']): Move[] {
+function answer(stage: Stage, run: Run, question: ApprovalRequest, person: string, verdict: Said['verdict']): Move[] {
   const { q, digest } = question;
   if (person === 'mona' && (verdict === 'reject' || question.state !== 'open')) return [];
   const mine = (one: Said): boolean => one.run === run.id && one.q === q && one.digest === digest && one.person === person;
@@ -104,14 +104,16 @@ function answer(stage: Stage, run: Run, question: Question, person: string, verd
     actor: person,
     says: `${verdict}s ${which}`,
     costs: 'answers',
-    make: (where) => say(where, () => answerQuestion(where.bench.world(), run, { q, digest }, { verdict, person: by })),
+    make: (where) => say(where, () => submitDecision(where.bench.world(), run, { q, digest }, { verdict, person: by })),
   };
   const cut: Move = {
     actor: person,
     says: `${verdict}s ${which}, and dies before the run is woken`,
     costs: 'deaths',
     make: (where) =>
-      say(where, () => decide(where.bench.world(), { run: run.id, q, digest }, { verdict, person: by, at: new Date(where.bench.clock.now()).toISOString() })),
+      say(where, () =>
+        recordDecision(where.bench.world(), { run: run.id, q, digest }, { verdict, person: by, at: new Date(where.bench.clock.now()).toISOString() }),
+      ),
   };
   const back: Move = {
     actor: person,
@@ -119,7 +121,7 @@ function answer(stage: Stage, run: Run, question: Question, person: string, verd
     costs: 'withdrawals',
     async make(where) {
       const at = new Date(where.bench.clock.now()).toISOString();
-      if ((await withdraw(where.bench.world(), { run: run.id, q, digest }, by, at)) !== 'withdrawn') return;
+      if ((await withdrawDecision(where.bench.world(), { run: run.id, q, digest }, by, at)) !== 'withdrawn') return;
       where.past = { ...where.past, said: where.past.said.filter((one) => !mine(one)) };
       await queueStep(where.bench.world(), run);
     },

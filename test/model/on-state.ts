@@ -1,5 +1,5 @@
 /** What must hold in every state, and from one state to the next; and where nothing is left to be delivered. */
-import type { Question } from '../../shared/approvals/question.ts';
+import type { ApprovalRequest } from '../../shared/approvals/question.ts';
 import type { Item } from '../../shared/ports/table.ts';
 import type { Run, RunLine } from '../../shared/run/items.ts';
 import type { PlanStale } from '../../shared/run/report.ts';
@@ -9,7 +9,7 @@ import { quiet, runOfCommit, type Stage } from './stage.ts';
 /** What the judges look at. */
 export interface Seen {
   readonly runs: ReadonlyMap<string, Run>;
-  readonly questions: readonly Question[];
+  readonly questions: readonly ApprovalRequest[];
   /** By run and round. */
   readonly stops: ReadonlyMap<string, PlanStale>;
   readonly log: number;
@@ -17,11 +17,11 @@ export interface Seen {
 
 export function see({ bench }: Stage): Seen {
   const runs = new Map<string, Run>();
-  const questions: Question[] = [];
+  const questions: ApprovalRequest[] = [];
   const stops = new Map<string, PlanStale>();
   for (const item of bench.memory.each() as readonly Item[]) {
     if (item['item'] === 'run') runs.set(item['id'] as string, item as unknown as Run);
-    else if (item.sk.startsWith('QUESTION#')) questions.push(item as unknown as Question);
+    else if (item.sk.startsWith('QUESTION#')) questions.push(item as unknown as ApprovalRequest);
     else if (item.sk.startsWith('STALE#')) {
       const key = `${item.pk.slice('RUN#'.length)} ${String(item['round'])}`;
       stops.set(stops.has(key) ? `${key} once more` : key, item as unknown as PlanStale);
@@ -155,7 +155,7 @@ export async function judgeRest(stage: Stage): Promise<string[]> {
   ];
 }
 
-function atRest(stage: Stage, run: Run, open: readonly Question[]): string[] {
+function atRest(stage: Stage, run: Run, open: readonly ApprovalRequest[]): string[] {
   const executions = [...stage.bench.states.open.keys()].filter((name) => name.startsWith(run.id));
   if (run.phase === 'done') return [...endings(stage, run), ...(executions.length > 0 ? [`I11: ${named(run.id)} has ended, and its execution has not`] : [])];
   if (run.phase === 'waiting' && !stage.past.deployed)

@@ -1,4 +1,4 @@
-import { type Entry, isDeed } from '../../shared/ledger/entry.ts';
+import { type Entry, isOneTimeEntry } from '../../shared/ledger/entry.ts';
 import { identityHash } from '../../shared/ledger/identity.ts';
 import type { Item } from '../../shared/ports/table.ts';
 import { digestOf, parseReceipt } from '../../shared/receipts/chain.ts';
@@ -16,7 +16,7 @@ export function disagreements(bench: Workbench, strangers: readonly string[] = [
   const entries = items
     .filter((item) => item.sk.startsWith('LEDGER#'))
     .flatMap((item) => ownedEntries(item))
-    .filter(({ entry }) => !isDeed(entry));
+    .filter(({ entry }) => !isOneTimeEntry(entry));
   for (const { entry, owner } of entries) {
     const claim = items.find((item) => item.pk === `CLAIM#${identityHash(entry)}`);
     if (claim === undefined) wrong.push(`${owner} has an entry ${entry.key} without a claim`);

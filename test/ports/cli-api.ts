@@ -3,15 +3,15 @@
 import { type Post, stackApi } from '../../functions/cli/backends/remote/api.ts';
 import type { DeployedStack } from '../../functions/cli/backends/remote/installation.ts';
 import { handleRequest } from '../../functions/cli-api/request.ts';
-import type { CliApiWorld } from '../../functions/cli-api/world.ts';
+import type { CliApiPorts } from '../../functions/cli-api/world.ts';
 
 export const postAs =
-  (world: CliApiWorld, userArn: string): Post =>
+  (world: CliApiPorts, userArn: string): Post =>
   (route, body) =>
     handleRequest(world, { routeKey: `POST /cli/${route}`, body, isBase64Encoded: false, requestContext: { authorizer: { iam: { userArn } } } });
 
 /** The stack as this principal's CLI sees it. Retries do not wait. */
-export const stackAs = (world: CliApiWorld, principal: string, post: Post = postAs(world, principal)): DeployedStack => ({
+export const stackAs = (world: CliApiPorts, principal: string, post: Post = postAs(world, principal)): DeployedStack => ({
   name: 'lockkeeper',
   store: world,
   api: stackApi(post, { sleep: async () => undefined }),

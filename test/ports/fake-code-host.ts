@@ -141,7 +141,7 @@ export function fakeCodeHost(now: () => number = () => 0): FakeCodeHost {
           fake.onAsk?.('deliveries');
           yield* fake.deliveries.filter(({ at }) => at >= moment);
         },
-        again: async (id) => void fake.askedAgain.push(id),
+        redeliver: async (id) => void fake.askedAgain.push(id),
       },
       surfaces: {
         async upsertComment(_repository, pull, marker, body) {

@@ -1,8 +1,8 @@
 /** An infrastructure tool in memory, whose root makes one thing of each of its variables: what is in its stacks, and how it misbehaves. */
 import { createHash } from 'node:crypto';
 import { stackKey } from '../../shared/engine/stack-effects.ts';
-import { besideApproved, besideOwn } from '../../shared/stacks/compare-changes.ts';
-import { openObject, sha256Of } from '../../shared/stacks/sealed-object.ts';
+import { unapprovedAddresses, unownedAddresses } from '../../shared/stacks/compare-changes.ts';
+import { decryptObject, sha256Of } from '../../shared/stacks/sealed-object.ts';
 import type { StackChange, StackPlan, ToolFailure, ToolOutcome, ToolWork } from '../../shared/stacks/tool-work.ts';
 import type { MemoryObjects } from './memory-objects.ts';
 import type { MemoryToolRunner } from './memory-tool-runner.ts';
@@ -78,8 +78,8 @@ function run(self: FakeStacks, work: ToolWork): ToolOutcome {
   if (work.do === 'apply') return answered(applySaved(self, work, state));
   const plan = planOf(self, work, state);
   if (work.do === 'plan') return answered({ did: 'planned', plan });
-  const unseen = work.approved ? besideApproved(work.approved.changes, plan.changes) : [];
-  const beside = [...unseen, ...(work.only ? besideOwn(work.only, plan.changes, String) : [])];
+  const unseen = work.approved ? unapprovedAddresses(work.approved.changes, plan.changes) : [];
+  const beside = [...unseen, ...(work.only ? unownedAddresses(work.only, plan.changes, String) : [])];
   if (beside.length > 0) return answered(toolFailed('not-approved', { planned: plan }));
   return answered(applied(self, work, state, plan, desiredOf(work)));
 }
@@ -143,7 +143,7 @@ function applySaved(self: FakeStacks, work: ToolWork, state: FakeState): Omit<To
   const body = plan && self.bucket.bodies(plan.object).at(-1);
   let bytes: Buffer;
   try {
-    bytes = openObject(body as string, plan as NonNullable<typeof plan>);
+    bytes = decryptObject(body as string, plan as NonNullable<typeof plan>);
   } catch {
     return toolFailed('plan-altered');
   }

@@ -1,5 +1,5 @@
 import { LockkeeperError } from '../../shared/errors/error.ts';
-import { AnswerLost } from '../../shared/ports/table.ts';
+import { ResponseLost } from '../../shared/ports/table.ts';
 
 /** What became of a write whose answer was lost: it took effect, it never will, or it lands when the test says so. */
 export type Effect = 'done' | 'never' | 'late';
@@ -28,7 +28,7 @@ export interface Faults<C> {
  *
  * @param lost what the store throws when it has no answer.
  */
-export function createFaults<C>(lost: () => Error = () => new AnswerLost('the test lost this answer')): {
+export function createFaults<C>(lost: () => Error = () => new ResponseLost('the test lost this answer')): {
   readonly faults: Faults<C>;
   through<T>(call: C, effect: () => T): Promise<T>;
 } {

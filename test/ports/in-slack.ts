@@ -1,6 +1,6 @@
 /** A team in Slack, on the workbench: a policy that puts questions there, and the clicks of its people. */
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
-import { interaction } from '../../functions/slack-interaction/interaction.ts';
+import { handleInteraction } from '../../functions/slack-interaction/interaction.ts';
 import type { Decision } from '../../shared/approvals/decision.ts';
 import { buttonIds } from '../../shared/surfaces/slack/card.ts';
 import { type Press, type Pressed, pressed, signed } from '../sim/slack/press.ts';
@@ -29,7 +29,7 @@ export const eventOf = ({ headers, body }: { headers: Readonly<Record<string, st
 /** The function that takes a click, on the bench's table and queue. */
 export async function take(bench: Workbench, request: { headers: Readonly<Record<string, string>>; body: string }): Promise<number | undefined> {
   const { table, queues, ids, log } = bench.world();
-  return (await interaction({ table, queues, ids, log, clock: bench.clock, signingSecret: async () => signingSecret }, eventOf(request))).statusCode;
+  return (await handleInteraction({ table, queues, ids, log, clock: bench.clock, signingSecret: async () => signingSecret }, eventOf(request))).statusCode;
 }
 
 /** Somebody presses a button of the newest card that has one; what comes of it is not waited for. */

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../shared/ports/clock.ts';
-import type { Objects, PutAnswer, StoredObject } from '../../shared/ports/objects.ts';
+import type { Objects, PutResult, StoredObject } from '../../shared/ports/objects.ts';
 import { createFaults, type Faults, unanswered } from './faults.ts';
 
 export type ObjectsCall = { readonly op: 'get' | 'put' | 'versions'; readonly key: string };
@@ -28,7 +28,7 @@ export function memoryObjects(clock: Pick<Clock, 'now'> = { now: () => 0 }): Mem
 
   const latest = (key: string) => stored.get(key)?.at(-1);
 
-  function store(key: string, body: string): PutAnswer {
+  function store(key: string, body: string): PutResult {
     const etag = `"${createHash('md5').update(body).digest('hex')}"`;
     const version = `v${++count}`;
     stored.set(key, [...(stored.get(key) ?? []), { body, etag, version, at: clock.now() }]);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { AnswerLost } from '../../shared/ports/table.ts';
+import { ResponseLost } from '../../shared/ports/table.ts';
 import { absent, always, present } from '../../shared/table/condition.ts';
 import { memoryTable, written } from './memory-table.ts';
 
@@ -8,7 +8,7 @@ const key = { pk: 'P', sk: 'S' };
 test('an answer lost after the effect leaves the effect, once', async () => {
   const memory = memoryTable();
   memory.faults.loseAnswer(written('P'));
-  await expect(memory.table.write(key, { put: { a: 1 } }, absent)).rejects.toBeInstanceOf(AnswerLost);
+  await expect(memory.table.write(key, { put: { a: 1 } }, absent)).rejects.toBeInstanceOf(ResponseLost);
   expect(memory.peek('P', 'S')).toEqual({ ...key, a: 1 });
   expect(await memory.table.write(key, { set: { a: 2 } }, present)).toEqual({ applied: true, before: { ...key, a: 1 } });
 });
@@ -16,7 +16,7 @@ test('an answer lost after the effect leaves the effect, once', async () => {
 test('an answer lost before the effect leaves nothing', async () => {
   const memory = memoryTable();
   memory.faults.loseAnswer(written(), 'never');
-  await expect(memory.table.write(key, { put: { a: 1 } }, absent)).rejects.toBeInstanceOf(AnswerLost);
+  await expect(memory.table.write(key, { put: { a: 1 } }, absent)).rejects.toBeInstanceOf(ResponseLost);
   expect(memory.items()).toEqual([]);
   expect(memory.writes).toEqual([]);
 });
@@ -24,7 +24,7 @@ test('an answer lost before the effect leaves nothing', async () => {
 test('a late write is judged when it lands', async () => {
   const memory = memoryTable();
   memory.faults.loseAnswer(written(), 'late');
-  await expect(memory.table.write(key, { put: { from: 'late' } }, absent)).rejects.toBeInstanceOf(AnswerLost);
+  await expect(memory.table.write(key, { put: { from: 'late' } }, absent)).rejects.toBeInstanceOf(ResponseLost);
   await memory.table.write(key, { put: { from: 'second' } }, absent);
   memory.faults.landLate();
   expect(memory.peek('P', 'S')?.['from']).toBe('second');

@@ -1,4 +1,4 @@
-import type { Change, IndexQuery, Item, Key, Table, WriteAnswer } from '../../shared/ports/table.ts';
+import type { Change, IndexQuery, Item, Key, Table, WriteResponse } from '../../shared/ports/table.ts';
 import type { Condition } from '../../shared/table/condition.ts';
 import { indexes } from '../../shared/table/indexes.ts';
 import { applyChange } from './apply-change.ts';
@@ -57,7 +57,7 @@ export function memoryTable(): MemoryTable {
     return through(made, effect);
   }
 
-  function write(made: WriteCall): WriteAnswer {
+  function write(made: WriteCall): WriteResponse {
     const before = stored.get(made.key);
     const applied = judge(made.when, before);
     writes.push({ ...made, applied });

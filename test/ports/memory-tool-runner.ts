@@ -113,7 +113,7 @@ export function memoryToolRunner(objects: Objects, clock: Pick<Clock, 'now'>): M
       !runner.deaf && (await box.isCancelled()) ? stopped(given) : await runner.tool(given, { job: process.job, token: process.token, step: process.steps++ });
     if (outcome === 'works') return;
     if (outcome === 'dies') return end(process, 'failed');
-    await box.answer(outcome);
+    await box.sendOutcome(outcome);
     end(process, 'succeeded');
   }
 

@@ -1,5 +1,5 @@
 /** People who decide, on the workbench: a policy, the principals it maps, and their answers. */
-import { type Decision, decide, type Person } from '../../shared/approvals/decision.ts';
+import { type Decision, type Person, recordDecision } from '../../shared/approvals/decision.ts';
 import { policyPath } from '../../shared/policy/policy-file.ts';
 import type { Run } from '../../shared/run/items.ts';
 import { commitOf, type Workbench } from './workbench.ts';
@@ -43,7 +43,7 @@ export async function writeAnswer(bench: Workbench, run: Run, verdict: Decision[
   const at = new Date(bench.clock.now()).toISOString();
   // A person's own hand: no function that could die.
   const writer = { table: bench.memory.table, ids: bench.world().ids };
-  await decide(writer, { q, digest, run: run.id }, { verdict, person, at });
+  await recordDecision(writer, { q, digest, run: run.id }, { verdict, person, at });
 }
 
 export const wake = (bench: Workbench, run: Run): Promise<void> => bench.queues.queues.control({ format: 1, run: run.id, group: run.repository.id });

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { onTestFinished } from 'vitest';
-import { doWork } from '../../functions/tool-job/job.ts';
+import { executeWork } from '../../functions/tool-job/job.ts';
 import { stack } from '../../shared/adapters/pulumi/stack.ts';
 import type { OpRegistry } from '../../shared/engine/op.ts';
 import { inThisProcess } from '../tools/pulumi/in-this-process.ts';
@@ -48,8 +48,8 @@ export function openPulumiBench(parts: WorkbenchParts = {}, kind: 'embedded' | '
   const calls: string[] = [];
   bench.runner.tool = (work) => {
     const path = mkdtempSync(join(folder, 'job-'));
-    return doWork(work, {
-      folder: { path, guard: { watch: () => undefined, rest: () => undefined }, remove: () => rmSync(path, { recursive: true }) },
+    return executeWork(work, {
+      folder: { path, guard: { watch: () => undefined, unwatch: () => undefined }, remove: () => rmSync(path, { recursive: true }) },
       object: async (name) => bench.bucket.bodies(name).at(-1),
       path: '',
       began: new Date(bench.clock.now()).toISOString(),

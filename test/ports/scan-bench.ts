@@ -1,7 +1,7 @@
 /** The workbench with a repository whose environment `preview` is scanned for drift, without a dashboard, and a release of two lines in it. */
 
 import type { Run } from '../../shared/run/items.ts';
-import { askForScans } from '../../shared/scans/ask-for-scans.ts';
+import { queueDueScans } from '../../shared/scans/ask-for-scans.ts';
 import { commitOf, repository, type Workbench } from './workbench.ts';
 
 export const scanned = {
@@ -30,7 +30,7 @@ export async function released(bench: Workbench, commit = 'c1', policy: object =
 
 /** The schedule fires, at a time that it was to, and is heard of no more when it dies. */
 export async function fire(bench: Workbench, at = bench.clock.now()): Promise<void> {
-  await askForScans(bench.world(), at).catch(() => undefined);
+  await queueDueScans(bench.world(), at).catch(() => undefined);
   await bench.quiet();
 }
 

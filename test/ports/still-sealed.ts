@@ -1,5 +1,5 @@
 import type { Item } from '../../shared/ports/table.ts';
-import { sealedUnder } from '../../shared/secrets/seal.ts';
+import { encryptionKeyIdOf } from '../../shared/secrets/seal.ts';
 import { stackKeys } from './stack-keys.ts';
 
 /**
@@ -8,5 +8,5 @@ import { stackKeys } from './stack-keys.ts';
  */
 export const stillSealed = (items: readonly Item[]): Item[] =>
   items.filter(
-    ({ pk, sk, sealed }) => pk.startsWith('RUN#') && (sk === 'SEALED' || (typeof sealed === 'string' && sealedUnder(sealed) === stackKeys.sealing.id)),
+    ({ pk, sk, sealed }) => pk.startsWith('RUN#') && (sk === 'SEALED' || (typeof sealed === 'string' && encryptionKeyIdOf(sealed) === stackKeys.sealing.id)),
   );

@@ -3,10 +3,10 @@ import { LockkeeperError } from '../../shared/errors/error.ts';
 import { enterLease, grantLease, readLease, releaseLease } from '../../shared/lease/lease.ts';
 import type { LedgerLine } from '../../shared/ledger/entry.ts';
 import { createLedgerLine, readLedgerLine, saveLedgerLine } from '../../shared/ledger/ledger-line.ts';
-import { AnswerLost } from '../../shared/ports/table.ts';
+import { ResponseLost } from '../../shared/ports/table.ts';
 import type { LineSpec } from '../../shared/run/items.ts';
-import { ledgerPlace } from '../../shared/stacks/record-places.ts';
-import { type Advanced, advance } from '../../shared/stacks/tool-job.ts';
+import { ledgerRecordStore } from '../../shared/stacks/record-places.ts';
+import { advanceToolJob, type ToolJobProgress } from '../../shared/stacks/tool-job.ts';
 import type { ToolWork } from '../../shared/stacks/tool-work.ts';
 import { countingIds } from './counting-ids.ts';
 import { type ManualClock, manualClock } from './manual-clock.ts';
@@ -52,16 +52,16 @@ export interface ToolJobBench {
   /** The run's control step: the lease, granted and sealed, and the ledger line. False: another run has it. */
   prepare(run: string): Promise<boolean>;
   /** One delivery of its line's message. */
-  deliver(run: string, wanted?: Wanted): Promise<Advanced | 'lock lost'>;
+  deliver(run: string, wanted?: Wanted): Promise<ToolJobProgress | 'lock lost'>;
   /** Deliveries and time until there is an answer; what throws comes back. */
-  toItsEnd(run: string, wanted?: Wanted): Promise<Exclude<Advanced, { later: number }> | 'lock lost'>;
+  toItsEnd(run: string, wanted?: Wanted): Promise<Exclude<ToolJobProgress, { later: number }> | 'lock lost'>;
   /** Control steps and time until it has the lease. */
   takeOver(run: string): Promise<void>;
   release(run: string): Promise<void>;
   ledger(): Promise<LedgerLine>;
 }
 
-const lost = (method: string): Error => (method === 'write' ? new AnswerLost('lost') : new LockkeeperError({ code: 'STORE_UNREACHABLE', message: 'lost' }));
+const lost = (method: string): Error => (method === 'write' ? new ResponseLost('lost') : new LockkeeperError({ code: 'STORE_UNREACHABLE', message: 'lost' }));
 const mostDeliveries = 300;
 
 export function openToolJobBench(): ToolJobBench {
@@ -104,15 +104,15 @@ export function openToolJobBench(): ToolJobBench {
     return granted.granted;
   }
 
-  async function deliver(run: string, { round = 1, ends = false }: Wanted = {}): Promise<Advanced | 'lock lost'> {
+  async function deliver(run: string, { round = 1, ends = false }: Wanted = {}): Promise<ToolJobProgress | 'lock lost'> {
     const here = world();
     const entry = await enterLease(here, jobScope, run);
     if (!entry.ours) return 'lock lost';
     const ledger = await readLedgerLine(here.table, jobScope, 'vpc');
     if (!ledger) throw new Error('there is no ledger line');
     const line = { run, round, phase: 'applying' as const, spec: { id: 'vpc', order: 0 } as LineSpec };
-    const place = ledgerPlace(here, { scope: jobScope, line, tenure: entry.tenure, guard: { beforeWrite: () => undefined }, ledger });
-    const answer = await advance(here, place, { purpose: 'apply', timeLimitMs: applyWork.timeoutMs, work: async () => applyWork, ends });
+    const place = ledgerRecordStore(here, { scope: jobScope, line, tenure: entry.tenure, guard: { beforeWrite: () => undefined }, ledger });
+    const answer = await advanceToolJob(here, place, { purpose: 'apply', timeLimitMs: applyWork.timeoutMs, work: async () => applyWork, ends });
     if ('later' in answer || !answer.record || answer.record.ended !== undefined) return answer;
     await saveLedgerLine(here, jobScope, entry.tenure, run, ledger, { external: { ...answer.record, ended: clock.now() } });
     return answer;

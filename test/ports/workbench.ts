@@ -1,23 +1,23 @@
 /** The whole domain on stores in memory: runs are started, messages delivered, clocks advanced by the test, in one process. */
 import { createHash } from 'node:crypto';
-import type { Intake } from '../../events/intake.ts';
+import type { InboundEvent } from '../../events/intake.ts';
 import type { OpRegistry, ProviderHttp } from '../../shared/engine/op.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import type { Repository } from '../../shared/ports/code-host.ts';
 import type { Log } from '../../shared/ports/log.ts';
 import type { StateMachine } from '../../shared/ports/state-machine.ts';
-import { AnswerLost } from '../../shared/ports/table.ts';
+import { ResponseLost } from '../../shared/ports/table.ts';
 import { createRedactor } from '../../shared/redact/redactor.ts';
-import { Again } from '../../shared/run/again.ts';
+import { RetryLater } from '../../shared/run/again.ts';
 import { controlStep } from '../../shared/run/control-step.ts';
 import { createRun, type NewRun } from '../../shared/run/create-run.ts';
-import { deadLine, deadStep } from '../../shared/run/dead-letter.ts';
+import { handleDeadLine, handleDeadStep } from '../../shared/run/dead-letter.ts';
 import type { Run, RunLine } from '../../shared/run/items.ts';
 import type { RunReport } from '../../shared/run/report.ts';
 import { readRun, readRunLines } from '../../shared/run/run-store.ts';
 import { sweep } from '../../shared/run/sweep.ts';
 import { workLine } from '../../shared/run/work-line.ts';
-import type { ControlWorld, Timing } from '../../shared/run/world.ts';
+import type { Ports, Timing } from '../../shared/run/world.ts';
 import type { SecretReference } from '../../shared/secrets/reference.ts';
 import { scopeKey } from '../../shared/table/keys.ts';
 import { countingIds } from './counting-ids.ts';
@@ -71,7 +71,7 @@ export interface Workbench {
   /** Writes to `logged`, without a world. */
   readonly log: Log;
   /** The world of one invocation. */
-  world(timing?: Partial<Timing>): ControlWorld;
+  world(timing?: Partial<Timing>): Ports;
 
   /** Opens or moves a pull request at a commit with this plan (changes of its lines), without telling anybody. */
   pull(
@@ -116,8 +116,10 @@ export interface Workbench {
 export const mona = { repository, sender: { login: 'mona', type: 'User' } } as const;
 
 /** An intake without what the moment of recording adds. */
-export type Happening = HappeningOf<Intake>;
-type HappeningOf<One> = One extends Intake ? Omit<One, 'kind' | 'id' | 'source' | 'deliveryId' | 'receivedAt' | 'status' | 'since' | 'writeId' | 'ttl'> : never;
+export type Happening = HappeningOf<InboundEvent>;
+type HappeningOf<One> = One extends InboundEvent
+  ? Omit<One, 'kind' | 'id' | 'source' | 'deliveryId' | 'receivedAt' | 'status' | 'since' | 'writeId' | 'ttl'>
+  : never;
 
 /** More deliveries than any test needs: a bench that does not come to rest fails instead of hanging. */
 const mostDeliveries = 20_000;
@@ -128,7 +130,7 @@ const nameOf = (reference: SecretReference): string => {
 };
 
 const storeLost = (method: string): Error =>
-  method === 'write' ? new AnswerLost('the test lost this answer') : new LockkeeperError({ code: 'STORE_UNREACHABLE', message: 'the test lost this answer' });
+  method === 'write' ? new ResponseLost('the test lost this answer') : new LockkeeperError({ code: 'STORE_UNREACHABLE', message: 'the test lost this answer' });
 
 const unansweredChat = (): Error => new LockkeeperError({ code: 'PROVIDER_TIMEOUT', message: 'the test lost this answer' });
 
@@ -147,16 +149,16 @@ export interface WorkbenchParts {
   /** Made with what takes the messages that its states send. */
   readonly machine?: (send: SendState) => StateMachine;
   /** In the place of keys whose nonces are counted over all benches. */
-  readonly keys?: ControlWorld['keys'];
+  readonly keys?: Ports['keys'];
   /** Without them no role can be assumed. */
-  readonly roles?: ControlWorld['roles'];
+  readonly roles?: Ports['roles'];
   /** What the runs work on is made up. */
   readonly simulated?: true;
   /** What every call of every port goes through, GitHub's, secrets' and the bus's too, in the place of fates that befall most of them. */
   readonly fates?: Fates;
 }
 
-export function openWorkbench(stack: ControlWorld['stack'] = 'embedded', parts: WorkbenchParts = {}): Workbench {
+export function openWorkbench(stack: Ports['stack'] = 'embedded', parts: WorkbenchParts = {}): Workbench {
   const clock = manualClock();
   const memory = memoryTable();
   const bucket = memoryObjects(clock);
@@ -179,7 +181,7 @@ export function openWorkbench(stack: ControlWorld['stack'] = 'embedded', parts: 
   const bus = { refuses: 0 };
   const everyCall = parts.fates !== undefined;
 
-  const resolving: ControlWorld['secrets'] = {
+  const resolving: Ports['secrets'] = {
     resolve: async (_environment, reference) => {
       const name = nameOf(reference);
       const value = secrets.get(name);
@@ -187,14 +189,14 @@ export function openWorkbench(stack: ControlWorld['stack'] = 'embedded', parts: 
     },
   };
 
-  const announcing: ControlWorld['bus'] = {
-    async announce(what, detail) {
+  const announcing: Ports['bus'] = {
+    async publish(what, detail) {
       if (bus.refuses-- > 0) throw new LockkeeperError({ code: 'INTERNAL', message: 'the bus does not answer' });
       log('bus')(what, { ...detail });
     },
   };
 
-  function world(timing: Partial<Timing> = {}): ControlWorld {
+  function world(timing: Partial<Timing> = {}): Ports {
     const life = fate.life();
     const times = { ...benchTiming, ...parts.timing, ...timing };
     const off = parts.skewed?.() ?? 0;
@@ -242,8 +244,8 @@ export function openWorkbench(stack: ControlWorld['stack'] = 'embedded', parts: 
   };
 
   async function handle(message: Queued, dead: boolean): Promise<void> {
-    if (message.queue === 'control') return dead ? deadStep(world(), message.message) : controlStep(world(), message.message);
-    return dead ? deadLine(world(), message.message) : workLine(world(), message.message);
+    if (message.queue === 'control') return dead ? handleDeadStep(world(), message.message) : controlStep(world(), message.message);
+    return dead ? handleDeadLine(world(), message.message) : workLine(world(), message.message);
   }
 
   async function deliver(message: Queued, dead = false): Promise<void> {
@@ -251,8 +253,9 @@ export function openWorkbench(stack: ControlWorld['stack'] = 'embedded', parts: 
       await handle(message, dead);
     } catch (error) {
       clock.advance(1); // a message that is handed back at once still takes its time
-      const seconds = error instanceof Again ? error.seconds : (6 * benchTiming.functionTimeout) / 1000;
-      if (!(error instanceof Again)) log('thrown')(error instanceof Error ? `${error.name}: ${error.message}` : String(error), { message: message.message });
+      const seconds = error instanceof RetryLater ? error.seconds : (6 * benchTiming.functionTimeout) / 1000;
+      if (!(error instanceof RetryLater))
+        log('thrown')(error instanceof Error ? `${error.name}: ${error.message}` : String(error), { message: message.message });
       const mail: Mail = message;
       putBack(queues, dead ? { ...mail, dead } : mail, (mail.received ?? 0) + 1, seconds);
     }
@@ -274,7 +277,7 @@ export function openWorkbench(stack: ControlWorld['stack'] = 'embedded', parts: 
   async function happens(happening: Happening): Promise<string> {
     const deliveryId = ids.fresh();
     const at = new Date(clock.now()).toISOString();
-    const intake: Intake = {
+    const intake: InboundEvent = {
       kind: 'intake',
       id: createHash('sha256').update(deliveryId).digest('hex').slice(0, 32),
       source: 'github',

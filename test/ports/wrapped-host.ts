@@ -1,5 +1,5 @@
 import { LockkeeperError } from '../../shared/errors/error.ts';
-import type { CodeHost, HostDeliveries, HostSurfaces } from '../../shared/ports/code-host.ts';
+import type { CodeHost, HostChannels, HostDeliveries } from '../../shared/ports/code-host.ts';
 import type { Life } from './mortal.ts';
 
 export const unansweredHost = (): Error => new LockkeeperError({ code: 'PROVIDER_TIMEOUT', message: 'the test lost this answer' });
@@ -12,16 +12,16 @@ export function wrappedHost(life: Life, host: CodeHost): CodeHost {
   return { ...questions, ...(surfaces ? { surfaces: surfacesOf(life, surfaces) } : {}), ...(deliveries ? { deliveries: deliveriesOf(life, deliveries) } : {}) };
 }
 
-function surfacesOf(life: Life, surfaces: HostSurfaces): HostSurfaces {
+function surfacesOf(life: Life, surfaces: HostChannels): HostChannels {
   const { upsertComment, upsertCheck } = life.wrap('codeHost', surfaces, unansweredHost);
   return { ...surfaces, upsertComment, upsertCheck };
 }
 
 function deliveriesOf(life: Life, deliveries: HostDeliveries): HostDeliveries {
-  const { again } = life.wrap('codeHost', deliveries, unansweredHost);
+  const { redeliver: again } = life.wrap('codeHost', deliveries, unansweredHost);
   const pages = life.wrap('codeHost', { listed: (moment: number) => collected(deliveries.since(moment)) }, unansweredHost);
   return {
-    again,
+    redeliver: again,
     async *since(moment) {
       yield* await pages.listed(moment);
     },

@@ -1,5 +1,5 @@
 /** One story while it is played: the house, the plan as it is now, what people answered and what outsiders did. */
-import { decide } from '../../shared/approvals/decision.ts';
+import { recordDecision } from '../../shared/approvals/decision.ts';
 import type { Run } from '../../shared/run/items.ts';
 import { atMachine } from '../ports/people.ts';
 import { commitOf, type Workbench } from '../ports/workbench.ts';
@@ -154,7 +154,7 @@ export async function answer(stage: Stage, verdict: Answer['verdict'], by = atMa
   const { q, digest } = run.question;
   const at = bench.clock.now();
   const writer = { table: bench.memory.table, ids: bench.world().ids };
-  await decide(writer, { q, digest, run: run.id }, { verdict, person: { ...atMachine, name: by }, at: new Date(at).toISOString() });
+  await recordDecision(writer, { q, digest, run: run.id }, { verdict, person: { ...atMachine, name: by }, at: new Date(at).toISOString() });
   stage.answers.push({ run: run.id, q, digest, verdict, inTime: run.phase === 'awaiting', at });
   await bench.queues.queues.control({ format: 1, run: run.id, group: run.repository.id });
 }

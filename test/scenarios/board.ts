@@ -1,6 +1,6 @@
 /** The dashboard issue as scenarios see it: its body, the rows behind it, and what became of ticks. */
-import { type Row, stateOf } from '../../shared/dashboard/row.ts';
-import type { Tick } from '../../shared/dashboard/tick.ts';
+import { type Row, rowState } from '../../shared/dashboard/row.ts';
+import type { DashboardRequest } from '../../shared/dashboard/tick.ts';
 import type { Stage } from './stage.ts';
 
 /** The newest issue that the App has opened. */
@@ -13,13 +13,13 @@ export function boardOf({ house }: Stage): { readonly number: number; readonly b
 
 /** State of every row, by environment; of a stack's own, by environment and line: `preview/net`. */
 export const rowsOf = ({ house }: Stage): Record<string, string> =>
-  Object.fromEntries(itemsOf<Row>(house, 'ROW#').map((row) => [nameOf(row), row.open?.rests === 'asking' ? `${stateOf(row)}, asking` : stateOf(row)]));
+  Object.fromEntries(itemsOf<Row>(house, 'ROW#').map((row) => [nameOf(row), row.open?.rests === 'asking' ? `${rowState(row)}, asking` : rowState(row)]));
 
 const nameOf = ({ environment, line }: Row): string => (line === undefined ? environment : `${environment}/${line}`);
 
 /** Every tick as `box state`, in the order in which they were made. */
 export const ticksOf = ({ house }: Stage): string[] =>
-  itemsOf<Tick>(house, 'TICK#')
+  itemsOf<DashboardRequest>(house, 'TICK#')
     .toSorted((a, b) => (a.at === b.at ? a.no - b.no : a.at < b.at ? -1 : 1))
     .map(({ box, state }) => `${box} ${state}`);
 

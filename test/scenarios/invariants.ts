@@ -1,6 +1,6 @@
 /** What holds after every step, whatever the scenario is about. */
 
-import { type Entry, isDeed } from '../../shared/ledger/entry.ts';
+import { type Entry, isOneTimeEntry } from '../../shared/ledger/entry.ts';
 import { identityHash } from '../../shared/ledger/identity.ts';
 import type { Item } from '../../shared/ports/table.ts';
 import { verifyChain } from '../../shared/receipts/verify-chain.ts';
@@ -69,7 +69,7 @@ export function untidy({ house }: Stage): string[] {
   const owned = items.filter(isLedger).flatMap((item) =>
     // What was done once has no claim: nothing at a provider stands behind it.
     (item['entries'] as Entry[])
-      .filter((entry) => !isDeed(entry))
+      .filter((entry) => !isOneTimeEntry(entry))
       .map((entry) => `${identityHash(entry)} ${item.pk.slice('SCOPE#'.length)} ${String(item['line'])}`),
   );
   const claimed = items.filter(({ sk }) => sk === 'CLAIM').map((item) => `${item.pk.slice('CLAIM#'.length)} ${String(item['scope'])} ${String(item['line'])}`);

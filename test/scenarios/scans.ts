@@ -1,6 +1,6 @@
 /** What scans have found and kept, in the words of expectations. */
 import type { Findings, LineFinding } from '../../shared/scans/findings.ts';
-import type { DriftFound } from '../../shared/scans/found.ts';
+import type { DriftState } from '../../shared/scans/found.ts';
 import type { Stage } from './stage.ts';
 
 const byKey = <T>(one: LineFinding, of: (resource: LineFinding['resources'][number]) => T | undefined): Record<string, T> =>
@@ -45,7 +45,7 @@ function finding(line: LineFinding): Record<string, unknown> {
 
 /** Every DRIFT item, by line. */
 export function foundOf({ house }: Stage): Record<string, unknown> {
-  const items = house.memory.items().filter(({ sk }) => sk.startsWith('DRIFT#')) as unknown as DriftFound[];
+  const items = house.memory.items().filter(({ sk }) => sk.startsWith('DRIFT#')) as unknown as DriftState[];
   return Object.fromEntries(
     items.map(({ line, drifted = [], told = [], failed, cleanAt }) => [
       line,

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { registry } from '../../shared/adapters/registry.ts';
 import type { RunStatus } from '../../shared/run/report.ts';
-import { statusWords } from '../../shared/surfaces/words.ts';
+import { statusStyles } from '../../shared/surfaces/words.ts';
 import type { Expectation } from './expectation.ts';
 import { scenarioFiles } from './run-files.ts';
 import { readScenario } from './scenario.ts';
@@ -39,5 +39,5 @@ const hasActions = registry.adapters().some((adapter) => registry.ops(adapter).s
 
 it('expects every status that a line can have', () => {
   const expected = new Set(expectations.flatMap(({ lines = {} }) => Object.values(lines).map((line) => (typeof line === 'string' ? line : line.status))));
-  expect(Object.keys(statusWords).filter((status) => !expected.has(status) && (status !== 'run' || hasActions))).toEqual([]);
+  expect(Object.keys(statusStyles).filter((status) => !expected.has(status) && (status !== 'run' || hasActions))).toEqual([]);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { decide } from '../../shared/approvals/decision.ts';
+import { recordDecision } from '../../shared/approvals/decision.ts';
 import { verifyChain } from '../../shared/receipts/verify-chain.ts';
 import type { Run } from '../../shared/run/items.ts';
 import { scopePath } from '../../shared/table/keys.ts';
@@ -85,7 +85,7 @@ async function answered(bench: Workbench, verdict: 'approve' | 'reject'): Promis
   const run = onlyRun(bench);
   const { q, digest } = run.question as NonNullable<Run['question']>;
   const at = new Date(bench.clock.now()).toISOString();
-  await decide(bench.world(), { q, digest, run: run.id }, { verdict, person: { name: 'kim', through: 'machine' }, at });
+  await recordDecision(bench.world(), { q, digest, run: run.id }, { verdict, person: { name: 'kim', through: 'machine' }, at });
   await bench.queues.queues.control({ format: 1, run: run.id, group: repository.id });
   await bench.quiet();
   return bench.run(run.id);

@@ -1,5 +1,5 @@
 /** What every interleaving begins with: a repository with a dashboard, released once. It is built once, and brought back for each. */
-import { decide } from '../../shared/approvals/decision.ts';
+import { recordDecision } from '../../shared/approvals/decision.ts';
 import type { ProviderRequest } from '../../shared/engine/op.ts';
 import type { Run } from '../../shared/run/items.ts';
 import { commitOf, openWorkbench, planOf, planPath, repository, type Workbench } from '../ports/workbench.ts';
@@ -146,7 +146,7 @@ export async function approve(bench: Workbench, run: Run, name: string): Promise
   const { q, digest } = run.question as NonNullable<Run['question']>;
   const at = new Date(bench.clock.now()).toISOString();
   const writer = { table: bench.memory.table, ids: bench.world().ids };
-  await decide(writer, { q, digest, run: run.id }, { verdict: 'approve', person: { name, through: 'github' }, at });
+  await recordDecision(writer, { q, digest, run: run.id }, { verdict: 'approve', person: { name, through: 'github' }, at });
   await bench.queues.queues.control({ format: 1, run: run.id, group: repository.id });
 }
 

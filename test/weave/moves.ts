@@ -1,8 +1,8 @@
 /** What happens beside people's saves: the world, the schedule, and the messages that are on their way. */
 import { told } from '../../shared/dashboard/dashboard-bench.fixture.ts';
-import { sayFreeze } from '../../shared/freeze/say-freeze.ts';
+import { setFreeze } from '../../shared/freeze/say-freeze.ts';
 import { policyFrom } from '../../shared/policy/read.ts';
-import { askForScans } from '../../shared/scans/ask-for-scans.ts';
+import { queueDueScans } from '../../shared/scans/ask-for-scans.ts';
 import { repository } from '../ports/workbench.ts';
 import { approve, commitAs, policyOf, runsOf } from './house.ts';
 import { issueOf, note, type Stage, save } from './stage.ts';
@@ -38,7 +38,7 @@ async function schedule(stage: Stage): Promise<void> {
   const { bench } = stage.house;
   note(stage, 'the schedule asks for scans');
   bench.clock.advance(3_600_000 - (bench.clock.now() % 900_000));
-  await askForScans(bench.world(), bench.clock.now()).catch((error: unknown) => note(stage, `the schedule: ${String(error)}`));
+  await queueDueScans(bench.world(), bench.clock.now()).catch((error: unknown) => note(stage, `the schedule: ${String(error)}`));
 }
 
 async function command(stage: Stage): Promise<void> {
@@ -84,7 +84,7 @@ async function freezeSome(stage: Stage): Promise<void> {
   note(stage, said === 'thaw' ? `the freeze of ${environment} is taken back` : `${environment} is frozen for 20 minutes`);
   const place = { policy: policyFrom(policyOf(kind, environments)), repository, environment };
   const word = { by: { name: 'kim', through: 'github' }, start: `s${stage.seed}w${++stage.slots}`, at: new Date(bench.clock.now()).toISOString() } as const;
-  await sayFreeze(bench.world(), place, said, word).catch((error: unknown) => note(stage, `the word: ${String(error)}`));
+  await setFreeze(bench.world(), place, said, word).catch((error: unknown) => note(stage, `the word: ${String(error)}`));
 }
 
 /** Somebody closes the issue, and now and then nobody hears. */

@@ -1,8 +1,8 @@
 /** Each tick ends applied, refused with a message, taken back by a person, or still in the body. */
 
 import { bodyNow, ticksNow } from '../../shared/dashboard/dashboard-bench.fixture.ts';
-import { boxesIn, boxMarker } from '../../shared/dashboard/marker.ts';
-import { isStanding, type Tick } from '../../shared/dashboard/tick.ts';
+import { formatCheckboxMarker, parseCheckboxes } from '../../shared/dashboard/marker.ts';
+import { type DashboardRequest, isActiveRequest } from '../../shared/dashboard/tick.ts';
 import { runsOf } from './house.ts';
 import { issueOf, type MadeTick, type Stage } from './stage.ts';
 
@@ -10,13 +10,13 @@ import { issueOf, type MadeTick, type Stage } from './stage.ts';
 export function ticksEnded(stage: Stage, tally: Record<string, number>, heard: boolean): string[] {
   const { bench } = stage.house;
   const known = ticksNow(bench);
-  const ticked = new Set(boxesIn(bodyNow(bench)).flatMap(({ marker, ticked }) => (ticked ? [boxMarker(marker)] : [])));
+  const ticked = new Set(parseCheckboxes(bodyNow(bench)).flatMap(({ marker, ticked }) => (ticked ? [formatCheckboxMarker(marker)] : [])));
   const runs = runsOf(bench);
   const ours = writtenByUs(stage);
   const said = [...bench.code.comments.values()];
 
   function endOf(tick: MadeTick): string | undefined {
-    const same = known.filter((one) => boxMarker(one) === tick.text && one.by?.login === tick.login);
+    const same = known.filter((one) => formatCheckboxMarker(one) === tick.text && one.by?.login === tick.login);
     const answers = same.filter((one) => one.at === tick.at || (one.at <= tick.at && one.last !== undefined && one.last >= tick.at));
     for (const item of answers) {
       const end = endOfItem(item);
@@ -29,8 +29,8 @@ export function ticksEnded(stage: Stage, tally: Record<string, number>, heard: b
     return undefined;
   }
 
-  function endOfItem(item: Tick): string | undefined {
-    if (isStanding(item)) return ticked.has(boxMarker(item)) || deploying(item) ? 'in the body' : undefined;
+  function endOfItem(item: DashboardRequest): string | undefined {
+    if (isActiveRequest(item)) return ticked.has(formatCheckboxMarker(item)) || deploying(item) ? 'in the body' : undefined;
     if (item.state === 'withdrawn') return undefined;
     // A bot is told nothing.
     const { say } = item;
@@ -44,14 +44,14 @@ export function ticksEnded(stage: Stage, tally: Record<string, number>, heard: b
   }
 
   /** A row shows no box while its run rests. */
-  const deploying = ({ started }: Tick): boolean => runs.some(({ id, phase }) => id === started && (phase === 'awaiting' || phase === 'waiting'));
+  const deploying = ({ started }: DashboardRequest): boolean => runs.some(({ id, phase }) => id === started && (phase === 'awaiting' || phase === 'waiting'));
 
   const lost = stage.ticks.flatMap((tick) => {
     const end = endOf(tick);
     if (end !== undefined) tally[end] = (tally[end] ?? 0) + 1;
     return end === undefined
       ? [
-          `a tick is lost: ${tick.login}'s of ${tick.text} at ${tick.at} (save ${tick.save}; before: ${JSON.stringify(tick.before)}); known: ${JSON.stringify(known.filter((one) => boxMarker(one) === tick.text).map(({ by, at, state, say }) => ({ by: by?.login, at, state, say: say?.slice(0, 60) })))}; its run: ${JSON.stringify(runs.filter(({ id }) => known.some((one) => boxMarker(one) === tick.text && one.started === id)).map(({ id, phase, outcome, problem, options }) => ({ id: id.slice(0, 8), phase, outcome, problem, ticked: options.ticked !== undefined })))}`,
+          `a tick is lost: ${tick.login}'s of ${tick.text} at ${tick.at} (save ${tick.save}; before: ${JSON.stringify(tick.before)}); known: ${JSON.stringify(known.filter((one) => formatCheckboxMarker(one) === tick.text).map(({ by, at, state, say }) => ({ by: by?.login, at, state, say: say?.slice(0, 60) })))}; its run: ${JSON.stringify(runs.filter(({ id }) => known.some((one) => formatCheckboxMarker(one) === tick.text && one.started === id)).map(({ id, phase, outcome, problem, options }) => ({ id: id.slice(0, 8), phase, outcome, problem, ticked: options.ticked !== undefined })))}`,
         ]
       : [];
   });
@@ -60,7 +60,7 @@ export function ticksEnded(stage: Stage, tally: Record<string, number>, heard: b
 
 /** The boxes that we ever wrote, as the host has them: what somebody wrote themselves may come to nothing without a word. */
 const writtenByUs = (stage: Stage): ReadonlySet<string> =>
-  new Set(issueOf(stage).edits.flatMap(({ by, body }) => (by?.ours ? boxesIn(body ?? '').map(({ marker }) => boxMarker(marker)) : [])));
+  new Set(issueOf(stage).edits.flatMap(({ by, body }) => (by?.ours ? parseCheckboxes(body ?? '').map(({ marker }) => formatCheckboxMarker(marker)) : [])));
 
 function startedTwice({ house: { bench } }: Stage): string[] {
   const by = Map.groupBy(
@@ -71,22 +71,24 @@ function startedTwice({ house: { bench } }: Stage): string[] {
 }
 
 /** Every tick that the table knows, with a name, is one that this person's save made. */
-function nobodysTicks({ ticks }: Stage, known: readonly Tick[]): string[] {
+function nobodysTicks({ ticks }: Stage, known: readonly DashboardRequest[]): string[] {
   return known
     .filter(({ by }) => by !== undefined)
-    .filter((one) => !ticks.some((made) => made.text === boxMarker(one) && made.login === one.by?.login))
-    .map((one) => `nobody's tick: ${one.by?.login} never ticked ${boxMarker(one)} (${one.state})`);
+    .filter((one) => !ticks.some((made) => made.text === formatCheckboxMarker(one) && made.login === one.by?.login))
+    .map((one) => `nobody's tick: ${one.by?.login} never ticked ${formatCheckboxMarker(one)} (${one.state})`);
 }
 
 /** Whoever may not push, or is no person, has started nothing and decided nothing. */
-const withoutASay = (known: readonly Tick[]): string[] =>
+const withoutASay = (known: readonly DashboardRequest[]): string[] =>
   known
     .filter(({ by, started }) => started !== undefined && (by?.login === 'sam' || by?.type === 'Bot'))
-    .map((one) => `${one.by?.login} had no say: ${boxMarker(one)}`);
+    .map((one) => `${one.by?.login} had no say: ${formatCheckboxMarker(one)}`);
 
 /** A box that had been answered when a page with it was saved is none that the row shows. */
-const answeredBefore = ({ ticks }: Stage, known: readonly Tick[]): string[] =>
+const answeredBefore = ({ ticks }: Stage, known: readonly DashboardRequest[]): string[] =>
   ticks
     .filter(({ before }) => before.is === 'answered')
-    .filter((tick) => known.some((one) => one.state === 'done' && boxMarker(one) === tick.text && one.by?.login === tick.login && one.at === tick.at))
+    .filter((tick) =>
+      known.some((one) => one.state === 'done' && formatCheckboxMarker(one) === tick.text && one.by?.login === tick.login && one.at === tick.at),
+    )
     .map((tick) => `the box had been answered when ${tick.login} saved it at ${tick.at}: ${tick.text}`);

@@ -1,7 +1,7 @@
 /** What must hold at the end of every interleaving, whatever befell. */
 import { bodyNow, issueNow } from '../../shared/dashboard/dashboard-bench.fixture.ts';
-import { gather } from '../../shared/dashboard/gather.ts';
-import { readTicks } from '../../shared/dashboard/move-tick.ts';
+import { loadDashboard } from '../../shared/dashboard/gather.ts';
+import { readDashboardRequests } from '../../shared/dashboard/move-tick.ts';
 import { loadPolicy } from '../../shared/run/load-policy.ts';
 import { renderDashboard } from '../../shared/surfaces/dashboard/dashboard.ts';
 import { repository } from '../ports/workbench.ts';
@@ -31,7 +31,7 @@ const withoutFreezes = (body: string): string => body.replace(/^🧊 .*\n\n/gm, 
 async function bodyIsProjection({ house: { bench } }: Stage): Promise<string[]> {
   const world = bench.world();
   const policy = await loadPolicy(world, repository);
-  const wanted = renderDashboard(await gather(world, repository, policy, await readTicks(world.table, repository.id)));
+  const wanted = renderDashboard(await loadDashboard(world, repository, policy, await readDashboardRequests(world.table, repository.id)));
   const unshown = issueNow(bench).dirty === undefined ? [] : ['the mark: it still says that the dashboard shows too little'];
   return [
     ...unshown,

@@ -1,5 +1,5 @@
 /** What people do to the body, as it stands before them: each gives the text that they save. */
-import { boxesIn, boxMarker } from '../../shared/dashboard/marker.ts';
+import { formatCheckboxMarker, parseCheckboxes } from '../../shared/dashboard/marker.ts';
 import type { Random } from './random.ts';
 
 export interface Save {
@@ -13,9 +13,9 @@ const linesOf = (body: string): string[] => body.split(/\r?\n/);
 
 /** The body with one box changed; as it is where there is no such box. */
 function withBox(body: string, random: Random, ticked: boolean): string {
-  const boxes = boxesIn(body).filter((one) => one.ticked === ticked);
+  const boxes = parseCheckboxes(body).filter((one) => one.ticked === ticked);
   if (boxes.length === 0) return body;
-  const marker = boxMarker(random.one(boxes).marker);
+  const marker = formatCheckboxMarker(random.one(boxes).marker);
   return linesOf(body)
     .map((line) => (line.includes(marker) ? line.replace(/^- \[[ xX]\]/, ticked ? '- [ ]' : random.chance(0.2) ? '- [X]' : '- [x]') : line))
     .join(lineEnd);

@@ -1,10 +1,10 @@
 /** One interleaving while it is played: what people did, as the host has it, and what was told to whom. */
-import type { BoxMarker } from '../../shared/dashboard/box.ts';
-import { boxId } from '../../shared/dashboard/box.ts';
+import type { CheckboxMarker } from '../../shared/dashboard/box.ts';
+import { checkboxId } from '../../shared/dashboard/box.ts';
 import { theIssue } from '../../shared/dashboard/dashboard-bench.fixture.ts';
-import { boxesIn, boxMarker } from '../../shared/dashboard/marker.ts';
-import { isStanding, type Tick } from '../../shared/dashboard/tick.ts';
-import { tickKey } from '../../shared/table/keys.ts';
+import { formatCheckboxMarker, parseCheckboxes } from '../../shared/dashboard/marker.ts';
+import { type DashboardRequest, isActiveRequest } from '../../shared/dashboard/tick.ts';
+import { dashboardRequestKey } from '../../shared/table/keys.ts';
 import { ourLogin } from '../ports/fake-issues.ts';
 import { repository } from '../ports/workbench.ts';
 import type { House } from './house.ts';
@@ -15,7 +15,7 @@ import { saves } from './saves.ts';
 /** A box that a save of somebody's ticked: it was not ticked in the state that the save replaced. */
 export interface MadeTick {
   readonly login: string;
-  readonly marker: BoxMarker;
+  readonly marker: CheckboxMarker;
   readonly text: string;
   /** By the host's clock. */
   readonly at: string;
@@ -80,14 +80,14 @@ export function save(stage: Stage): void {
   const opened = (edits[earlier]?.body ?? '').replaceAll('\n', '\r\n');
   const one = random.one(saves);
   const login = random.chance(0.05) ? 'helper[bot]' : random.one(people);
-  const before = new Map(boxesIn(edits[0]?.body ?? '').map(({ marker, ticked }) => [boxMarker(marker), ticked]));
+  const before = new Map(parseCheckboxes(edits[0]?.body ?? '').map(({ marker, ticked }) => [formatCheckboxMarker(marker), ticked]));
   house.bench.code.issues.edit(number, login, () => one.change(opened, random), login === 'helper[bot]' ? 'Bot' : 'User');
   stage.saves += 1;
   const [saved] = edits;
   const heard = !random.chance(0.12);
   const made: string[] = [];
-  for (const { marker, ticked } of boxesIn(saved?.body ?? '')) {
-    const text = boxMarker(marker);
+  for (const { marker, ticked } of parseCheckboxes(saved?.body ?? '')) {
+    const text = formatCheckboxMarker(marker);
     if (ticked === (before.get(text) ?? false)) continue;
     made.push(`${ticked ? '+' : '-'}${marker.box}/${marker.environment}/${marker.no}`);
     if (!ticked) stage.unticks.push({ text, save: stage.saves });
@@ -104,15 +104,15 @@ export function save(stage: Stage): void {
 export const issueOf = ({ house: { bench } }: Stage) => theIssue(bench) as (typeof bench.code.issues.kept)[number];
 
 /** What the table has of a box, of exactly this marker. */
-export function itemOf({ house: { bench } }: Stage, marker: BoxMarker): Tick | undefined {
-  const { pk, sk } = tickKey(repository.id, boxId(marker));
-  return bench.memory.peek(pk, sk) as unknown as Tick | undefined;
+export function itemOf({ house: { bench } }: Stage, marker: CheckboxMarker): DashboardRequest | undefined {
+  const { pk, sk } = dashboardRequestKey(repository.id, checkboxId(marker));
+  return bench.memory.peek(pk, sk) as unknown as DashboardRequest | undefined;
 }
 
-function knownOf(stage: Stage, marker: BoxMarker): MadeTick['before'] {
+function knownOf(stage: Stage, marker: CheckboxMarker): MadeTick['before'] {
   const item = itemOf(stage, marker);
   if (!item || item.state === 'withdrawn') return { is: 'nothing' };
-  return { is: isStanding(item) ? 'standing' : 'answered', ...(item.by ? { by: item.by.login } : {}) };
+  return { is: isActiveRequest(item) ? 'standing' : 'answered', ...(item.by ? { by: item.by.login } : {}) };
 }
 
 export function note(stage: Stage, what: string): void {

@@ -1,10 +1,10 @@
 import type { Said } from '../../../events/said.ts';
 import type { Decision } from '../../../shared/approvals/decision.ts';
 import type { Freeze } from '../../../shared/freeze/freeze.ts';
-import type { Said as FreezeChange } from '../../../shared/freeze/say-freeze.ts';
+import type { FreezeChange as FreezeChange } from '../../../shared/freeze/say-freeze.ts';
 import type { ActiveLine } from '../../../shared/plan/types.ts';
 import type { Repository } from '../../../shared/ports/code-host.ts';
-import type { answerQuestion } from '../../../shared/run/answer-question.ts';
+import type { submitDecision } from '../../../shared/run/answer-question.ts';
 import type { Run, RunOptions } from '../../../shared/run/items.ts';
 import type { RunReport } from '../../../shared/run/report.ts';
 import type { Findings } from '../../../shared/scans/findings.ts';
@@ -65,7 +65,7 @@ export interface ApprovalRef {
 }
 
 /** Records a decision and wakes the run. If the user has already decided, returns that earlier decision. */
-export type Give = (store: Store, ...request: Parameters<typeof answerQuestion> extends [unknown, ...infer Rest] ? Rest : never) => Promise<Decision>;
+export type Give = (store: Store, ...request: Parameters<typeof submitDecision> extends [unknown, ...infer Rest] ? Rest : never) => Promise<Decision>;
 
 export interface StartRequest extends Selector, Pick<Invocation, 'wait' | 'waitTimeout'> {
   readonly intent: RunCommand;

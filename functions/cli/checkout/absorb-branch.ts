@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Absorbed } from '../../../shared/absorb/wanted.ts';
+import type { AbsorbedValue } from '../../../shared/absorb/wanted.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { Surroundings } from '../model/context.ts';
 import { git, gitWith } from './git.ts';
@@ -16,7 +16,7 @@ export interface ToCommit {
   /** Relative to the folder of the caller. */
   readonly path: string;
   readonly body: Buffer;
-  readonly absorbed: readonly Absorbed[];
+  readonly absorbed: readonly AbsorbedValue[];
 }
 
 export interface PushedBranch {

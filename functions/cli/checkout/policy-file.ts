@@ -2,19 +2,19 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { registry } from '../../../shared/adapters/registry.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
-import { misspeltPolicyPath, policyPath } from '../../../shared/policy/policy-file.ts';
-import { type PolicyRead, readPolicy } from '../../../shared/policy/read.ts';
+import { misspelledPolicyPath, policyPath } from '../../../shared/policy/policy-file.ts';
+import { type PolicyParseResult, readPolicy } from '../../../shared/policy/read.ts';
 
 /**
  * What is wrong with the policy file of a folder, before it rules: what holds is on the default branch. Undefined where there is
  * none. Never throws.
  */
-export function policyFileIn(folder: string): PolicyRead | undefined {
+export function policyFileIn(folder: string): PolicyParseResult | undefined {
   const file = contentsOf(folder, policyPath);
   if (file instanceof Uint8Array) return readPolicy(file, policyPath, { adapters: registry.adapters(), types });
   if (file !== undefined) return mistake(`${policyPath} cannot be read: ${file.message}`);
-  if (contentsOf(folder, misspeltPolicyPath) === undefined) return undefined;
-  return mistake(`the policy file is called ${misspeltPolicyPath}, which nothing reads: rename it to ${policyPath}`);
+  if (contentsOf(folder, misspelledPolicyPath) === undefined) return undefined;
+  return mistake(`the policy file is called ${misspelledPolicyPath}, which nothing reads: rename it to ${policyPath}`);
 }
 
 const types = registry.adapters().flatMap((adapter) => registry.ops(adapter).map((op) => `${adapter}.${op}`));

@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { intoPlan } from '../../../shared/absorb/into-plan.ts';
-import { type Absorbable, type Absorbed, absorbable, cannot } from '../../../shared/absorb/wanted.ts';
+import { absorbIntoPlanFile } from '../../../shared/absorb/into-plan.ts';
+import { type AbsorbedValue, type AbsorbSelection, cannotAbsorb, selectAbsorbable } from '../../../shared/absorb/wanted.ts';
 import { registry } from '../../../shared/adapters/registry.ts';
 import { readPlan } from '../../../shared/plan/read.ts';
-import { judgeLine } from '../../../shared/rulings/said.ts';
+import { assertLineExists } from '../../../shared/rulings/said.ts';
 import type { DriftItem, LineReport } from '../../../shared/run/report.ts';
 import { plain } from '../../../shared/surfaces/escape.ts';
-import { fitted } from '../../../shared/surfaces/wrap.ts';
+import { wrapLines } from '../../../shared/surfaces/wrap.ts';
 import { onBranchOfItsOwn } from '../checkout/absorb-branch.ts';
 import { readPlanBytes } from '../checkout/plan-file.ts';
 import type { Input, Invocation } from '../model/input.ts';
@@ -41,21 +41,21 @@ export async function absorbCommand(invocation: Input<'line'>, surroundings: Com
 }
 
 /** The plan file with what a plan run found live in a line. @throws LockkeeperError USAGE, NOTHING_TO_ABSORB, CANNOT_ABSORB. */
-export function absorbInto(before: Buffer, path: string, line: string, { document }: Pick<Answer, 'document'>): Absorbable & { readonly body: Buffer } {
+export function absorbInto(before: Buffer, path: string, line: string, { document }: Pick<Answer, 'document'>): AbsorbSelection & { readonly body: Buffer } {
   const lines = (document['lines'] ?? []) as readonly LineReport[];
-  judgeLine(
+  assertLineExists(
     line,
     lines.map(({ id }) => id),
   );
   const found = lines.find(({ id }) => id === line) as LineReport;
   if (registry.find(found.adapter, found.op)?.stack !== undefined)
-    throw cannot(
+    throw cannotAbsorb(
       line,
       'it is a stack, whose resources stand in its own files and not in the plan file',
       'Write what is live into those files, and commit them.',
     );
-  const { absorbed, left } = absorbable(line, found, (document['drift'] ?? []) as readonly DriftItem[]);
-  const body = intoPlan(before, line, absorbed);
+  const { absorbed, left } = selectAbsorbable(line, found, (document['drift'] ?? []) as readonly DriftItem[]);
+  const body = absorbIntoPlanFile(before, line, absorbed);
   judgePlan(line, body, path);
   return { body, absorbed, left };
 }
@@ -64,7 +64,7 @@ export function absorbInto(before: Buffer, path: string, line: string, { documen
 function judgePlan(line: string, bytes: Buffer, path: string): void {
   const [problem] = readPlan(bytes, path, registry).problems;
   if (problem)
-    throw cannot(
+    throw cannotAbsorb(
       line,
       `with it, the plan file would break a rule (${problem.code}): ${problem.message.replace(/\.$/, '')}`,
       problem.hint ?? 'Change it by hand.',
@@ -74,7 +74,7 @@ function judgePlan(line: string, bytes: Buffer, path: string): void {
 /** @param typed the flags by which the next command is about the same place. */
 export function absorbAnswer(
   { line = '', plan, ...typed }: Pick<Invocation, 'line' | 'plan'> & Typed,
-  { absorbed, left }: Absorbable,
+  { absorbed, left }: AbsorbSelection,
   next: string,
   pushed: { readonly branch?: string; readonly url?: string } = {},
 ): Answer {
@@ -85,7 +85,7 @@ export function absorbAnswer(
     exit: 0,
     document: { line, plan, absorbed, ...(stays.length === 0 ? {} : { left: stays }), ...(branch === undefined ? {} : { branch, url }) },
     text: ({ paint, columns }) =>
-      fitted(
+      wrapLines(
         [
           ...absorbed.map(({ label, path: at, from, to }) => `${paint('done', '~')} ${plain(label)}: ${plain(at)} ${plain(said(from))} → ${plain(said(to))}`),
           ...stays.map(({ why, hint }) => `${paint('open', '?')} Left as it is: ${plain(why)}. ${plain(hint)}`),
@@ -97,4 +97,4 @@ export function absorbAnswer(
   };
 }
 
-const said = (value: Absorbed['to']): string => JSON.stringify(value);
+const said = (value: AbsorbedValue['to']): string => JSON.stringify(value);

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from 'vitest';
-import { answerQuestion } from '../../../shared/run/answer-question.ts';
+import { submitDecision } from '../../../shared/run/answer-question.ts';
 import type { Run } from '../../../shared/run/items.ts';
 import { retryRun } from '../../../shared/run/retry.ts';
 import { openWorkbench, repository, type Workbench } from '../../../test/ports/workbench.ts';
@@ -16,7 +16,7 @@ beforeEach(() => {
 async function decided(id: string, verdict: 'approve' | 'reject'): Promise<Run> {
   await bench.quiet();
   const run = await bench.run(id);
-  await answerQuestion(bench.world(), run, run.question as NonNullable<Run['question']>, { verdict, person: kim });
+  await submitDecision(bench.world(), run, run.question as NonNullable<Run['question']>, { verdict, person: kim });
   await bench.quiet();
   return bench.run(id);
 }

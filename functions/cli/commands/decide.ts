@@ -1,10 +1,10 @@
 import type { Decision } from '../../../shared/approvals/decision.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { alreadyDecided, answerQuestion, saidVerdict } from '../../../shared/run/answer-question.ts';
-import { type Answered, answeredBefore, findQuestion } from '../../../shared/run/questions.ts';
+import { alreadyDecided, submitDecision, verdictPastTense } from '../../../shared/run/answer-question.ts';
+import { findPendingApproval, findPreviousDecision, type PreviousDecision } from '../../../shared/run/questions.ts';
 import type { RunReport } from '../../../shared/run/report.ts';
-import { wayOnFrom } from '../../../shared/run/what-became.ts';
-import { utc } from '../../../shared/surfaces/words.ts';
+import { nextStepHint } from '../../../shared/run/what-became.ts';
+import { formatUtc } from '../../../shared/surfaces/words.ts';
 import type { Give } from '../backends/backend.ts';
 import type { Input, VerdictCommand } from '../model/input.ts';
 import type { Answer } from '../model/result.ts';
@@ -48,28 +48,28 @@ export async function answered(
   wanted: string,
   answer: Pick<Decision, 'verdict' | 'person'>,
   note: (text: string) => void,
-  give: Give = answerQuestion,
+  give: Give = submitDecision,
 ) {
   try {
-    const open = await findQuestion(store, repository, wanted);
+    const open = await findPendingApproval(store, repository, wanted);
     const stands = await give(store, open.run, open, answer);
     if (stands.verdict !== answer.verdict) throw alreadyDecided(stands, open.run);
     return open;
   } catch (error) {
     const unknown = error instanceof LockkeeperError && error.code === 'QUESTION_UNKNOWN';
-    const before = unknown ? await answeredBefore(store, repository, wanted, answer) : undefined;
+    const before = unknown ? await findPreviousDecision(store, repository, wanted, answer) : undefined;
     if (!before) throw error;
     if (before.decision.verdict !== answer.verdict) throw answeredOtherwise(before);
-    note(`You ${saidVerdict[answer.verdict]} plan ${before.digest.slice(0, 12)} at ${utc(before.decision.at)}: this is what came of it.`);
+    note(`You ${verdictPastTense[answer.verdict]} plan ${before.digest.slice(0, 12)} at ${formatUtc(before.decision.at)}: this is what came of it.`);
     return before;
   }
 }
 
 /** The question is closed, by the other answer of the same person: what came of that is not what is wanted now. */
-function answeredOtherwise({ run, digest, decision }: Answered): LockkeeperError {
+function answeredOtherwise({ run, digest, decision }: PreviousDecision): LockkeeperError {
   const is = run.phase === 'done' ? `which has ended as ${run.outcome}` : `which is at work (${run.phase})`;
-  const message = `Plan ${digest.slice(0, 12)} is not open any more: you ${saidVerdict[decision.verdict]} it at ${utc(decision.at)} in run ${run.id.slice(0, 12)}, ${is}.`;
-  const hint = wayOnFrom(run);
+  const message = `Plan ${digest.slice(0, 12)} is not open any more: you ${verdictPastTense[decision.verdict]} it at ${formatUtc(decision.at)} in run ${run.id.slice(0, 12)}, ${is}.`;
+  const hint = nextStepHint(run);
   return new LockkeeperError({ code: 'QUESTION_UNKNOWN', message, ...(hint === undefined ? {} : { hint }) });
 }
 

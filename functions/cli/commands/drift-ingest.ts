@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { failedRead, type ReadDocument, readDocument } from '../../../shared/drift/read-document.ts';
 import { type ReadOutput, readToolOutput } from '../../../shared/drift/readers/read-output.ts';
-import { coversType, shownOf } from '../../../shared/drift/readers/show.ts';
+import { coversType, parseShowPattern } from '../../../shared/drift/readers/show.ts';
 import { UnreadableError } from '../../../shared/drift/readers/unreadable.ts';
 import type { DriftRecord } from '../../../shared/drift/record.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
@@ -72,7 +72,7 @@ export async function ingestCommand(
 function idleShown({ show = [], env }: Pick<DriftInput, 'show' | 'env'>, records: readonly DriftRecord[], cwd: string): string[] {
   const types = new Set(records.map(({ resourceType }) => resourceType));
   const idle = show.filter((text) => {
-    const entry = shownOf(text);
+    const entry = parseShowPattern(text);
     return !entry || ![...types].some((type) => coversType(entry, type));
   });
   return [

@@ -1,10 +1,10 @@
-import { type Freeze, longestFreezeDays, readFreeze } from '../../../shared/freeze/freeze.ts';
+import { type Freeze, maxFreezeDays, readFreeze } from '../../../shared/freeze/freeze.ts';
 import { freezeText } from '../../../shared/freeze/frozen.ts';
-import type { Said } from '../../../shared/freeze/say-freeze.ts';
-import { untilOf } from '../../../shared/rulings/until.ts';
+import type { FreezeChange } from '../../../shared/freeze/say-freeze.ts';
+import { parseUntil } from '../../../shared/rulings/until.ts';
 import { plain } from '../../../shared/surfaces/escape.ts';
 import { outcomeOf } from '../../../shared/surfaces/outcome.ts';
-import { fitted } from '../../../shared/surfaces/wrap.ts';
+import { wrapLines } from '../../../shared/surfaces/wrap.ts';
 import type { FreezeOutcome } from '../backends/backend.ts';
 import type { FreezeCommand, Input, Invocation } from '../model/input.ts';
 import type { Answer } from '../model/result.ts';
@@ -30,9 +30,9 @@ export function freezeSaid(
   { command, until = '', reason = '' }: Pick<Invocation, 'command' | 'until' | 'reason'>,
   now: number,
   mask: (text: string) => string = (text) => text,
-): Said {
+): FreezeChange {
   if (command === 'unfreeze') return 'thaw';
-  return { until: untilOf(until, now, longestFreezeDays), reason: mask(reason) };
+  return { until: parseUntil(until, now, maxFreezeDays), reason: mask(reason) };
 }
 
 export interface Frozen extends FreezeOutcome {
@@ -51,7 +51,7 @@ export function freezeAnswer(environment: string, { current, before, resumed = [
       const came = runs.map(
         ({ run, outcome }) => `Run ${run.slice(0, 12)}: ${outcome}. ${withFlags(`\`lockkeeper receipt ${run.slice(0, 12)}\``, typed)} shows it.`,
       );
-      return fitted(`${[...rows, ...came].map((row) => plain(row, 2000)).join('\n')}\n`, columns);
+      return wrapLines(`${[...rows, ...came].map((row) => plain(row, 2000)).join('\n')}\n`, columns);
     },
   };
 }

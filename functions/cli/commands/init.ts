@@ -6,7 +6,7 @@ import { readPlan } from '../../../shared/plan/read.ts';
 import type { DriftItem, LineReport } from '../../../shared/run/report.ts';
 import { plain } from '../../../shared/surfaces/escape.ts';
 import { count } from '../../../shared/surfaces/words.ts';
-import { fitted } from '../../../shared/surfaces/wrap.ts';
+import { wrapLines } from '../../../shared/surfaces/wrap.ts';
 import { judgeWhere } from '../backends/check-target.ts';
 import { type PlanFile, readPlanBytes, readPlanFile } from '../checkout/plan-file.ts';
 import { chosen, linesFor, type Taken, type Unmanaged, unmanagedIn } from '../init/adoptable.ts';
@@ -100,7 +100,7 @@ function startText(
       ? nextWithStacks
       : `Next: ${todo.length > 0 ? 'fill that in, then ' : ''}\`lockkeeper validate\`, and \`lockkeeper apply --sim\` to try it where nothing is real.`;
   const made = dryRun ? `${plan} would be:\n\n${text}` : `${paint('done', '+')} ${plan} is written.`;
-  const said = (rows: readonly string[]): string => fitted(rows.join('\n'), columns);
+  const said = (rows: readonly string[]): string => wrapLines(rows.join('\n'), columns);
   // The file itself is shown as it would be written.
   return `${[said([...seen, ...roots, ...others, ...guess]), dryRun ? made : said([made]), said([...notes, ...fill, next])].filter((part) => part !== '').join('\n')}\n`;
 }

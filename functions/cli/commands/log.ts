@@ -1,12 +1,12 @@
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { readStops } from '../../../shared/guard/stale.ts';
+import { readStaleRecords } from '../../../shared/guard/stale.ts';
 import { findRun } from '../../../shared/run/find-run.ts';
 import type { PlanStale } from '../../../shared/run/report.ts';
 import { type RunEvent, readLog } from '../../../shared/run/run-log.ts';
 import { shortDigest, stopText } from '../../../shared/surfaces/approval.ts';
 import { plain } from '../../../shared/surfaces/escape.ts';
 import { problemText } from '../../../shared/surfaces/terminal-problem.ts';
-import { fitted } from '../../../shared/surfaces/wrap.ts';
+import { wrapLines } from '../../../shared/surfaces/wrap.ts';
 import type { Input } from '../model/input.ts';
 import type { Answer } from '../model/result.ts';
 import { listedRun, runRows } from './runs.ts';
@@ -19,11 +19,11 @@ export const logCommand = readCommand<Input<'run'>>(log);
 export async function log({ store, repository, run: wanted }: View): Promise<Answer> {
   if (wanted === undefined) throw new LockkeeperError({ code: 'USAGE', message: 'Name the run.', hint: 'List the latest with `lockkeeper runs`.' });
   const run = listedRun(await findRun(store, repository.id, wanted));
-  const [events, stops] = await Promise.all([readLog(store, run.run), readStops(store, run.run)]);
+  const [events, stops] = await Promise.all([readLog(store, run.run), readStaleRecords(store, run.run)]);
   return {
     exit: 0,
     document: { ...run, events, stops },
-    text: ({ columns }) => fitted(`${[...runRows([run]), '', 'In UTC:', ...rowsOf(events, stops)].join('\n')}\n`, columns),
+    text: ({ columns }) => wrapLines(`${[...runRows([run]), '', 'In UTC:', ...rowsOf(events, stops)].join('\n')}\n`, columns),
   };
 }
 

@@ -3,14 +3,14 @@ import { readDecisions } from '../../../shared/approvals/decision.ts';
 import { isWrite } from '../../../shared/approvals/effect.ts';
 import { effectsDigest } from '../../../shared/approvals/plan-document.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { type AskedPlan, findPlan } from '../../../shared/run/find-plan.ts';
+import { findPlan, type PlanWithRequests } from '../../../shared/run/find-plan.ts';
 import { readPlanDiff } from '../../../shared/run/plan-diffs.ts';
 import { readRun } from '../../../shared/run/run-store.ts';
 import { shortDigest } from '../../../shared/surfaces/approval.ts';
 import { plain } from '../../../shared/surfaces/escape.ts';
 import { comparisonText, planText } from '../../../shared/surfaces/plan-text.ts';
 import { isToolLine, valuesHint } from '../../../shared/surfaces/values-hint.ts';
-import { fitted } from '../../../shared/surfaces/wrap.ts';
+import { wrapLines } from '../../../shared/surfaces/wrap.ts';
 import type { Input } from '../model/input.ts';
 import type { Answer } from '../model/result.ts';
 import { withFlags } from '../output/next-command.ts';
@@ -40,18 +40,18 @@ export async function showPlan({ store, repository, digest = '', full, typed }: 
     },
     text: ({ paint, columns }) =>
       [
-        fitted(
+        wrapLines(
           planText(plan, paint, (run, q) => became.get(`${run}#${q}`), full),
           columns,
         ),
-        ...(hint ? [`${fitted(hint.text, columns)}\n  ${withFlags(hint.commands.join(), typed).slice(1, -1)}\n`] : []),
+        ...(hint ? [`${wrapLines(hint.text, columns)}\n  ${withFlags(hint.commands.join(), typed).slice(1, -1)}\n`] : []),
         ...(diffs ?? []).map(({ line, diff }) => `Complete diff of line ${plain(line)}:\n\n${diffText(diff, paint)}\n`),
       ].join('\n'),
   };
 }
 
 /** @throws LockkeeperError NOT_FOUND if any stack's diff is missing: a partial diff must not pass for the complete one. */
-function diffsOf(store: View['store'], { digest, document }: AskedPlan): Promise<{ readonly line: string; readonly diff: string }[]> {
+function diffsOf(store: View['store'], { digest, document }: PlanWithRequests): Promise<{ readonly line: string; readonly diff: string }[]> {
   // A stack that waits for another line's output has not been planned yet.
   const planned = document.lines.filter((line) => isToolLine(line) && line.effects.some((effect) => isWrite(effect) && effect.action !== 'run'));
   return Promise.all(
@@ -74,16 +74,16 @@ export async function diffPlans({ store, repository, digest = '', other = '' }: 
   return {
     exit: 0,
     document: { from: namesOf(earlier), to: namesOf(later), ...found },
-    text: ({ paint, columns }) => fitted(comparisonText(earlier, later, found, paint), columns),
+    text: ({ paint, columns }) => wrapLines(comparisonText(earlier, later, found, paint), columns),
   };
 }
 
-const namesOf = ({ digest, document }: AskedPlan) => ({ digest, effectsDigest: effectsDigest(document) });
+const namesOf = ({ digest, document }: PlanWithRequests) => ({ digest, effectsDigest: effectsDigest(document) });
 
 const verbs = { approve: 'approved', reject: 'rejected' } as const;
 
 /** Of each question about a plan that is closed: who answered it how, and where its run stands. */
-async function whatCameOf({ table }: View['store'], { digest, questions }: AskedPlan): Promise<ReadonlyMap<string, string>> {
+async function whatCameOf({ table }: View['store'], { digest, questions }: PlanWithRequests): Promise<ReadonlyMap<string, string>> {
   const closed = questions.filter(({ state }) => state === 'closed');
   const told = await Promise.all(
     closed.map(async ({ run: id, q }): Promise<[string, string]> => {

@@ -3,7 +3,7 @@ import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { type Chain, verifyChain } from '../../../shared/receipts/verify-chain.ts';
 import { findRun } from '../../../shared/run/find-run.ts';
 import { renderTerminal } from '../../../shared/surfaces/terminal.ts';
-import { wholeReport } from '../../../shared/surfaces/whole-report.ts';
+import { validateStoredReport } from '../../../shared/surfaces/whole-report.ts';
 import { count } from '../../../shared/surfaces/words.ts';
 import type { ScopePlace } from '../checkout/release.ts';
 import type { Input } from '../model/input.ts';
@@ -40,7 +40,7 @@ export async function latestReceipt(store: Store, { environment, scope, path }: 
   }
   const problem = problemOf(chain);
   const { links } = chain;
-  const latest = wholeReport(chain.latest, 'The newest receipt');
+  const latest = validateStoredReport(chain.latest, 'The newest receipt');
   return {
     exit: problem ? 1 : 0,
     ...(problem ? { problem } : {}),

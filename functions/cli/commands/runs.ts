@@ -1,14 +1,14 @@
 import { type IssueItem, issueItemOf } from '../../../shared/dashboard/issue-item.ts';
 import { codes } from '../../../shared/errors/codes.ts';
-import type { FreezeWorld } from '../../../shared/freeze/freeze.ts';
-import { frozen as frozenNow } from '../../../shared/freeze/frozen.ts';
+import type { FreezePorts } from '../../../shared/freeze/freeze.ts';
+import { findActiveFreeze as frozenNow } from '../../../shared/freeze/frozen.ts';
 import type { Run } from '../../../shared/run/items.ts';
 import { latestRuns, latestScans } from '../../../shared/run/latest-runs.ts';
-import { type OpenQuestion, openQuestions } from '../../../shared/run/questions.ts';
+import { listPendingApprovals, type PendingApproval } from '../../../shared/run/questions.ts';
 import type { LineReport } from '../../../shared/run/report.ts';
 import { plain } from '../../../shared/surfaces/escape.ts';
-import { utc } from '../../../shared/surfaces/words.ts';
-import { fitted } from '../../../shared/surfaces/wrap.ts';
+import { formatUtc } from '../../../shared/surfaces/words.ts';
+import { wrapLines } from '../../../shared/surfaces/wrap.ts';
 import { issueKey } from '../../../shared/table/keys.ts';
 import type { Input } from '../model/input.ts';
 import type { Answer } from '../model/result.ts';
@@ -64,7 +64,7 @@ export async function runs(view: View): Promise<Answer> {
   const latest = await latestRuns(store, repository.id);
   const listed = latest.map(listedRun);
   const waits = await waitingTexts(store, latest, typed);
-  const questions = await listedQuestions(store, await openQuestions(store, repository.id));
+  const questions = await listedQuestions(store, await listPendingApprovals(store, repository.id));
   const frozen = await freezesOf(
     store,
     repository.id,
@@ -84,7 +84,7 @@ export async function runs(view: View): Promise<Answer> {
       ...(unshown ? { dashboard: unshown } : {}),
     },
     text: (screen) =>
-      fitted(
+      wrapLines(
         `${[...unshownTexts(unshown), ...questionsTexts(questions, screen, typed), ...freezeTexts(frozen, screen), ...waits, ...rowsOf(listed), ...scanned].join('\n')}\n`,
         screen.columns,
       ),
@@ -93,7 +93,7 @@ export async function runs(view: View): Promise<Answer> {
 
 /** The dashboard cannot say of itself that nobody can see it. */
 const unshownTexts = (problem: IssueItem['problem']): string[] =>
-  problem === undefined ? [] : [`The dashboard issue cannot be written since ${utc(problem.since)}: ${problem.code}. ${codes.ISSUES_OFF.hint}`, ''];
+  problem === undefined ? [] : [`The dashboard issue cannot be written since ${formatUtc(problem.since)}: ${problem.code}. ${codes.ISSUES_OFF.hint}`, ''];
 
 const rowsOf = (listed: readonly ListedRun[]): string[] =>
   listed.length === 0
@@ -101,7 +101,7 @@ const rowsOf = (listed: readonly ListedRun[]): string[] =>
     : ['Runs, newest first: when it began (UTC), run, kind, status, where, commit, plan it asked about', ...runRows(listed)];
 
 /** The questions as they are listed, each with the freeze that keeps it. */
-export const listedQuestions = (store: FreezeWorld, open: readonly OpenQuestion[]): Promise<ListedQuestion[]> =>
+export const listedQuestions = (store: FreezePorts, open: readonly PendingApproval[]): Promise<ListedQuestion[]> =>
   Promise.all(open.map(async (one) => listedQuestion(one, await frozenNow(store, one.run))));
 
 /**

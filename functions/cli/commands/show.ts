@@ -3,13 +3,13 @@ import { isLive, type Lease, readLease } from '../../../shared/lease/lease.ts';
 import { type Entry, isIntent, type LedgerLine } from '../../../shared/ledger/entry.ts';
 import { readHead } from '../../../shared/ledger/head.ts';
 import { readLedger } from '../../../shared/ledger/ledger-line.ts';
-import { judgeEnvironment } from '../../../shared/plan/activate.ts';
+import { assertEnvironmentDeclared } from '../../../shared/plan/activate.ts';
 import type { Run } from '../../../shared/run/items.ts';
-import { openQuestions } from '../../../shared/run/questions.ts';
+import { listPendingApprovals } from '../../../shared/run/questions.ts';
 import { readRun } from '../../../shared/run/run-store.ts';
 import { plain } from '../../../shared/surfaces/escape.ts';
-import { count, utc } from '../../../shared/surfaces/words.ts';
-import { fitted } from '../../../shared/surfaces/wrap.ts';
+import { count, formatUtc } from '../../../shared/surfaces/words.ts';
+import { wrapLines } from '../../../shared/surfaces/wrap.ts';
 import { declaredIn } from '../checkout/plan-file.ts';
 import type { ScopePlace } from '../checkout/release.ts';
 import type { Input } from '../model/input.ts';
@@ -52,10 +52,10 @@ export async function show(store: Store, place: ScopePlace, typed: Typed, declar
     readLease(store, place.key),
     readHead(store.table, place.key),
     openRuns(store),
-    openQuestions(store, place.repository.id),
+    listPendingApprovals(store, place.repository.id),
     readFreeze(store, place.repository.id, place.environment),
   ]);
-  if (head === undefined && ledger.length === 0) judgeEnvironment({ environments: declared ?? [place.environment] }, place.environment);
+  if (head === undefined && ledger.length === 0) assertEnvironmentDeclared({ environments: declared ?? [place.environment] }, place.environment);
   const managed = ledger.flatMap((line) => line.entries.map((entry) => managedOf(line, entry)));
   const lock = lease && isLive(lease, store.clock.now()) ? lockOf(lease) : null;
   const waiting = await Promise.all((head?.openRuns ?? []).map((id) => readRun(store.table, id)));
@@ -75,7 +75,7 @@ export async function show(store: Store, place: ScopePlace, typed: Typed, declar
     exit: 0,
     document: { environment, scope: place.scope, managed, lock, openRuns: all, questions, frozen: frozen ?? null, destroyed: head?.tombstone?.at ?? null },
     text: (screen) =>
-      fitted(
+      wrapLines(
         [
           `${count(managed.length, 'resource')} managed in ${plain(environment)}, scope ${plain(place.scope)}`,
           ...(managed.length > 0 ? ['', ...managedTexts(managed, screen)] : []),
@@ -84,9 +84,9 @@ export async function show(store: Store, place: ScopePlace, typed: Typed, declar
           ...freezeTexts(frozen ? [frozen] : [], screen),
           ...waits,
           lock
-            ? `Run ${lock.holder.slice(0, 12)} holds the lease since ${utc(lock.acquiredAt)}, until ${utc(lock.expiresAt)} at the latest.`
+            ? `Run ${lock.holder.slice(0, 12)} holds the lease since ${formatUtc(lock.acquiredAt)}, until ${formatUtc(lock.expiresAt)} at the latest.`
             : 'Nobody holds the lease.',
-          ...(head?.tombstone ? [`The scope was destroyed at ${utc(head.tombstone.at)}.`] : []),
+          ...(head?.tombstone ? [`The scope was destroyed at ${formatUtc(head.tombstone.at)}.`] : []),
           ...(all.length > 0 ? ['', 'Open runs:', ...runRows(all).map((row) => `  ${row}`)] : []),
           '',
         ].join('\n'),

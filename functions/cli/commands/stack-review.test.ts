@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { deadLine } from '../../../shared/run/dead-letter.ts';
-import { questionOf, type Run } from '../../../shared/run/items.ts';
+import { handleDeadLine } from '../../../shared/run/dead-letter.ts';
+import { approvalRequestOf, type Run } from '../../../shared/run/items.ts';
 import { renderCheck } from '../../../shared/surfaces/check.ts';
 import { renderComment } from '../../../shared/surfaces/comment.ts';
 import { painter } from '../../../shared/surfaces/paint.ts';
@@ -93,7 +93,7 @@ describe('the complete diff', () => {
     await bench.quiet();
     return bench.run(id);
   }
-  const full = (self: StackBench, run: Run): Promise<string> => cli(self, run, 'show', questionOf(run).digest.slice(0, 12), '--full');
+  const full = (self: StackBench, run: Run): Promise<string> => cli(self, run, 'show', approvalRequestOf(run).digest.slice(0, 12), '--full');
 
   test('is printed masked and stored encrypted, despite a crash or a lost answer', () =>
     withFaults(/DIFF#|words\//, async (self) => {
@@ -121,7 +121,7 @@ describe('the complete diff', () => {
   test('is named beside the policy key on every channel, each in Terraform’s notation', async () => {
     const self = openStackBench();
     const run = await awaiting(self);
-    const { digest } = questionOf(run);
+    const { digest } = approvalRequestOf(run);
     const report = { ...(await self.bench.report(run.id)), stack: 'Prod' };
     const card = openCard(report, { id: 'card', asked: { repository: '1', run: run.id, q: 1, digest } });
     const remote = [renderComment(report).body, renderCheck(report).text, JSON.stringify(card), await cli(self, run, 'show', digest, '--stack', 'Prod')];
@@ -182,7 +182,7 @@ describe('a state that the tool could not save', () => {
     self.instead = () => 'works';
     const id = await opened(self);
     await deliverUntil(self, () => self.jobs().length > 0);
-    await deadLine(bench.world(), { format: 1, run: id, round: 1, phase: 'applying', line: 'net', group: '7101' });
+    await handleDeadLine(bench.world(), { format: 1, run: id, round: 1, phase: 'applying', line: 'net', group: '7101' });
     self.instead = () => unsaved('stopped');
     await bench.quiet();
     await expectRetrievable(self, await bench.run(id));

@@ -3,7 +3,7 @@ import { type Problem, problemOf } from '../../../shared/errors/error.ts';
 import { activateLines } from '../../../shared/plan/activate.ts';
 import { readPlan } from '../../../shared/plan/read.ts';
 import type { Plan, ReleaseContext } from '../../../shared/plan/types.ts';
-import { unknownLines } from '../../../shared/policy/drift-rules.ts';
+import { unknownLineWarnings } from '../../../shared/policy/drift-rules.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import type { Policy } from '../../../shared/policy/types.ts';
 import { plain } from '../../../shared/surfaces/escape.ts';
@@ -55,7 +55,7 @@ export function validate(invocation: Selector, { cwd }: Pick<Surroundings, 'cwd'
 /** Lines that policy names and this plan does not have, in any of the environments that were judged. */
 const unknownThere = ({ lines }: Plan, policy: Policy, environments: readonly Checked[]): Problem[] =>
   environments.flatMap(({ name }) =>
-    unknownLines(
+    unknownLineWarnings(
       policy,
       name,
       lines.filter((line) => line.environments?.includes(name) ?? true).map(({ id }) => id),

@@ -1,7 +1,7 @@
 import type { RunReport } from '../../../shared/run/report.ts';
 import { shortDigest } from '../../../shared/surfaces/approval.ts';
-import { utc } from '../../../shared/surfaces/words.ts';
-import { fitted } from '../../../shared/surfaces/wrap.ts';
+import { formatUtc } from '../../../shared/surfaces/words.ts';
+import { wrapLines } from '../../../shared/surfaces/wrap.ts';
 import type { Input } from '../model/input.ts';
 import type { Answer } from '../model/result.ts';
 import type { Typed } from '../output/next-command.ts';
@@ -27,6 +27,6 @@ export function answerOfWithdrawal(asked: RunReport, typed: Typed, name: string)
   const others = approvedBy.filter((one) => one.toLowerCase() !== name.toLowerCase());
   const report = { ...asked, question: { ...question, ...(others.length > 0 && { approvedBy: others }) } };
   const { problem: _problem, text, ...open } = runAnswer(report, typed);
-  const said = `You took back your answer to plan ${shortDigest(question.digest)}. The question stays open until ${utc(question.expiresAt)}; nothing is written.`;
-  return { ...open, exit: 0, text: (screen) => `${fitted(said, screen.columns)}\n\n${text(screen)}` };
+  const said = `You took back your answer to plan ${shortDigest(question.digest)}. The question stays open until ${formatUtc(question.expiresAt)}; nothing is written.`;
+  return { ...open, exit: 0, text: (screen) => `${wrapLines(said, screen.columns)}\n\n${text(screen)}` };
 }

@@ -1,5 +1,5 @@
 import { GetAWSDefaultServiceQuotaCommand, GetServiceQuotaCommand, type ServiceQuotasClient } from '@aws-sdk/client-service-quotas';
-import { exceptionOf } from '../../../shared/platform/failure.ts';
+import { exceptionName } from '../../../shared/platform/failure.ts';
 import { type Finding, fine, noted, wrong } from './finding.ts';
 
 /** "Concurrently running builds for Linux/Small environment": the compute type of both tool projects. */
@@ -11,7 +11,7 @@ const requestMore = `Request more: \`aws service-quotas request-service-quota-in
 /** How many builds the account may run at once. Service Quotas has no applied value for some accounts; AWS's default holds then. */
 export async function readBuildQuota(client: ServiceQuotasClient): Promise<number> {
   const { Quota } = await client.send(new GetServiceQuotaCommand(quota)).catch((error: unknown) => {
-    if (exceptionOf(error) !== 'NoSuchResourceException') throw error;
+    if (exceptionName(error) !== 'NoSuchResourceException') throw error;
     return client.send(new GetAWSDefaultServiceQuotaCommand(quota));
   });
   if (Quota?.Value === undefined) throw new Error('Service Quotas returned no value');
@@ -28,6 +28,6 @@ export async function buildQuotaFinding(read: () => Promise<number>): Promise<Fi
     return fine(check, `the account may run ${builds} CodeBuild builds at once`);
   } catch (error) {
     const remedy = 'Allow `servicequotas:GetServiceQuota` and `servicequotas:GetAWSDefaultServiceQuota`, then run doctor again.';
-    return noted(check, `the CodeBuild quota could not be read (${exceptionOf(error)}); in a new account it can be 0`, remedy);
+    return noted(check, `the CodeBuild quota could not be read (${exceptionName(error)}); in a new account it can be 0`, remedy);
   }
 }

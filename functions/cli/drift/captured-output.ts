@@ -1,4 +1,4 @@
-import { inputBytes, inputLines, largestInput } from '../../../shared/drift/readers/input.ts';
+import { inputBytes, inputLines, maxInputBytes } from '../../../shared/drift/readers/input.ts';
 import { UnreadableError } from '../../../shared/drift/readers/unreadable.ts';
 
 /**
@@ -6,7 +6,7 @@ import { UnreadableError } from '../../../shared/drift/readers/unreadable.ts';
  *
  * @throws UnreadableError
  */
-export const capturedOutput = (bytes: Uint8Array): Uint8Array => withoutWrapper(inputBytes(bytes.length > largestInput ? bytes : asUtf8(bytes)));
+export const capturedOutput = (bytes: Uint8Array): Uint8Array => withoutWrapper(inputBytes(bytes.length > maxInputBytes ? bytes : asUtf8(bytes)));
 
 /** Windows PowerShell redirects as UTF-16. Without a byte-order mark the first character tells, because it is ASCII. */
 function encodingOf([first = 0, second = 1]: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {

@@ -1,4 +1,4 @@
-import { placeOf } from '../../../shared/drift/address.ts';
+import { graphPositionOf } from '../../../shared/drift/address.ts';
 import { driftRecord } from '../../../shared/drift/drift-record.ts';
 import { anyGraph, type MemberGraph, nodeOf } from '../../../shared/drift/placement.ts';
 import type { DriftRecord, Engine, Read } from '../../../shared/drift/record.ts';
@@ -14,11 +14,11 @@ export function only(
   graph: MemberGraph = anyGraph,
 ): readonly DriftRecord[] {
   if (address === undefined) return records;
-  const block = placeOf(address)?.node;
+  const block = graphPositionOf(address)?.node;
   // A stack's records have its line as their member.
   const isMember = (record: DriftRecord): boolean => record.member === address && record.member !== of.member;
   const found = records.filter(
-    (record) => isMember(record) || record.address === address || (block !== undefined && placeOf(record.address)?.instanceOf === block),
+    (record) => isMember(record) || record.address === address || (block !== undefined && graphPositionOf(record.address)?.instanceOf === block),
   );
   if (found.length > 0) return found;
   const place = nodeOf({ member: of.member, address }, graph);

@@ -1,6 +1,6 @@
 import type { DriftRecord } from '../../../shared/drift/record.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { type FingerprintKey, fingerprintKey, keyOfMember } from '../../../shared/secrets/keys.ts';
+import { deriveMemberKey, type FingerprintKey, fingerprintKey } from '../../../shared/secrets/keys.ts';
 import type { Surroundings } from '../model/context.ts';
 
 /** The variable that holds the key of whoever reads other tools' documents. */
@@ -17,7 +17,7 @@ export function memberKey(member: string, { environment, redactor }: Pick<Surrou
   if (secret === undefined || secret === '') return undefined;
   redactor.register(secret, variable);
   try {
-    return keyOfMember(fingerprintKey(secret), member);
+    return deriveMemberKey(fingerprintKey(secret), member);
   } catch (error) {
     if (!(error instanceof LockkeeperError)) throw error;
     throw new LockkeeperError({ ...error.problem, hint: `Put at least 32 random characters into ${variable}, as \`openssl rand -hex 32\` prints them.` });

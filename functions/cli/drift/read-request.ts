@@ -1,4 +1,4 @@
-import { placeOf } from '../../../shared/drift/address.ts';
+import { graphPositionOf } from '../../../shared/drift/address.ts';
 import { listed, quoted } from '../../../shared/errors/quoted.ts';
 import type { DriftInput } from '../model/input.ts';
 import { ReadRefused } from './refused-read.ts';
@@ -21,7 +21,7 @@ export function readAsked({ read = 'live-read', resource, components }: Pick<Dri
   if (read !== 'live-read' && read !== 'state')
     throw new ReadRefused('read-unsupported', `Lines of a plan are read as live-read or as state, and not as ${read}.`);
   if (resource === undefined) return { read };
-  const place = placeOf(resource);
+  const place = graphPositionOf(resource);
   const line = place?.instanceOf ?? place?.node;
   if (line === undefined || line.includes('/'))
     throw new ReadRefused(

@@ -1,9 +1,9 @@
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { placeOf } from '../../../shared/drift/address.ts';
+import { graphPositionOf } from '../../../shared/drift/address.ts';
 import { hasDrift, type ReadDocument } from '../../../shared/drift/read-document.ts';
 import type { DriftRecord, Engine, Read } from '../../../shared/drift/record.ts';
-import { driftLine, driftSettle, driftStart, encodeDriftLine, type ReadOf } from '../../../shared/drift/stream.ts';
+import { driftLine, driftSettle, driftStart, encodeDriftLine, type ReadIdentity } from '../../../shared/drift/stream.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { painter } from '../../../shared/surfaces/paint.ts';
@@ -76,7 +76,7 @@ function nextOf({ records }: ReadDocument, printed: Printed, asked: Typed): stri
 
 /** The line of an address: `web` of `web["key"]`. */
 function lineOf(address: string): string | undefined {
-  const place = placeOf(address);
+  const place = graphPositionOf(address);
   return place?.instanceOf ?? place?.node;
 }
 
@@ -87,7 +87,7 @@ function* streamOf({ records, member = '' }: ReadDocument, read: Read, engine: E
   for (const [first, ...others] of reads.values()) if (first) yield* readStream(first, [first, ...others]);
 }
 
-function* readStream({ member, engine, read }: ReadOf, records: readonly DriftRecord[]): Generator<string> {
+function* readStream({ member, engine, read }: ReadIdentity, records: readonly DriftRecord[]): Generator<string> {
   const of = { member, engine, read } as const;
   const expected = records.map(({ address, node, instanceOf, resourceType }) => ({
     address,

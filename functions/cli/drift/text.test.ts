@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { driftRecord } from '../../../shared/drift/drift-record.ts';
 import { readDocument } from '../../../shared/drift/read-document.ts';
 import { readToolOutput } from '../../../shared/drift/readers/read-output.ts';
-import type { Shown } from '../../../shared/drift/readers/show.ts';
+import type { ShowPattern } from '../../../shared/drift/readers/show.ts';
 import { painter } from '../../../shared/surfaces/paint.ts';
 import { only } from './filter-records.ts';
 import { driftText } from './text.ts';
@@ -13,7 +13,7 @@ import { graphOf } from './tool/tool-read.ts';
 const recording = (name: string) => readFileSync(join(import.meta.dirname, '../../../test/recordings', name));
 
 /** The list of what a recording comes to. */
-function list(name: string, show: readonly Shown[] = []): string {
+function list(name: string, show: readonly ShowPattern[] = []): string {
   const context = { member: 'network', observedAt: '2026-11-30T12:00:00Z', show, graph: graphOf('network') };
   return driftText(readDocument({ member: 'network' }, readToolOutput({ bytes: recording(name) }, context).reading.records), { paint: painter(false) });
 }
@@ -39,7 +39,7 @@ describe('the resources of a stack, as a list', () => {
   it('say how a value comes to be shown, and no longer when all of them are', () => {
     const [, hint = ''] = /--show '([^']+)'/.exec(list('terraform-drift/plan-drift.json')) ?? [];
     expect(hint).toMatch(/^(?:restapi_object|local_file)#/);
-    const shown: Shown[] = ['api_data', 'api_response', 'data', 'content'].flatMap((name) =>
+    const shown: ShowPattern[] = ['api_data', 'api_response', 'data', 'content'].flatMap((name) =>
       ['restapi_object', 'local_file'].map((type) => ({ type, way: [name] })),
     );
     expect(list('terraform-drift/plan-drift.json', shown)).not.toContain(hint);

@@ -1,14 +1,14 @@
 import type { ReadDocument } from '../../../shared/drift/read-document.ts';
-import { wayOf } from '../../../shared/drift/readers/paths.ts';
-import { shownText } from '../../../shared/drift/readers/show.ts';
+import { parseAttributePath } from '../../../shared/drift/readers/paths.ts';
+import { formatShowPattern } from '../../../shared/drift/readers/show.ts';
 import { type Attribute, type DriftRecord, type Status, statuses, type Unobserved, type UnobservedReason } from '../../../shared/drift/record.ts';
 import { type Block, rollUpByBlock, rollUpOrder } from '../../../shared/drift/roll-up.ts';
 import { isTime } from '../../../shared/drift/rules.ts';
 import { plain } from '../../../shared/surfaces/escape.ts';
 import { showLiteral } from '../../../shared/surfaces/literal.ts';
 import type { Painter } from '../../../shared/surfaces/paint.ts';
-import { utc } from '../../../shared/surfaces/words.ts';
-import { fitted } from '../../../shared/surfaces/wrap.ts';
+import { formatUtc } from '../../../shared/surfaces/words.ts';
+import { wrapLines } from '../../../shared/surfaces/wrap.ts';
 import type { Screen } from '../model/result.ts';
 
 const marks: Readonly<Record<Status, readonly [mark: string, tone: Parameters<Painter>[0], words: string]>> = {
@@ -83,7 +83,7 @@ export function driftText(
     '',
   ];
   // An address that is alone on its row is copied as it is.
-  return rows.map((row) => (/^\s*\S+ \S+$/.test(row) ? row : fitted(row, columns))).join('\n');
+  return rows.map((row) => (/^\s*\S+ \S+$/.test(row) ? row : wrapLines(row, columns))).join('\n');
 }
 
 /** What a read of a plan says beside its records; that of another tool's document has been said by whoever read it. */
@@ -122,9 +122,9 @@ function blockName({ node, records }: Block): string {
 function showWords(records: readonly DriftRecord[], isOfTool: boolean, paint: Painter): string[] {
   for (const { resourceType: type, attributes = [] } of records) {
     const hidden = attributes.find(({ before, after, sensitive }) => before === undefined && after === undefined && sensitive !== true);
-    const way = hidden === undefined ? undefined : wayOf(hidden.path);
+    const way = hidden === undefined ? undefined : parseAttributePath(hidden.path);
     if (type === undefined || way === undefined) continue;
-    const listed = plain(shownText({ type, way }));
+    const listed = plain(formatShowPattern({ type, way }));
     const where = isOfTool ? `you list alone, as with --show '${listed}'` : `lockkeeper.yaml lists in drift.show alone, as ${listed}`;
     return ['', paint('same', `Values are shown of what ${where}.`)];
   }
@@ -160,8 +160,8 @@ function reasonRows({ unobserved, attributesUnobserved }: DriftRecord, paint: Pa
 function sinceRows({ evidence = {} }: DriftRecord, paint: Painter): string[] {
   const { firstSeen, cleanAt, lastRun, pending } = evidence as Readonly<Record<string, unknown>>;
   const told = [
-    ...(isTime(firstSeen) ? [`first seen ${utc(firstSeen)}`] : []),
-    ...(isTime(cleanAt) ? [`last clean ${utc(cleanAt)}`] : []),
+    ...(isTime(firstSeen) ? [`first seen ${formatUtc(firstSeen)}`] : []),
+    ...(isTime(cleanAt) ? [`last clean ${formatUtc(cleanAt)}`] : []),
     ...(typeof lastRun === 'string' ? [`last written by run ${plain(lastRun.slice(0, 12))}`] : []),
     ...(pending === true ? ['it has something pending, too: what was expected is not known in clear'] : []),
   ];

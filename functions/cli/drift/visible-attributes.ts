@@ -1,7 +1,7 @@
-import { type Shown, shownOf } from '../../../shared/drift/readers/show.ts';
+import { parseShowPattern, type ShowPattern } from '../../../shared/drift/readers/show.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { quoted } from '../../../shared/errors/quoted.ts';
-import { inEnvironment, usualEnvironments } from '../../../shared/policy/policy.ts';
+import { defaultEnvironments, environmentPolicy } from '../../../shared/policy/policy.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { policyFileIn } from '../checkout/policy-file.ts';
 import type { Invocation } from '../model/input.ts';
@@ -11,9 +11,9 @@ import type { Invocation } from '../model/input.ts';
  *
  * @throws LockkeeperError USAGE, POLICY_INVALID.
  */
-export function shownIn({ show = [], env }: Pick<Invocation, 'show' | 'env'>, cwd: string): Shown[] {
+export function shownIn({ show = [], env }: Pick<Invocation, 'show' | 'env'>, cwd: string): ShowPattern[] {
   const typed = show.map((text) => {
-    const shown = shownOf(text);
+    const shown = parseShowPattern(text);
     if (shown !== undefined) return shown;
     const message = `--show takes a resource type, a # and a path in it, and not ${quoted(text)}.`;
     throw new LockkeeperError({ code: 'USAGE', message, hint: "As in --show 'aws_instance#tags.Name'." });
@@ -22,12 +22,12 @@ export function shownIn({ show = [], env }: Pick<Invocation, 'show' | 'env'>, cw
   const file = policyFileIn(cwd);
   const [problem] = file?.problems ?? [];
   if (problem !== undefined) throw new LockkeeperError({ ...problem, hint: `Correct ${policyPath}: it says what may be shown.` });
-  const listed = file?.policy === undefined ? [] : (inEnvironment(file.policy, env).drift.show ?? []);
-  return [...typed, ...listed.flatMap((text) => shownOf(text) ?? [])];
+  const listed = file?.policy === undefined ? [] : (environmentPolicy(file.policy, env).drift.show ?? []);
+  return [...typed, ...listed.flatMap((text) => parseShowPattern(text) ?? [])];
 }
 
 /** Whether policy has a block for an environment, or it is one that there is without. */
 export function knowsEnvironment(env: string, cwd: string): boolean {
   const environments = policyFileIn(cwd)?.policy?.environments ?? {};
-  return usualEnvironments.includes(env) || Object.hasOwn(environments, env);
+  return defaultEnvironments.includes(env) || Object.hasOwn(environments, env);
 }

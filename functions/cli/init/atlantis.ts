@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { parse, YAMLError } from 'yaml';
 import { z } from 'zod';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { leastVersions, versionFault } from '../../../shared/stacks/version.ts';
+import { minimumVersions, versionFault } from '../../../shared/stacks/version.ts';
 import { convertWorkflow, type Workflow } from './atlantis-workflow.ts';
 import { type FoundStack, toolOf } from './find-roots.ts';
 import type { RepositoryFiles } from './repository-files.ts';
@@ -119,5 +119,5 @@ function workflowOf({ workflows }: Config, { workflow, name, dir }: Project, wor
 function versionNote(tool: string, version: string): string | undefined {
   if (tool !== 'terraform' && tool !== 'tofu') return '`terraform_version` (put it in .terraform-version or .opentofu-version)';
   const usable = /^\d+\.\d+\.\d+$/.test(version) && versionFault(tool, version, undefined) === undefined;
-  return usable ? undefined : `\`terraform_version\` ${version} (\`version\` takes an exact release from ${leastVersions[tool]} on)`;
+  return usable ? undefined : `\`terraform_version\` ${version} (\`version\` takes an exact release from ${minimumVersions[tool]} on)`;
 }

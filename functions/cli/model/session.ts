@@ -1,8 +1,8 @@
 import type { Objects } from '../../../shared/ports/objects.ts';
-import type { JobWorld } from '../../../shared/run/world.ts';
+import type { BasePorts } from '../../../shared/run/world.ts';
 
 /** What a command reads and starts runs through: the ports, on whatever endpoints the variables name. */
-export type Store = JobWorld & { readonly objects: Objects };
+export type Store = BasePorts & { readonly objects: Objects };
 
 /** A folder in use: by a stack in this process, or by one that another command started and we use with it. */
 export interface Session {

@@ -1,9 +1,9 @@
 import type { Approvals } from '../../../shared/approvals/judge-decisions.ts';
 import type { Freeze } from '../../../shared/freeze/freeze.ts';
 import type { Run } from '../../../shared/run/items.ts';
-import type { OpenQuestion } from '../../../shared/run/questions.ts';
+import type { PendingApproval } from '../../../shared/run/questions.ts';
 import { plain } from '../../../shared/surfaces/escape.ts';
-import { utc } from '../../../shared/surfaces/words.ts';
+import { formatUtc } from '../../../shared/surfaces/words.ts';
 import type { Screen } from '../model/result.ts';
 import { type Typed, withFlags } from './next-command.ts';
 
@@ -25,7 +25,7 @@ export interface ListedQuestion {
 }
 
 /** @param frozen of what its run writes, where anything is. */
-export const listedQuestion = ({ digest, expiresAt, run }: OpenQuestion, frozen?: Freeze): ListedQuestion => ({
+export const listedQuestion = ({ digest, expiresAt, run }: PendingApproval, frozen?: Freeze): ListedQuestion => ({
   digest,
   expiresAt: new Date(expiresAt).toISOString(),
   run: run.id,
@@ -40,7 +40,7 @@ export const listedQuestion = ({ digest, expiresAt, run }: OpenQuestion, frozen?
 export const runKindOf = ({ kind, intent, options }: Pick<Run, 'kind' | 'intent' | 'options'>): string =>
   options.undo === undefined ? (kind ?? intent) : 'undo';
 
-function approvalsOf({ question, approvals, required = 1 }: OpenQuestion['run']): Pick<ListedQuestion, 'approvals' | 'approved'> {
+function approvalsOf({ question, approvals, required = 1 }: PendingApproval['run']): Pick<ListedQuestion, 'approvals' | 'approved'> {
   const given = approvals && approvals.q === question?.q ? { by: approvals.by, required: approvals.required } : { by: [], required };
   return { ...(given.required > 1 && { approvals: given }), ...(given.by.length >= given.required && { approved: given.by }) };
 }
@@ -49,7 +49,7 @@ function approvalsOf({ question, approvals, required = 1 }: OpenQuestion['run'])
 function questionTexts(question: ListedQuestion, { paint }: Pick<Screen, 'paint'>, typed: Typed): string[] {
   const { digest, expiresAt, run, kind, environment, scope, approvals, approved, frozen } = question;
   const place = `${plain(environment)}/${plain(scope)}`;
-  const row = `  ${paint('open', '?')} ${digest.slice(0, 12)}  ${kind.padEnd(7)}  ${place}  until ${utc(expiresAt)}  run ${run.slice(0, 12)}`;
+  const row = `  ${paint('open', '?')} ${digest.slice(0, 12)}  ${kind.padEnd(7)}  ${place}  until ${formatUtc(expiresAt)}  run ${run.slice(0, 12)}`;
   const command = (words: string): string => `      ${withFlags(`\`lockkeeper ${words}\``, typed).slice(1, -1)}`;
   const short = digest.slice(0, 12);
   if (!approved) {

@@ -2,7 +2,7 @@ import { maskStream } from '../../../shared/redact/mask-stream.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
 import { maskUrlPasswords } from '../../../shared/redact/url-passwords.ts';
 import { painter } from '../../../shared/surfaces/paint.ts';
-import { fitted } from '../../../shared/surfaces/wrap.ts';
+import { wrapLines } from '../../../shared/surfaces/wrap.ts';
 import type { Progress } from '../model/context.ts';
 import type { Screen } from '../model/result.ts';
 import { createProgress } from './progress.ts';
@@ -56,11 +56,11 @@ export function createConsole({ stdout, stderr, redactor, colour }: ConsoleOptio
     document: (value) => void stdout.write(`${JSON.stringify(redactor.maskJson(value), withoutUrlPasswords, 2)}\n`),
     note(text) {
       progress.clear();
-      err.write(`${fitted(text, columnsOf(stderr))}\n`);
+      err.write(`${wrapLines(text, columnsOf(stderr))}\n`);
     },
     complain(text) {
       progress.clear();
-      err.write(fitted(text(screenOf(stderr, colour)), columnsOf(stderr)));
+      err.write(wrapLines(text(screenOf(stderr, colour)), columnsOf(stderr)));
     },
     progress,
     end() {

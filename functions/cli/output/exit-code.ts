@@ -2,9 +2,9 @@ import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { frozenProblem } from '../../../shared/freeze/frozen.ts';
 import { isRemoval, type RunReport, type RunStatus } from '../../../shared/run/report.ts';
-import { approvalsText, askedAgain, isOutlasted, keptBy } from '../../../shared/surfaces/approval.ts';
-import { badLines, waitsForPerson } from '../../../shared/surfaces/outcome.ts';
-import { utc } from '../../../shared/surfaces/words.ts';
+import { approvalsText, blockingFreeze, expiresDuringFreeze, retryApprovalHint } from '../../../shared/surfaces/approval.ts';
+import { failedLines, waitsForManualStep } from '../../../shared/surfaces/outcome.ts';
+import { formatUtc } from '../../../shared/surfaces/words.ts';
 import { answersTo, goesOnText, type Typed } from './next-command.ts';
 
 /** How a run ends a command, by its status, where lines were worked on. */
@@ -30,7 +30,7 @@ export const interruptedExit = 130;
  */
 export function exitOfReport(report: RunReport): number {
   if (report.problem && report.lines.length === 0) return codes[report.problem.code].exit;
-  if (waitsForPerson(report)) return codes.MANUAL_STEP_PENDING.exit;
+  if (waitsForManualStep(report)) return codes.MANUAL_STEP_PENDING.exit;
   return byStatus[report.status];
 }
 
@@ -42,8 +42,8 @@ export function exitOfReport(report: RunReport): number {
 export function problemOfReport(report: RunReport, typed?: Typed): Problem {
   const decided = problemOfQuestion(report, typed);
   if (decided) return decided;
-  const waiting = waitsForPerson(report) ? report.lines.find((line) => line.manual)?.problem : undefined;
-  const found = waiting ?? report.problem ?? badLines(report)[0]?.problem ?? report.lines.find((line) => line.problem)?.problem;
+  const waiting = waitsForManualStep(report) ? report.lines.find((line) => line.manual)?.problem : undefined;
+  const found = waiting ?? report.problem ?? failedLines(report)[0]?.problem ?? report.lines.find((line) => line.problem)?.problem;
   return found ?? { code: 'INTERNAL', message: `Run ${report.run} ended as ${report.status} and did not say why.` };
 }
 
@@ -51,14 +51,14 @@ export function problemOfReport(report: RunReport, typed?: Typed): Problem {
 function problemOfQuestion(report: RunReport, typed?: Typed): Problem | undefined {
   const { status, kind, run, question, decisions, stays, problem } = report;
   const plan = question ? `plan ${question.digest.slice(0, 12)}` : 'the plan';
-  const kept = keptBy(report);
+  const kept = blockingFreeze(report);
   if (kept) {
     const { code, message } = frozenProblem(kept);
     return {
       code,
       message: `${capital(plan)} is approved, and ${message}`,
-      hint: isOutlasted(report)
-        ? `It runs out before the freeze ends, at ${utc(question?.expiresAt ?? '')}. \`lockkeeper unfreeze ${kept.environment}\` ends the freeze before; ${askedAgain(report)}`
+      hint: expiresDuringFreeze(report)
+        ? `It runs out before the freeze ends, at ${formatUtc(question?.expiresAt ?? '')}. \`lockkeeper unfreeze ${kept.environment}\` ends the freeze before; ${retryApprovalHint(report)}`
         : `${typed ? `${goesOnText(typed)} ` : ''}\`lockkeeper unfreeze ${kept.environment}\` ends it before.`,
     };
   }

@@ -1,7 +1,7 @@
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { plain } from '../../../shared/surfaces/escape.ts';
-import { fitted } from '../../../shared/surfaces/wrap.ts';
+import { wrapLines } from '../../../shared/surfaces/wrap.ts';
 import type { Screen } from '../model/result.ts';
 
 /** One finding a line, `file:line:column CODE message`, and what to do below it: once below several that say the same. */
@@ -13,7 +13,7 @@ export function findingsText(findings: readonly Problem[], { paint, columns }: P
     const hint = hints[at] === hints[at + 1] ? '' : `    ${paint('same', hints[at] ?? '')}\n`;
     return `${opening}${where}${paint(tone, code)} ${plain(message)}\n${hint}`;
   };
-  return fitted(findings.map(text).join(''), columns);
+  return wrapLines(findings.map(text).join(''), columns);
 }
 
 /** What a command that stopped says: the problem, or each of them when there are several. */

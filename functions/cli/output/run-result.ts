@@ -1,12 +1,12 @@
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import type { RunReport } from '../../../shared/run/report.ts';
-import { whoMayDecide } from '../../../shared/surfaces/approval.ts';
+import { approversText } from '../../../shared/surfaces/approval.ts';
 import { plain } from '../../../shared/surfaces/escape.ts';
-import { waitsForPerson } from '../../../shared/surfaces/outcome.ts';
+import { waitsForManualStep } from '../../../shared/surfaces/outcome.ts';
 import { renderTerminal } from '../../../shared/surfaces/terminal.ts';
 import { problemText } from '../../../shared/surfaces/terminal-problem.ts';
-import { fitted } from '../../../shared/surfaces/wrap.ts';
+import { wrapLines } from '../../../shared/surfaces/wrap.ts';
 import type { Answer, Screen } from '../model/result.ts';
 import type { PlanFacts } from '../runs/outcome.ts';
 import { exitOfReport, problemOfReport } from './exit-code.ts';
@@ -31,7 +31,7 @@ export function runAnswer(report: RunReport, typed: Typed, facts?: PlanFacts): A
         asTyped: (said) => withFlags(said, typed),
         ...(commands ? { commands, goesOn: goesOnText(typed), ...decidesOf(asks, typed) } : {}),
       }) +
-      (report.status === 'partial' && !waitsForPerson(report) ? goesOn : '') +
+      (report.status === 'partial' && !waitsForManualStep(report) ? goesOn : '') +
       (report.kind === 'plan' && facts ? factsText(report, facts, screen) : ''),
   };
 }
@@ -58,7 +58,7 @@ const goesOn = 'Run the same command again, with the same flags, when what is wa
 
 /** Who may answer. At a person's own machine nobody is looked up, so that the policy's people are named and not waited for (ADR 0058). */
 function decidesOf(question: NonNullable<RunReport['question']>, { stack }: Typed): { decides: string } {
-  if (stack !== undefined) return { decides: whoMayDecide(question) };
+  if (stack !== undefined) return { decides: approversText(question) };
   const { approvers } = question;
   if (!approvers || approvers.length === 0) return { decides: 'you: on your own machine your own word is enough' };
   return { decides: `${approvers.join(', ')} by your policy; on your own machine your own word is enough` };
@@ -74,5 +74,5 @@ function factsText(report: RunReport, { requiresApproval, protects, lock }: Plan
   const held = lock
     ? `${paint('open', '?')} Run ${lock.holder} is at work in this scope since ${lock.acquiredAt}, until ${lock.expiresAt} at the latest.\n`
     : '';
-  return fitted(approval + held, columns);
+  return wrapLines(approval + held, columns);
 }

@@ -1,14 +1,14 @@
 import { replaceInvisible, unicodeEscape } from '../../../shared/errors/invisible.ts';
 import { maskUrlPasswords } from '../../../shared/redact/url-passwords.ts';
-import { openObject } from '../../../shared/stacks/sealed-object.ts';
-import type { SealedObject } from '../../../shared/stacks/tool-work.ts';
+import { decryptObject } from '../../../shared/stacks/sealed-object.ts';
+import type { EncryptedObjectRef } from '../../../shared/stacks/tool-work.ts';
 import type { Painter } from '../../../shared/surfaces/paint.ts';
 import type { Store } from '../model/session.ts';
 
 /** Decrypts an object with the caller's own access to the bucket. Undefined if there is none, or it has expired. @throws LockkeeperError SEAL_UNREADABLE */
-export async function readSealed({ objects }: Pick<Store, 'objects'>, sealed: SealedObject | undefined): Promise<Buffer | undefined> {
+export async function readSealed({ objects }: Pick<Store, 'objects'>, sealed: EncryptedObjectRef | undefined): Promise<Buffer | undefined> {
   const stored = sealed && (await objects.get(sealed.object));
-  return sealed && stored && openObject(stored.body, sealed);
+  return sealed && stored && decryptObject(stored.body, sealed);
 }
 
 /** Keeps indentation and line length, and replaces the characters that could control a terminal. */

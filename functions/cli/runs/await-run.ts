@@ -1,10 +1,10 @@
 import { setTimeout } from 'node:timers/promises';
-import { readQuestion } from '../../../shared/approvals/question.ts';
+import { readApprovalRequest } from '../../../shared/approvals/question.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { frozen } from '../../../shared/freeze/frozen.ts';
-import { isOfPlan } from '../../../shared/redeploys/told-by-lines.ts';
+import { findActiveFreeze } from '../../../shared/freeze/frozen.ts';
+import { isPlanLine } from '../../../shared/redeploys/told-by-lines.ts';
 import { isCancelled } from '../../../shared/run/cancel.ts';
-import { questionOf, type Run, type RunLine, runOf } from '../../../shared/run/items.ts';
+import { approvalRequestOf, parseRun, type Run, type RunLine } from '../../../shared/run/items.ts';
 import { queueStep } from '../../../shared/run/phase.ts';
 import { isRemoval } from '../../../shared/run/report.ts';
 import { readRun, readRunLines } from '../../../shared/run/run-store.ts';
@@ -51,7 +51,7 @@ async function isAtRest(store: Store, run: Run, answered: number | undefined): P
   if (run.phase !== 'awaiting' || !run.question) return rests(run);
   const { digest, q } = run.question;
   if (q === answered) return staysAnswered(store, run);
-  return (await readQuestion(store.table, digest, run.id, q)) !== undefined;
+  return (await readApprovalRequest(store.table, digest, run.id, q)) !== undefined;
 }
 
 /**
@@ -105,12 +105,12 @@ export async function untilRest(
  * answer was taken back. What the run says of a freeze was so when its step looked, and that may be over: then it is on its way.
  */
 async function staysAnswered(store: Store, run: Run): Promise<boolean> {
-  const { q, expiresAt } = questionOf(run);
+  const { q, expiresAt } = approvalRequestOf(run);
   if (expiresAt <= store.clock.now()) return false;
   const approvals = run.approvals?.q === q ? run.approvals : undefined;
   if (!(await isAnswered(store, run))) return approvals === undefined || approvals.by.length === 0;
   const isHeard = approvals !== undefined && approvals.by.length >= approvals.required;
-  return isHeard && run.frozen?.q === q && (await frozen(store, run)) !== undefined;
+  return isHeard && run.frozen?.q === q && (await findActiveFreeze(store, run)) !== undefined;
 }
 
 function leaseTaken({ id }: Run, seconds: number): LockkeeperError {
@@ -149,7 +149,7 @@ const steps: Partial<Record<Run['phase'], string>> = {
 const stepOf = (run: Run): string => (run.phase === 'applying' && isRemoval(run.kind) ? 'Removing' : (steps[run.phase] ?? 'Finishing'));
 
 async function linesOfPhase({ store }: Session, run: Run): Promise<RunLine[]> {
-  return (await readRunLines(store.table, run.id)).filter((line) => isOfPlan(line) && line.round === run.round && line.phase === run.phase);
+  return (await readRunLines(store.table, run.id)).filter((line) => isPlanLine(line) && line.round === run.round && line.phase === run.phase);
 }
 
 function doneText(run: Run, lines: readonly RunLine[]): string {
@@ -160,6 +160,6 @@ function doneText(run: Run, lines: readonly RunLine[]): string {
 /** Runs that are at work, oldest first: whoever has just taken the folder knows that nobody works on them. */
 export async function openRuns(store: Store): Promise<Run[]> {
   const listed = await store.table.list({ index: 'due', partition: 'open' });
-  const runs = await Promise.all(listed.map((item) => readRun(store.table, runOf(item).id)));
+  const runs = await Promise.all(listed.map((item) => readRun(store.table, parseRun(item).id)));
   return runs.filter((run) => run !== undefined && !rests(run)) as Run[];
 }

@@ -1,9 +1,9 @@
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { frozen } from '../../../shared/freeze/frozen.ts';
+import { findActiveFreeze } from '../../../shared/freeze/frozen.ts';
 import type { Run } from '../../../shared/run/items.ts';
-import { asItStands } from '../../../shared/run/read-asked.ts';
+import { withApprovalProgress } from '../../../shared/run/read-asked.ts';
 import type { RunReport } from '../../../shared/run/report.ts';
-import { wholeReport } from '../../../shared/surfaces/whole-report.ts';
+import { validateStoredReport } from '../../../shared/surfaces/whole-report.ts';
 import type { Store } from '../model/session.ts';
 
 /**
@@ -22,8 +22,8 @@ export async function reportOfRun(
   if (!run.question || report.status !== 'awaiting') return report;
   // Looked up here: what the run says of a freeze it says after it has parked, and it has yet to hear of one that is over.
   const { frozen: _told, ...parked } = run;
-  const freeze = await frozen(store, run);
-  return asItStands(report, freeze ? { ...parked, frozen: { ...freeze, q: run.question.q } } : parked);
+  const freeze = await findActiveFreeze(store, run);
+  return withApprovalProgress(report, freeze ? { ...parked, frozen: { ...freeze, q: run.question.q } } : parked);
 }
 
 function parseReport(body: string, run: string): RunReport {
@@ -37,5 +37,5 @@ function parseReport(body: string, run: string): RunReport {
     throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: `The report of run ${run} lacks what every report has.` });
   if (report.format !== 1)
     throw new LockkeeperError({ code: 'RECEIPT_VERSION', message: `The report of run ${run} has format ${String(report.format)}; this version reads 1.` });
-  return wholeReport(report as RunReport, `The report of run ${run}`);
+  return validateStoredReport(report as RunReport, `The report of run ${run}`);
 }

@@ -6,8 +6,8 @@ import { unpackSource } from '../source.ts';
 import { ToolFailed } from '../tool-failed.ts';
 import { provideGit } from './git-folder.ts';
 import { withoutComments } from './references.ts';
-import { resolved, type SourceTree } from './tree.ts';
-import { type Stack, usageOf } from './usage.ts';
+import { resolvePath, type SourceTree } from './tree.ts';
+import { analyzeUsage, type Stack } from './usage.ts';
 
 /**
  * Writes the commit's files into `source`, and refuses a stack that uses one that differs from a git checkout.
@@ -16,17 +16,17 @@ import { type Stack, usageOf } from './usage.ts';
  */
 export function checkOut(packed: Uint8Array, source: string, stack: Stack): SourceTree {
   const tree = unpackSource(packed, source);
-  const usage = usageOf(tree, stack);
-  refuse(usage.gaps);
+  const usage = analyzeUsage(tree, stack);
+  rejectGaps(usage.gaps);
   // When the checkout has gaps, the usage scan reads extra files. Scan again without gaps so that they do not affect the detection of git commands.
-  provideGit(source, tree.commit, tree.gaps.size === 0 ? usage : usageOf({ ...tree, gaps: new Map() }, stack));
+  provideGit(source, tree.commit, tree.gaps.size === 0 ? usage : analyzeUsage({ ...tree, gaps: new Map() }, stack));
   dropWorkspaceChoice(tree, source, stack);
   return tree;
 }
 
 /** A committed `.terraform/environment` would select a workspace. The ledger identifies a stack by its line's workspace, so only the line may set it. */
 function dropWorkspaceChoice(tree: SourceTree, source: string, { root, environment, destroys }: Stack): void {
-  const file = tree.files.get(resolved(tree, '.', `${root.path}/.terraform/environment`) ?? '');
+  const file = tree.files.get(resolvePath(tree, '.', `${root.path}/.terraform/environment`) ?? '');
   if (file === undefined) return;
   rmSync(join(source, file.path));
   if (destroys || root.stack || environment['TF_WORKSPACE'] || ['', 'default'].includes(new TextDecoder().decode(file.body).trim())) return;
@@ -41,10 +41,10 @@ export function checkFetchedModules(tree: SourceTree, root: string, stack: Stack
   if (tree.gaps.size === 0) return;
   const texts = globSync('.terraform/modules/**/*.{tf,tofu}', { cwd: root }).map((file) => withoutComments(optionalText(join(root, file))));
   const reads = texts.flatMap((text) => text.match(/\b\w*file\w*\(\s*(?:"\$\{)?path\.(?:root|cwd)\b.*/g) ?? []);
-  if (reads.length > 0) refuse(usageOf(tree, stack, reads.join('\n')).gaps);
+  if (reads.length > 0) rejectGaps(analyzeUsage(tree, stack, reads.join('\n')).gaps);
 }
 
-function refuse([gap, ...others]: Iterable<Gap>): void {
+function rejectGaps([gap, ...others]: Iterable<Gap>): void {
   if (gap === undefined) return;
   const more = others.length === 0 ? '' : ` It also uses ${others.length} more unavailable ${others.length === 1 ? 'path' : 'paths'}.`;
   throw new ToolFailed({ cause: 'source-unusable', message: `${gapMessage(gap)}${more}` });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { ToolFailed } from '../tool-failed.ts';
 import { runsPrograms, type Usage } from './usage.ts';
 
-const answerable =
+const supportedCommands =
   /\bgit (?:-C \S+ )?rev-parse (?:--show-(?:toplevel|prefix|cdup)|(?:--verify |--short(?:=\d+)? )*HEAD(?![:^~@]))|\bget_(?:path_(?:to|from)_)?repo_root\(/g;
 const needsHistory =
   /\bgit (?:-C \S+ |--no-pager )*(?:rev-parse|rev-list|describe|log|show|diff|status|branch|tag|symbolic-ref|ls-files|ls-tree|archive|remote|config (?:--get )?remote)\b/;
@@ -15,12 +15,12 @@ const readsGitFolder = /\b(?:file\w*|readFile\w*|open)\((?:[^()\n]*[ /])?\.git\/
  * @throws ToolFailed `source-unusable`
  */
 export function provideGit(source: string, commit: string | undefined, { texts }: Usage): void {
-  let asked = false;
+  let usesGit = false;
   for (const [path, text] of texts) {
     // Argument lists are read like command lines.
     const flat = text.replace(/,\s+/g, ' ').replace(/["',[\] \t]+/g, ' ');
-    const rest = flat.replace(answerable, '');
-    asked ||= rest !== flat;
+    const rest = flat.replace(supportedCommands, '');
+    usesGit ||= rest !== flat;
     // Commands in other configuration run elsewhere, such as in user data; those after a clone are about another repository.
     const runsHere = (!/\.(?:tf|tofu|tfvars|hcl|json|ya?ml)$/.test(path) || runsPrograms.test(text)) && !/\bgit (?:clone|init)\b/.test(rest);
     if (readsGitFolder.test(rest) || (runsHere && needsHistory.test(rest)))
@@ -29,7 +29,7 @@ export function provideGit(source: string, commit: string | undefined, { texts }
         message: `${path} reads the git repository (.git), but a job has no git history, branches or index. Pass the value as a variable instead.`,
       });
   }
-  if (!asked || commit === undefined) return;
+  if (!usesGit || commit === undefined) return;
   for (const folder of ['objects', 'refs']) mkdirSync(join(source, '.git', folder), { recursive: true });
   writeFileSync(join(source, '.git', 'HEAD'), `${commit}\n`);
 }

@@ -37,7 +37,7 @@ export function sourceTree({ files, gaps, commit }: Checkout): SourceTree {
   }
   for (const { path } of [...files, ...gaps]) addName(tree, path);
   for (const { path, link } of tree.files.values()) {
-    if (link === undefined || resolved(tree, '.', path) !== undefined) continue;
+    if (link === undefined || resolvePath(tree, '.', path) !== undefined) continue;
     tree.files.delete(path);
     tree.gaps.set(path, outsideGap(path));
   }
@@ -60,7 +60,7 @@ function addName({ files, folders }: SourceTree, path: string): void {
 const maxLinks = 40;
 
 /** Resolves symbolic links in a path, stopping at the first gap. The result need not exist. Returns undefined if the path leaves the repository. */
-export function resolved({ files, gaps }: SourceTree, from: string, path: string): string | undefined {
+export function resolvePath({ files, gaps }: SourceTree, from: string, path: string): string | undefined {
   const steps = path.split('/');
   let [at, links] = [from, 0];
   for (let step = steps.shift(); step !== undefined && !gaps.has(at) && links <= maxLinks; step = steps.shift()) {
@@ -77,10 +77,10 @@ export function resolved({ files, gaps }: SourceTree, from: string, path: string
 export const foldersUp = (folder: string): string[] => (folder === '.' ? ['.'] : [folder, ...foldersUp(posix.dirname(folder))]);
 
 /** Returns the paths that match a glob with `*` and `**`, plus any gaps that might hide a match. */
-export function matching(tree: SourceTree, from: string, pattern: string): string[] {
+export function matchPaths(tree: SourceTree, from: string, pattern: string): string[] {
   const steps = pattern.split('/').filter((step) => step !== '');
   const inside = (folder: string, name: RegExp): string[] =>
-    [...(tree.folders.get(folder) ?? [])].flatMap((one) => (name.test(one) ? (resolved(tree, folder, one) ?? []) : []));
+    [...(tree.folders.get(folder) ?? [])].flatMap((one) => (name.test(one) ? (resolvePath(tree, folder, one) ?? []) : []));
   let found = new Set([from]);
   for (const step of steps) {
     found = new Set([...found].filter((path) => tree.folders.has(path) || tree.gaps.get(path)?.folder));
@@ -89,7 +89,7 @@ export function matching(tree: SourceTree, from: string, pattern: string): strin
       continue;
     }
     const name = step.includes('*') ? new RegExp(`^${step.replace(/[^\w*]/g, '\\$&').replace(/\*+/g, '.*')}$`, 's') : undefined;
-    found = new Set([...found].flatMap((at) => (name && !tree.gaps.has(at) ? inside(at, name) : (resolved(tree, at, step) ?? []))));
+    found = new Set([...found].flatMap((at) => (name && !tree.gaps.has(at) ? inside(at, name) : (resolvePath(tree, at, step) ?? []))));
   }
   return [...found];
 }

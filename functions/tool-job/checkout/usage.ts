@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import type { Gap } from '../../../shared/platform/checkout/checkout.ts';
 import type { ToolWork } from '../../../shared/stacks/tool-work.ts';
 import { type Reference, referencesIn, withoutComments } from './references.ts';
-import { foldersUp, matching, resolved, type SourceTree } from './tree.ts';
+import { foldersUp, matchPaths, resolvePath, type SourceTree } from './tree.ts';
 
 export type Stack = Pick<ToolWork, 'tool' | 'root' | 'variables' | 'backendConfig' | 'environment' | 'destroys'>;
 
@@ -30,8 +30,8 @@ const scriptFile = /\.(?:sh|bash|py|rb|[cm]?[jt]s)$/;
 export const runsPrograms = /"local-exec"|\bdata\s+"?external\b|"external"\s*:|\brun_cmd\(|_hook\s+"/;
 
 /** Follows links, local modules and mentioned paths from a stack's folder. `extraText` is read as if the root contained it. */
-export function usageOf(tree: SourceTree, { tool, root: line, variables, backendConfig, environment }: Stack, extraText = ''): Usage {
-  const root = resolved(tree, '.', line.path) ?? line.path;
+export function analyzeUsage(tree: SourceTree, { tool, root: line, variables, backendConfig, environment }: Stack, extraText = ''): Usage {
+  const root = resolvePath(tree, '.', line.path) ?? line.path;
   const walk: Walk = { tree, root, gaps: new Set(), texts: new Map(), modules: new Set(), used: new Set(), named: new Set() };
   if (isGap(walk, root)) return walk;
   if (tool === 'pulumi') useProgram(walk);
@@ -71,7 +71,7 @@ function useModule(walk: Walk, folder: string): void {
 /** A Pulumi program may open any file in its folder. For a program at the repository root, only paths mentioned in its code count. */
 function useProgram(walk: Walk): void {
   if (walk.root !== '.') usePath(walk, walk.root);
-  for (const path of walk.tree.gaps.size === 0 ? [] : matching(walk.tree, walk.root, '**'))
+  for (const path of walk.tree.gaps.size === 0 ? [] : matchPaths(walk.tree, walk.root, '**'))
     if (programFile.test(path) && !path.includes('node_modules/')) follow(walk, read(walk, '.', path), [posix.dirname(path), walk.root]);
   for (const name of namesIn(walk, walk.root, programFile)) read(walk, walk.root, name);
 }
@@ -80,7 +80,7 @@ function useProgram(walk: Walk): void {
 function read(walk: Walk, folder: string, name: string): string {
   const { tree, gaps, texts } = walk;
   const path = posix.join(folder, name);
-  const target = resolved(tree, folder, name);
+  const target = resolvePath(tree, folder, name);
   if (target === undefined || isGap(walk, target) || tree.folders.has(target)) return '';
   const file = tree.files.get(target);
   if (file === undefined && tree.files.has(path) && moduleFile.test(name))
@@ -93,7 +93,7 @@ function read(walk: Walk, folder: string, name: string): string {
 function follow(walk: Walk, text: string, folders: readonly string[]): void {
   const runs = runsPrograms.test(text);
   for (const { pattern, kind } of referencesIn(text))
-    for (const path of [...new Set(folders)].flatMap((folder) => matching(walk.tree, folder, pattern))) {
+    for (const path of [...new Set(folders)].flatMap((folder) => matchPaths(walk.tree, folder, pattern))) {
       useAs(walk, path, kind);
       const file = walk.tree.files.get(path);
       if (file === undefined || kind === 'word' || walk.texts.has(path)) continue;
@@ -113,5 +113,5 @@ function useAs(walk: Walk, path: string, kind: Reference['kind']): void {
 function usePath(walk: Walk, path: string): void {
   if (walk.tree.gaps.size === 0 || walk.used.has(path) || isGap(walk, path)) return;
   walk.used.add(path);
-  for (const below of matching(walk.tree, path, '**')) isGap(walk, below);
+  for (const below of matchPaths(walk.tree, path, '**')) isGap(walk, below);
 }

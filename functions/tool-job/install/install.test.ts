@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { deflateRawSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { packedFiles } from '../../../shared/platform/tar-file.ts';
-import { leastVersions, versionFault } from '../../../shared/stacks/version.ts';
+import { minimumVersions, versionFault } from '../../../shared/stacks/version.ts';
 import { installTool } from './install.ts';
-import { releaseSites, usualVersions } from './releases.ts';
+import { defaultVersions, releaseSites } from './releases.ts';
 import { fileInZip } from './zip.ts';
 
 /** A zip of files, deflated; each behind a header with an extra field, as Go's writer makes them. */
@@ -135,7 +135,7 @@ describe('a tool that a job fetches', () => {
   it('comes over TLS, in a version that this release works with where the line pins none', () => {
     for (const address of Object.values(releaseSites)) expect(address).toMatch(/^https:\/\//);
     for (const tool of ['terraform', 'tofu', 'pulumi'] as const)
-      expect([tool, leastVersions[tool], versionFault(tool, usualVersions[tool], undefined)]).toEqual([tool, leastVersions[tool], undefined]);
+      expect([tool, minimumVersions[tool], versionFault(tool, defaultVersions[tool], undefined)]).toEqual([tool, minimumVersions[tool], undefined]);
   });
 });
 

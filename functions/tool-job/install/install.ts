@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { extractSync } from 'tar';
 import type { Tool } from '../../../shared/stacks/tool-work.ts';
 import { ToolFailed } from '../tool-failed.ts';
-import { type Release, type ReleaseSites, releaseOf, releaseSites, usualVersions } from './releases.ts';
+import { defaultVersions, type Release, type ReleaseSites, releaseOf, releaseSites } from './releases.ts';
 import { fileInZip } from './zip.ts';
 
 export interface InstallOptions {
@@ -15,9 +15,9 @@ export interface InstallOptions {
   readonly pauseMs?: number;
 }
 
-const mostBytes = 512 * 1024 * 1024;
+const maxBytes = 512 * 1024 * 1024;
 const attempts = 3;
-const longest = 180_000;
+const requestTimeoutMs = 180_000;
 
 /**
  * Downloads a tool from its official release site, verifies its checksum and unpacks it. The signature of the checksum list is not verified;
@@ -30,24 +30,24 @@ export async function installTool(
   pinned: string | undefined,
   { folder, ending, sites = releaseSites, pauseMs = 2_000 }: InstallOptions,
 ): Promise<string> {
-  const version = pinned ?? usualVersions[tool];
-  if (!/^\d+\.\d+\.\d+(-[0-9A-Za-z.]+)?$/.test(version)) throw missing(`${JSON.stringify(version)} is not a valid version of ${tool}.`);
+  const version = pinned ?? defaultVersions[tool];
+  if (!/^\d+\.\d+\.\d+(-[0-9A-Za-z.]+)?$/.test(version)) throw installError(`${JSON.stringify(version)} is not a valid version of ${tool}.`);
   const release = releaseOf(tool, version, sites);
-  const fetched = (address: string): Promise<Buffer> => bytesOf(address, `${tool} ${version}`, ending, pauseMs);
-  const wanted = checksumIn((await fetched(release.checksums)).toString('utf8'), release.name);
-  if (wanted === undefined) throw missing(`The checksum list of ${tool} ${version} has no entry for ${release.name}.`);
-  const archive = await fetched(release.archive);
-  if (createHash('sha256').update(archive).digest('hex') !== wanted)
-    throw missing(`The download of ${tool} ${version} does not match its checksum and was not run.`);
+  const fetchBytes = (address: string): Promise<Buffer> => download(address, `${tool} ${version}`, ending, pauseMs);
+  const expected = findChecksum((await fetchBytes(release.checksums)).toString('utf8'), release.name);
+  if (expected === undefined) throw installError(`The checksum list of ${tool} ${version} has no entry for ${release.name}.`);
+  const archive = await fetchBytes(release.archive);
+  if (createHash('sha256').update(archive).digest('hex') !== expected)
+    throw installError(`The download of ${tool} ${version} does not match its checksum and was not run.`);
   try {
-    return unpacked(archive, release, tool, folder);
+    return unpack(archive, release, tool, folder);
   } catch (error) {
-    throw missing(`${tool} ${version} cannot be unpacked: ${error instanceof Error ? error.message : 'unknown error'}.`);
+    throw installError(`${tool} ${version} cannot be unpacked: ${error instanceof Error ? error.message : 'unknown error'}.`);
   }
 }
 
 /** Each line of the list has the form `<sha-256> <name>`. */
-function checksumIn(list: string, name: string): string | undefined {
+function findChecksum(list: string, name: string): string | undefined {
   const line = list
     .split('\n')
     .map((one) => /^([0-9a-f]{64})\s+\*?(?:\.\/)?(\S+)\s*$/.exec(one))
@@ -55,11 +55,11 @@ function checksumIn(list: string, name: string): string | undefined {
   return line?.[1];
 }
 
-function unpacked(archive: Buffer, { packed }: Release, tool: Tool, folder: string): string {
+function unpack(archive: Buffer, { packed }: Release, tool: Tool, folder: string): string {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   if (packed !== 'tar.gz') {
     const program = join(folder, tool);
-    writeFileSync(program, packed === 'binary' ? archive : fileInZip(archive, tool, mostBytes));
+    writeFileSync(program, packed === 'binary' ? archive : fileInZip(archive, tool, maxBytes));
     chmodSync(program, 0o700);
     return folder;
   }
@@ -67,38 +67,38 @@ function unpacked(archive: Buffer, { packed }: Release, tool: Tool, folder: stri
   return join(folder, tool);
 }
 
-async function bytesOf(address: string, what: string, ending: AbortSignal, pauseMs: number): Promise<Buffer> {
+async function download(address: string, what: string, ending: AbortSignal, pauseMs: number): Promise<Buffer> {
   for (let attempt = 1; ; attempt += 1) {
-    const answer = await once(address, ending);
-    if (Buffer.isBuffer(answer)) return answer;
+    const response = await downloadOnce(address, ending);
+    if (Buffer.isBuffer(response)) return response;
     if (ending.aborted) throw new ToolFailed({ cause: ending.reason, message: `The job was stopped while downloading ${what}.` });
-    if (!answer.again || attempt === attempts) throw missing(`Cannot download ${what} from ${new URL(address).host}: ${answer.why}.`);
+    if (!response.again || attempt === attempts) throw installError(`Cannot download ${what} from ${new URL(address).host}: ${response.why}.`);
     await new Promise((resolve) => setTimeout(resolve, pauseMs * attempt));
   }
 }
 
 /** Follows redirects, but rejects one that ends at a plain HTTP URL. */
-async function once(address: string, ending: AbortSignal): Promise<Buffer | { readonly why: string; readonly again: boolean }> {
+async function downloadOnce(address: string, ending: AbortSignal): Promise<Buffer | { readonly why: string; readonly again: boolean }> {
   try {
-    const answer = await fetch(address, { signal: AbortSignal.any([ending, AbortSignal.timeout(longest)]) });
-    if (new URL(address).protocol === 'https:' && new URL(answer.url).protocol !== 'https:')
+    const response = await fetch(address, { signal: AbortSignal.any([ending, AbortSignal.timeout(requestTimeoutMs)]) });
+    if (new URL(address).protocol === 'https:' && new URL(response.url).protocol !== 'https:')
       return { why: 'the server redirected to a URL without HTTPS', again: false };
-    if (!answer.ok) return { why: `the server returned HTTP ${answer.status}`, again: answer.status >= 500 || answer.status === 429 };
-    return await bounded(answer);
+    if (!response.ok) return { why: `the server returned HTTP ${response.status}`, again: response.status >= 500 || response.status === 429 };
+    return await readLimitedBody(response);
   } catch {
     return { why: 'the connection failed or was interrupted', again: true };
   }
 }
 
-async function bounded({ body }: Response): Promise<Buffer | { readonly why: string; readonly again: false }> {
+async function readLimitedBody({ body }: Response): Promise<Buffer | { readonly why: string; readonly again: false }> {
   const parts: Uint8Array[] = [];
   let size = 0;
   for await (const part of body ?? []) {
     size += part.byteLength;
-    if (size > mostBytes) return { why: 'the download is larger than 512 MB', again: false };
+    if (size > maxBytes) return { why: 'the download is larger than 512 MB', again: false };
     parts.push(part);
   }
   return Buffer.concat(parts);
 }
 
-const missing = (message: string): ToolFailed => new ToolFailed({ cause: 'tool-missing', message });
+const installError = (message: string): ToolFailed => new ToolFailed({ cause: 'tool-missing', message });

@@ -1,7 +1,7 @@
 import type { Tool } from '../../../shared/stacks/tool-work.ts';
 
 /** Versions installed when none is pinned: the newest that this release of Lockkeeper was tested with. */
-export const usualVersions: Readonly<Record<Tool, string>> = { terraform: '1.11.4', tofu: '1.10.6', terragrunt: '1.0.6', pulumi: '3.259.0' };
+export const defaultVersions: Readonly<Record<Tool, string>> = { terraform: '1.11.4', tofu: '1.10.6', terragrunt: '1.0.6', pulumi: '3.259.0' };
 
 /** Base URLs of the official release sites. */
 export interface ReleaseSites {
@@ -23,13 +23,18 @@ export interface Release {
 export function releaseOf(tool: Tool, version: string, sites: ReleaseSites): Release {
   switch (tool) {
     case 'terraform':
-      return below(`${sites.hashicorp}/terraform/${version}`, `terraform_${version}_linux_amd64.zip`, `terraform_${version}_SHA256SUMS`, 'zip');
+      return releaseAt(`${sites.hashicorp}/terraform/${version}`, `terraform_${version}_linux_amd64.zip`, `terraform_${version}_SHA256SUMS`, 'zip');
     case 'tofu':
-      return below(`${sites.github}/opentofu/opentofu/releases/download/v${version}`, `tofu_${version}_linux_amd64.zip`, `tofu_${version}_SHA256SUMS`, 'zip');
+      return releaseAt(
+        `${sites.github}/opentofu/opentofu/releases/download/v${version}`,
+        `tofu_${version}_linux_amd64.zip`,
+        `tofu_${version}_SHA256SUMS`,
+        'zip',
+      );
     case 'terragrunt':
-      return below(`${sites.github}/gruntwork-io/terragrunt/releases/download/v${version}`, 'terragrunt_linux_amd64', 'SHA256SUMS', 'binary');
+      return releaseAt(`${sites.github}/gruntwork-io/terragrunt/releases/download/v${version}`, 'terragrunt_linux_amd64', 'SHA256SUMS', 'binary');
     case 'pulumi':
-      return below(
+      return releaseAt(
         `${sites.github}/pulumi/pulumi/releases/download/v${version}`,
         `pulumi-v${version}-linux-x64.tar.gz`,
         `pulumi-${version}-checksums.txt`,
@@ -38,7 +43,7 @@ export function releaseOf(tool: Tool, version: string, sites: ReleaseSites): Rel
   }
 }
 
-const below = (folder: string, name: string, checksums: string, packed: Release['packed']): Release => ({
+const releaseAt = (folder: string, name: string, checksums: string, packed: Release['packed']): Release => ({
   name,
   archive: `${folder}/${name}`,
   checksums: `${folder}/${checksums}`,

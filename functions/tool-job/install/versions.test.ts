@@ -5,14 +5,14 @@ import { describe, expect, it } from 'vitest';
 import type { ToolWork } from '../../../shared/stacks/tool-work.ts';
 import { scratchFolder } from '../../../test/tools/git/repository.ts';
 import { type SourceTree, sourceTree } from '../checkout/tree.ts';
-import { usualVersions } from './releases.ts';
+import { defaultVersions } from './releases.ts';
 import { versionsToInstall, versionWarning } from './versions.ts';
 
 const work = { tool: 'terraform', root: { path: 'infra/net', varFiles: [] }, environment: {} } as const;
 const treeOf = (files: Record<string, string>): SourceTree =>
   sourceTree({ files: Object.entries(files).map(([path, text]) => ({ path, body: Buffer.from(text) })), gaps: [] });
 const asking = (text: string): SourceTree => treeOf({ '.terraform-version': text });
-const usual = { terraform: usualVersions.terraform };
+const usual = { terraform: defaultVersions.terraform };
 
 describe('the version that a job installs', () => {
   it.each<[string, SourceTree, Partial<ToolWork>, object]>([

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import type { Tool, ToolWork } from '../../../shared/stacks/tool-work.ts';
-import { leastVersions, versionFault } from '../../../shared/stacks/version.ts';
-import { foldersUp, resolved, type SourceTree } from '../checkout/tree.ts';
+import { minimumVersions, versionFault } from '../../../shared/stacks/version.ts';
+import { foldersUp, resolvePath, type SourceTree } from '../checkout/tree.ts';
 import { ToolFailed } from '../tool-failed.ts';
-import { usualVersions } from './releases.ts';
+import { defaultVersions } from './releases.ts';
 import { fileInZip } from './zip.ts';
 
 type Work = Pick<ToolWork, 'tool' | 'version' | 'root' | 'environment' | 'destroys'>;
@@ -27,11 +27,11 @@ interface VersionFile {
 /** The nearest version file, from the stack's folder up to the top of the repository. */
 function versionFile(tree: SourceTree, { root }: Work, tool: Tool): VersionFile | undefined {
   const path = foldersUp(root.path)
-    .map((folder) => posix.join(resolved(tree, '.', folder) ?? folder, fileNames[tool]))
+    .map((folder) => posix.join(resolvePath(tree, '.', folder) ?? folder, fileNames[tool]))
     .find((one) => tree.files.has(one) || tree.gaps.has(one));
   if (path === undefined) return undefined;
   const text = new TextDecoder()
-    .decode(tree.files.get(resolved(tree, '.', path) ?? path)?.body)
+    .decode(tree.files.get(resolvePath(tree, '.', path) ?? path)?.body)
     .replace(/#.*/g, '')
     .trim();
   return { path, text, exact: /^v?(\d{1,6}\.\d{1,6}\.\d{1,6}(?:-(?:alpha|beta|rc)[\d.]{0,12})?)$/.exec(text)?.[1] };
@@ -48,10 +48,10 @@ export function versionsToInstall(tree: SourceTree, work: Work, savedPlan?: stri
     if (tool === work.tool && work.version !== undefined) return [tool, work.version];
     const file = versionFile(tree, work, tool);
     // Earlier versions of Lockkeeper ignored these files. What they planned must still apply, and what they created must still be destroyed.
-    if (file === undefined || plannedWith(savedPlan) === usualVersions[tool]) return [tool, usualVersions[tool]];
-    const refusal = refusalOf(file, tool);
+    if (file === undefined || plannedWith(savedPlan) === defaultVersions[tool]) return [tool, defaultVersions[tool]];
+    const refusal = versionFileError(file, tool);
     if (refusal !== undefined && !work.destroys) throw refusal;
-    return [tool, (refusal === undefined ? file.exact : undefined) ?? usualVersions[tool]];
+    return [tool, (refusal === undefined ? file.exact : undefined) ?? defaultVersions[tool]];
   });
 }
 
@@ -61,10 +61,13 @@ function engineOf(tree: SourceTree, work: Work): Tool {
   return versionFile(tree, work, 'terraform') && !versionFile(tree, work, 'tofu') ? 'terraform' : 'tofu';
 }
 
-function refusalOf({ path, text, exact }: VersionFile, tool: Tool): ToolFailed | undefined {
-  const fix = `Write a version such as ${usualVersions[tool]} there, or set \`version\` on the line.`;
+function versionFileError({ path, text, exact }: VersionFile, tool: Tool): ToolFailed | undefined {
+  const fix = `Write a version such as ${defaultVersions[tool]} there, or set \`version\` on the line.`;
   if (exact !== undefined && versionFault(tool, exact, undefined) === 'too-old')
-    return new ToolFailed({ cause: 'tool-too-old', message: `${path} asks for ${tool} ${exact}, but ${leastVersions[tool]} is the oldest supported. ${fix}` });
+    return new ToolFailed({
+      cause: 'tool-too-old',
+      message: `${path} asks for ${tool} ${exact}, but ${minimumVersions[tool]} is the oldest supported. ${fix}`,
+    });
   // These keywords leave the choice to `required_version`, which the tool enforces itself.
   if (exact !== undefined || /^(?:latest(?:-allowed|-stable)?|min-required)$/.test(text)) return undefined;
   return new ToolFailed({ cause: 'wrong-version', message: `${path} does not name one exact version of ${tool}. ${fix}` });

@@ -1,23 +1,23 @@
 import { inputBytes } from '../../../shared/drift/readers/input.ts';
 import { parseJson } from '../../../shared/drift/readers/json-text.ts';
 import { destroyArgs, outputArgs, upArgs } from '../../../shared/stacks/pulumi/commands.ts';
-import { differsFrom } from '../../../shared/stacks/pulumi/differs.ts';
-import { doneOf, managedIn } from '../../../shared/stacks/pulumi/exported.ts';
+import { findDeviations } from '../../../shared/stacks/pulumi/differs.ts';
+import { managedUrns, updateProgress } from '../../../shared/stacks/pulumi/exported.ts';
 import { outputsIn } from '../../../shared/stacks/pulumi/outputs.ts';
 import { diagnosticsOf } from '../../../shared/stacks/pulumi/said.ts';
-import { readUpdate, type UpdateOutput } from '../../../shared/stacks/pulumi/update.ts';
+import { createUpdateReader, type UpdateOutput } from '../../../shared/stacks/pulumi/update.ts';
 import type { StackOutput } from '../../../shared/stacks/tool-work.ts';
-import type { Applied, Workplace } from '../driver.ts';
-import type { ToolEnd } from '../run-tool.ts';
+import type { ApplyResult, DriverContext } from '../driver.ts';
+import type { ToolExit } from '../run-tool.ts';
 import { ToolFailed } from '../tool-failed.ts';
-import { callFailed, heard, pulumi, succeeded, understood } from './call.ts';
-import type { Planned } from './plan.ts';
+import { callFailed, logMessage, parseOrFail, pulumi, requireSuccess } from './call.ts';
+import type { SavedPreview } from './plan.ts';
 import { stackOf } from './prepare.ts';
-import { exported } from './state.ts';
+import { exportState } from './state.ts';
 
-export interface Updating {
+export interface UpdateOptions {
   /** The preview, which matches the approved changes. */
-  readonly planned: Planned;
+  readonly planned: SavedPreview;
   /** Path of the saved plan that constrains the update. */
   readonly file?: string;
   readonly refresh: boolean;
@@ -29,37 +29,37 @@ export interface Updating {
  * Runs `pulumi up` or `pulumi destroy`, with the saved plan if there is one, and compares the result with the preview.
  * @throws ToolFailed `state-moved`, `busy`, `apply-failed`, `timed-out`, `stopped`, `not-understood`
  */
-export async function update(place: Workplace, updating: Updating): Promise<Applied> {
-  const { planned, file, refresh, skipPreview } = updating;
-  const stack = stackOf(place);
-  const destroys = place.work.destroys === true;
-  const reader = readUpdate(heard(place));
+export async function update(job: DriverContext, options: UpdateOptions): Promise<ApplyResult> {
+  const { planned, file, refresh, skipPreview } = options;
+  const stack = stackOf(job);
+  const destroys = job.work.destroys === true;
+  const reader = createUpdateReader(logMessage(job));
   const args = destroys ? destroyArgs(stack) : upArgs(stack, { ...(file === undefined ? {} : { plan: file }), refresh, skipPreview });
-  const end = await pulumi(place, args, { lines: reader.take });
-  const output = reader.sofar();
-  for (const { op, urn } of output.done) place.words.say(`${op} ${urn}`);
-  const went = end.end === 'exited' && end.exit === 0 && !output.unread && output.summary?.failed === false;
-  if (!went) throw await updateFailed(place, planned, end, output);
-  const state = await exported(place);
-  const { done } = doneOf(planned.steps, output.done, state);
+  const end = await pulumi(job, args, { lines: reader.take });
+  const output = reader.snapshot();
+  for (const { op, urn } of output.done) job.words.append(`${op} ${urn}`);
+  const succeededCleanly = end.end === 'exited' && end.exit === 0 && !output.unread && output.summary?.failed === false;
+  if (!succeededCleanly) throw await updateFailed(job, planned, end, output);
+  const state = await exportState(job);
+  const { done } = updateProgress(planned.steps, output.done, state);
   return {
     changes: planned.changes.filter(
       ({ address, type, actions }) => done.includes(address) || type === 'output' || actions.every((action) => action === 'read'),
     ),
-    differs: differsFrom(planned.steps, output.done),
-    outputs: destroys ? {} : await outputs(place),
-    resources: state === undefined ? [] : managedIn(state),
+    differs: findDeviations(planned.steps, output.done),
+    outputs: destroys ? {} : await readOutputs(job),
+    resources: state === undefined ? [] : managedUrns(state),
   };
 }
 
 /** If Pulumi rejected the plan before writing anything, reports a stale plan instead of a partial apply. */
-async function updateFailed(place: Workplace, { steps }: Planned, end: ToolEnd, output: UpdateOutput): Promise<ToolFailed> {
-  const what = place.work.destroys === true ? 'pulumi destroy' : 'pulumi up';
+async function updateFailed(job: DriverContext, { steps }: SavedPreview, end: ToolExit, output: UpdateOutput): Promise<ToolFailed> {
+  const what = job.work.destroys === true ? 'pulumi destroy' : 'pulumi up';
   const diagnostics = diagnosticsOf(output.said);
   const refused = diagnostics.some(({ kind }) => kind === 'violates-plan' || kind === 'expected-change-not-seen');
   if (refused && !output.wrote)
     return new ToolFailed({ cause: 'state-moved', message: 'Pulumi rejected the saved plan as out of date. Nothing was applied.', diagnostics });
-  const more = doneOf(steps, output.done, await exported(place));
+  const more = updateProgress(steps, output.done, await exportState(job));
   if (end.end === 'exited' && end.exit === 0)
     return new ToolFailed({
       cause: 'not-understood',
@@ -67,19 +67,19 @@ async function updateFailed(place: Workplace, { steps }: Planned, end: ToolEnd, 
       diagnostics,
       ...more,
     });
-  return callFailed(place, end, { what, cause: 'apply-failed', said: output.said, more });
+  return callFailed(job, end, { what, cause: 'apply-failed', said: output.said, more });
 }
 
 /** @throws ToolFailed `apply-failed`, `not-understood` */
-export async function outputs(place: Workplace): Promise<Record<string, StackOutput>> {
-  const stack = stackOf(place);
+export async function readOutputs(job: DriverContext): Promise<Record<string, StackOutput>> {
+  const stack = stackOf(job);
   const read = async (secrets: boolean) => {
-    const end = await pulumi(place, outputArgs(stack, { secrets }), { readsBack: true });
-    const { stdout } = succeeded(place, end, { what: 'pulumi stack output', cause: 'apply-failed' });
-    return understood('pulumi stack output', () => parseJson(inputBytes(stdout)));
+    const end = await pulumi(job, outputArgs(stack, { secrets }), { readsBack: true });
+    const { stdout } = requireSuccess(job, end, { what: 'pulumi stack output', cause: 'apply-failed' });
+    return parseOrFail('pulumi stack output', () => parseJson(inputBytes(stdout)));
   };
-  const [shown, inClear] = [await read(false), await read(true)];
-  const found = understood('pulumi stack output', () => outputsIn(shown, inClear));
-  for (const { value, sensitive } of Object.values(found)) if (sensitive) place.words.hide(value);
+  const [shown, plaintext] = [await read(false), await read(true)];
+  const found = parseOrFail('pulumi stack output', () => outputsIn(shown, plaintext));
+  for (const { value, sensitive } of Object.values(found)) if (sensitive) job.words.addSecret(value);
   return found;
 }

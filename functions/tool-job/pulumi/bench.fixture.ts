@@ -7,9 +7,9 @@ import { onTestFinished } from 'vitest';
 import type { StackPlan, ToolFailure, ToolWork } from '../../../shared/stacks/tool-work.ts';
 import { inThisProcess } from '../../../test/tools/pulumi/in-this-process.ts';
 import { type Backend, type Mischief, openBackend, type Properties } from '../../../test/tools/pulumi/stack.ts';
-import type { Applied, PlanToApply, ToolDriver, Workplace } from '../driver.ts';
+import type { ApplyResult, DriverContext, PlanToApply, ToolDriver } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';
-import { openWords } from '../words.ts';
+import { createToolLog } from '../words.ts';
 import { pulumiDriver } from './driver.ts';
 
 /** A stack of the Pulumi that is none, and jobs on it in this process: the program is called as a function. */
@@ -25,9 +25,9 @@ export interface Bench {
   words(): string;
   plan(more?: Partial<ToolWork>): Promise<StackPlan>;
   /** A job that applies what another has planned. */
-  apply(plan: StackPlan, more?: Partial<ToolWork>): Promise<Applied>;
+  apply(plan: StackPlan, more?: Partial<ToolWork>): Promise<ApplyResult>;
   /** Plans and applies in one job. */
-  upAtOnce(more?: Partial<ToolWork>): Promise<Applied>;
+  upAtOnce(more?: Partial<ToolWork>): Promise<ApplyResult>;
   failure(work: Promise<unknown>): Promise<ToolFailure>;
 }
 
@@ -43,14 +43,14 @@ export function openBench(): Bench {
   const calls: string[] = [];
   let jobs = 0;
 
-  let words = openWords(usual);
+  let words = createToolLog(usual);
 
   function job(more: Partial<ToolWork> = {}): ToolDriver {
     const work = { ...usual, environment: { PULUMI_BACKEND_URL: pathToFileURL(states).href }, ...more };
     const own = join(folder, `job-${++jobs}`);
     mkdirSync(own);
-    words = openWords(work);
-    const place: Workplace = {
+    words = createToolLog(work);
+    const place: DriverContext = {
       machine: 'staying',
       work,
       sleep: async () => undefined,
@@ -74,7 +74,7 @@ export function openBench(): Bench {
       const { [name]: held, ...rest } = backend().world();
       backend().setWorld(outputs === undefined ? rest : { ...rest, [name]: { ...held, ...outputs } });
     },
-    words: () => words.told(),
+    words: () => words.text(),
     async plan(more) {
       const driver = job(more);
       const version = await driver.version();

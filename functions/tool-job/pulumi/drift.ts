@@ -1,19 +1,19 @@
 import { createMasking } from '../../../shared/drift/masking.ts';
 import { inputBytes } from '../../../shared/drift/readers/input.ts';
 import { readPulumiStream } from '../../../shared/drift/readers/pulumi-stream.ts';
-import { type Finding, type ReaderContext, readingOf } from '../../../shared/drift/readers/reading.ts';
-import { shownOf } from '../../../shared/drift/readers/show.ts';
+import { buildReading, type Finding, type ReaderContext } from '../../../shared/drift/readers/reading.ts';
+import { parseShowPattern } from '../../../shared/drift/readers/show.ts';
 import { UnreadableError } from '../../../shared/drift/readers/unreadable.ts';
 import type { DriftRecord } from '../../../shared/drift/record.ts';
 import { urnParts } from '../../../shared/drift/urn.ts';
-import { refreshArgs, streaming } from '../../../shared/stacks/pulumi/commands.ts';
-import { type Exported, managedIn } from '../../../shared/stacks/pulumi/exported.ts';
-import type { Workplace } from '../driver.ts';
+import { refreshArgs, streamingEnvironment } from '../../../shared/stacks/pulumi/commands.ts';
+import { type ExportedState, managedUrns } from '../../../shared/stacks/pulumi/exported.ts';
+import type { DriverContext } from '../driver.ts';
 import { callFailed, pulumi } from './call.ts';
 import { stackOf } from './prepare.ts';
 
 /** Limit on single-resource refreshes, which are slow. Further resources stay `not-observed`. */
-const mostTargets = 25;
+const maxTargets = 25;
 
 /**
  * Compares live resources with the state, within the job's time limit. One failing resource aborts a refresh, so the resources it did not
@@ -21,14 +21,14 @@ const mostTargets = 25;
  * @returns undefined if the refresh output is unusable.
  * @throws ToolFailed `timed-out`, `stopped`
  */
-export async function liveDrift(place: Workplace): Promise<readonly DriftRecord[] | undefined> {
-  const stack = stackOf(place);
-  const all = await refreshed(place, refreshArgs(stack));
+export async function liveDrift(job: DriverContext): Promise<readonly DriftRecord[] | undefined> {
+  const stack = stackOf(job);
+  const all = await previewRefresh(job, refreshArgs(stack));
   if (all === undefined) return undefined;
   const records = new Map(all.map((record) => [record.address, record]));
-  const missed = all.filter(isMissed).slice(0, mostTargets);
+  const missed = all.filter(isMissed).slice(0, maxTargets);
   for (const { address } of missed) {
-    const one = (await refreshed(place, refreshArgs(stack, address)))?.find((record) => record.address === address);
+    const one = (await previewRefresh(job, refreshArgs(stack, address)))?.find((record) => record.address === address);
     if (one !== undefined) records.set(address, one);
   }
   return [...records.values()];
@@ -37,36 +37,36 @@ export async function liveDrift(place: Workplace): Promise<readonly DriftRecord[
 /** Only resources that the refresh did not reach are worth retrying. The others failed with their own error. */
 const isMissed = ({ status, unobserved }: DriftRecord): boolean => status === 'not-observed' && unobserved?.reason === 'not-reached';
 
-async function refreshed(place: Workplace, args: readonly string[]): Promise<readonly DriftRecord[] | undefined> {
-  const end = await pulumi(place, args, { environment: streaming });
-  if (end.end !== 'exited') throw callFailed(place, end, { what: 'pulumi refresh --preview-only', cause: 'plan-failed' });
+async function previewRefresh(job: DriverContext, args: readonly string[]): Promise<readonly DriftRecord[] | undefined> {
+  const end = await pulumi(job, args, { environment: streamingEnvironment });
+  if (end.end !== 'exited') throw callFailed(job, end, { what: 'pulumi refresh --preview-only', cause: 'plan-failed' });
   try {
-    return readPulumiStream(inputBytes(end.stdout), contextOf(place)).records;
+    return readPulumiStream(inputBytes(end.stdout), contextOf(job)).records;
   } catch (thrown) {
     if (!(thrown instanceof UnreadableError)) throw thrown;
-    place.words.say(`pulumi refresh --preview-only: ${thrown.says}`);
+    job.words.append(`pulumi refresh --preview-only: ${thrown.says}`);
     return undefined;
   }
 }
 
-function contextOf({ work, began }: Workplace): ReaderContext {
+function contextOf({ work, began }: DriverContext): ReaderContext {
   const { path, stack } = work.root;
   const member = stack === undefined ? path : `${path}#${stack}`;
   return {
     member,
     observedAt: began,
-    show: work.show.flatMap((text) => shownOf(text) ?? []),
+    show: work.show.flatMap((text) => parseShowPattern(text) ?? []),
     key: { id: work.fingerprintKey.id, key: Buffer.from(work.fingerprintKey.key, 'base64') },
     graph: { root: member, has: () => false },
   };
 }
 
 /** Fallback when live resources cannot be read: lists the state's resources as `recorded`, never as in sync. */
-export function recordedDrift(place: Workplace, state: Exported): readonly DriftRecord[] {
-  const findings = managedIn(state).flatMap((urn): Finding[] => {
+export function recordedDrift(job: DriverContext, state: ExportedState): readonly DriftRecord[] {
+  const findings = managedUrns(state).flatMap((urn): Finding[] => {
     const type = urnParts(urn)?.type;
     return type === undefined ? [] : [{ address: urn, resourceType: type, status: 'recorded', fellBackFrom: 'refresh' }];
   });
   const source = { engine: 'pulumi', read: 'state', evidence: { tool: 'pulumi', command: 'pulumi stack export' }, masking: createMasking() } as const;
-  return readingOf(findings, source, contextOf(place)).records;
+  return buildReading(findings, source, contextOf(job)).records;
 }

@@ -2,17 +2,17 @@ import type { DriftRecord } from '../../../shared/drift/record.ts';
 import { compareChanges } from '../../../shared/stacks/compare-changes.ts';
 import { knownOutputs, outputNamesOfPreview } from '../../../shared/stacks/pulumi/outputs.ts';
 import type { StackChange, StackPlan } from '../../../shared/stacks/tool-work.ts';
-import type { Applied, PlanToApply, ToolDriver, Workplace } from '../driver.ts';
-import { refuseMissingOutputs } from '../missing-outputs.ts';
+import type { ApplyResult, DriverContext, PlanToApply, ToolDriver } from '../driver.ts';
+import { rejectMissingOutputs } from '../missing-outputs.ts';
 import { ToolFailed } from '../tool-failed.ts';
-import { outputs, update } from './apply.ts';
+import { readOutputs, update } from './apply.ts';
 import { liveDrift, recordedDrift } from './drift.ts';
-import { type Planned, preview, savedPlan } from './plan.ts';
+import { preview, type SavedPreview, savedPlan } from './plan.ts';
 import { prepare, versionOf } from './prepare.ts';
-import { exported, withSecretsHidden } from './state.ts';
+import { exportState, withSecretsHidden } from './state.ts';
 
-interface Looked {
-  readonly planned: Planned;
+interface PreviewWithDrift {
+  readonly planned: SavedPreview;
   readonly drift: readonly DriftRecord[];
   readonly refresh: boolean;
 }
@@ -21,91 +21,91 @@ interface Looked {
  * Marks changes that only revert drift: creates and updates of drifted or missing resources that appear only in a refreshing preview. Deletes
  * and replacements never qualify.
  */
-function puttingBack(asked: readonly StackChange[], drift: readonly DriftRecord[]): (change: StackChange) => StackChange {
-  const pending = new Set(asked.map(({ address }) => address));
-  const strayed = new Set(drift.filter(hasStrayed).map(({ address }) => address));
+function markDriftRepairs(requested: readonly StackChange[], drift: readonly DriftRecord[]): (change: StackChange) => StackChange {
+  const pending = new Set(requested.map(({ address }) => address));
+  const drifted = new Set(drift.filter(hasDrifted).map(({ address }) => address));
   return (change) => {
     const only = change.actions.join() === 'create' || change.actions.join() === 'update';
-    return only && !pending.has(change.address) && strayed.has(change.address) ? { ...change, putsBack: true } : change;
+    return only && !pending.has(change.address) && drifted.has(change.address) ? { ...change, putsBack: true } : change;
   };
 }
 
-const hasStrayed = ({ status }: DriftRecord): boolean => status === 'drifted' || status === 'missing';
+const hasDrifted = ({ status }: DriftRecord): boolean => status === 'drifted' || status === 'missing';
 
-export function pulumiDriver(place: Workplace): ToolDriver {
-  const { work } = place;
+export function pulumiDriver(job: DriverContext): ToolDriver {
+  const { work } = job;
   /** The plan that this job created, if any. */
-  let own: { readonly planned: Planned; readonly refresh: boolean } | undefined;
+  let ownPlan: { readonly planned: SavedPreview; readonly refresh: boolean } | undefined;
 
   async function plan(version: string): Promise<StackPlan> {
-    const { planned, drift, refresh } = await looked({ drift: work.drift, save: 'plan.json' });
-    own = { planned, refresh };
+    const { planned, drift, refresh } = await previewWithDrift({ drift: work.drift, save: 'plan.json' });
+    ownPlan = { planned, refresh };
     const unchanged = planned.changes.every(({ actions }) => actions.every((action) => action === 'read'));
-    const known = unchanged && work.destroys !== true ? await outputs(place) : knownOutputs(planned.outputs ?? {});
-    refuseMissingOutputs(place, unchanged ? { declared: Object.keys(known), nulls: [] } : outputNamesOfPreview(planned.outputs));
+    const known = unchanged && work.destroys !== true ? await readOutputs(job) : knownOutputs(planned.outputs ?? {});
+    rejectMissingOutputs(job, unchanged ? { declared: Object.keys(known), nulls: [] } : outputNamesOfPreview(planned.outputs));
     return { changes: planned.changes, ...(planned.diff ? { diff: planned.diff } : {}), drift, ...savedPlan(planned), outputs: known, version };
   }
 
   /** Runs the preview, then the drift check. Plans a repair only if this check finds drift. */
-  async function looked({ drift: looks, ...name }: { readonly drift: boolean; readonly save?: string }): Promise<Looked> {
-    const planned = await preview(place, { refresh: false, ...name }).catch(fallenBack);
-    if (work.destroys === true || (!looks && work.refresh !== true)) return { planned, drift: [], refresh: false };
-    const drift = await driftBeside(planned);
-    const refresh = work.refresh === true && drift.some(hasStrayed);
+  async function previewWithDrift({ drift: checksDrift, ...name }: { readonly drift: boolean; readonly save?: string }): Promise<PreviewWithDrift> {
+    const planned = await preview(job, { refresh: false, ...name }).catch(rethrowWithRecordedState);
+    if (work.destroys === true || (!checksDrift && work.refresh !== true)) return { planned, drift: [], refresh: false };
+    const drift = await requireLiveDrift(planned);
+    const refresh = work.refresh === true && drift.some(hasDrifted);
     if (!refresh) return { planned, drift, refresh };
-    const repairing = await preview(place, { refresh, ...name }).catch(beside(drift));
-    return { planned: { ...repairing, changes: repairing.changes.map(puttingBack(planned.changes, drift)) }, drift, refresh };
+    const repairing = await preview(job, { refresh, ...name }).catch(rethrowWithDrift(drift));
+    return { planned: { ...repairing, changes: repairing.changes.map(markDriftRepairs(planned.changes, drift)) }, drift, refresh };
   }
 
   /**
    * Fails the job if live resources cannot be read, even though the preview succeeded, so that the stack is not taken to be in sync. The
    * failure lists the resources in the state.
    */
-  async function driftBeside(planned: Planned): Promise<readonly DriftRecord[]> {
-    const live = await liveDrift(place);
+  async function requireLiveDrift(planned: SavedPreview): Promise<readonly DriftRecord[]> {
+    const live = await liveDrift(job);
     if (live !== undefined) return live;
-    const state = await exported(place);
+    const state = await exportState(job);
     throw new ToolFailed({
       cause: 'plan-failed',
       message: 'Cannot check for drift: Pulumi could not read the live resources.',
       planned: { changes: planned.changes, drift: [], outputs: {}, version: '' },
-      ...(state === undefined ? {} : { drift: recordedDrift(place, state) }),
+      ...(state === undefined ? {} : { drift: recordedDrift(job, state) }),
     });
   }
 
-  const beside =
+  const rethrowWithDrift =
     (drift: readonly DriftRecord[]) =>
     (thrown: unknown): never => {
       throw thrown instanceof ToolFailed ? new ToolFailed({ ...thrown.failure, drift }) : thrown;
     };
 
   /** After a failed preview, skips the drift check and attaches the state's resources to the error. */
-  async function fallenBack(thrown: unknown): Promise<never> {
+  async function rethrowWithRecordedState(thrown: unknown): Promise<never> {
     if (!(thrown instanceof ToolFailed) || thrown.failure.cause !== 'plan-failed' || !work.drift) throw thrown;
-    const state = await exported(place);
+    const state = await exportState(job);
     if (state === undefined) throw thrown;
-    throw new ToolFailed({ ...thrown.failure, drift: recordedDrift(place, state) });
+    throw new ToolFailed({ ...thrown.failure, drift: recordedDrift(job, state) });
   }
 
-  async function apply({ file, changes }: PlanToApply): Promise<Applied> {
-    if (own !== undefined && own.planned.changes === changes) {
-      const { planned, refresh } = own;
-      return update(place, { planned, refresh, skipPreview: true, ...(planned.file === undefined ? {} : { file: planned.file }) });
+  async function apply({ file, changes }: PlanToApply): Promise<ApplyResult> {
+    if (ownPlan !== undefined && ownPlan.planned.changes === changes) {
+      const { planned, refresh } = ownPlan;
+      return update(job, { planned, refresh, skipPreview: true, ...(planned.file === undefined ? {} : { file: planned.file }) });
     }
-    const { planned, drift, refresh } = await looked({ drift: false });
+    const { planned, drift, refresh } = await previewWithDrift({ drift: false });
     const { actions, values } = compareChanges(changes, planned.changes);
     if (actions.length > 0 || values.length > 0) {
       const fresh = { changes: planned.changes, drift, outputs: {}, version: '' };
       throw new ToolFailed({ cause: 'state-moved', message: 'The planned changes no longer match what was approved. Nothing was applied.', planned: fresh });
     }
-    return update(place, { planned, refresh, skipPreview: false, ...(file === undefined ? {} : { file }) });
+    return update(job, { planned, refresh, skipPreview: false, ...(file === undefined ? {} : { file }) });
   }
 
-  const hiding = (thrown: unknown): Promise<never> => withSecretsHidden(place, thrown);
+  const maskAndRethrow = (thrown: unknown): Promise<never> => withSecretsHidden(job, thrown);
   return {
-    version: () => versionOf(place),
-    prepare: () => prepare(place),
-    plan: (version) => plan(version).catch(hiding),
-    apply: (approved) => apply(approved).catch(hiding),
+    version: () => versionOf(job),
+    prepare: () => prepare(job),
+    plan: (version) => plan(version).catch(maskAndRethrow),
+    apply: (approved) => apply(approved).catch(maskAndRethrow),
   };
 }

@@ -1,29 +1,29 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { configSetArgs, installArgs, versionArgs } from '../../../shared/stacks/pulumi/commands.ts';
-import { leastVersions, versionFault } from '../../../shared/stacks/version.ts';
-import type { Workplace } from '../driver.ts';
+import { minimumVersions, versionFault } from '../../../shared/stacks/version.ts';
+import type { DriverContext } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';
-import { callFailed, pulumi, succeeded } from './call.ts';
+import { callFailed, pulumi, requireSuccess } from './call.ts';
 
 /** @throws ToolFailed `tool-missing`, `tool-too-old`, `wrong-version` */
-export async function versionOf(place: Workplace): Promise<string> {
-  const { work } = place;
-  const end = await pulumi(place, versionArgs);
-  if (end.end !== 'exited') throw callFailed(place, end, { what: 'pulumi version', cause: 'tool-missing' });
+export async function versionOf(job: DriverContext): Promise<string> {
+  const { work } = job;
+  const end = await pulumi(job, versionArgs);
+  if (end.end !== 'exited') throw callFailed(job, end, { what: 'pulumi version', cause: 'tool-missing' });
   const found = /^v?(\d+\.\d+\.\d+\S*)\s*$/.exec(end.stdout.toString('utf8'))?.[1];
   const fault = versionFault('pulumi', found, work.version);
   if (fault === 'wrong') throw new ToolFailed({ cause: 'wrong-version', message: `The line requires pulumi ${work.version}, but ${found} is installed.` });
   if (fault !== undefined)
     throw new ToolFailed({
       cause: 'tool-too-old',
-      message: `pulumi ${leastVersions.pulumi} or newer is required, but ${found ?? 'an unknown version'} is installed.`,
+      message: `pulumi ${minimumVersions.pulumi} or newer is required, but ${found ?? 'an unknown version'} is installed.`,
     });
   return found ?? '';
 }
 
 /** Returns the Pulumi stack name: `dev` or `organization/project/dev`. */
-export function stackOf({ work }: Workplace): string {
+export function stackOf({ work }: DriverContext): string {
   if (work.root.stack === undefined)
     throw new ToolFailed({ cause: 'source-unusable', message: 'The line does not name a Pulumi stack. Set `stack` on the line.' });
   return work.root.stack;
@@ -34,18 +34,18 @@ export function stackOf({ work }: Workplace): string {
  * the environment that the policy defines.
  * @throws ToolFailed `source-unusable`, `init-failed`
  */
-export async function prepare(place: Workplace): Promise<void> {
-  const { work, root } = place;
-  const stack = stackOf(place);
-  if (!['yaml', 'yml', 'json'].some((ending) => existsSync(join(root, `Pulumi.${ending}`))))
+export async function prepare(job: DriverContext): Promise<void> {
+  const { work, root } = job;
+  const stack = stackOf(job);
+  if (!['yaml', 'yml', 'json'].some((extension) => existsSync(join(root, `Pulumi.${extension}`))))
     throw new ToolFailed({ cause: 'source-unusable', message: `There is no Pulumi project in ${work.root.path}.` });
-  const installed = await pulumi(place, installArgs);
+  const installed = await pulumi(job, installArgs);
   // Package managers explain a failure on either stream.
-  if (installed.end === 'exited') place.words.say(installed.stdout.toString('utf8'));
-  succeeded(place, installed, { what: 'pulumi install', cause: 'init-failed' });
+  if (installed.end === 'exited') job.words.append(installed.stdout.toString('utf8'));
+  requireSuccess(job, installed, { what: 'pulumi install', cause: 'init-failed' });
   for (const [name, value] of Object.entries(work.variables)) {
     const args = configSetArgs(stack, name, work.secretVariables.includes(name) || Boolean(work.structured?.[name]?.secrets?.length));
     // Pulumi strips one trailing newline.
-    succeeded(place, await pulumi(place, args, { input: `${value}\n` }), { what: 'pulumi config set', cause: 'init-failed' });
+    requireSuccess(job, await pulumi(job, args, { input: `${value}\n` }), { what: 'pulumi config set', cause: 'init-failed' });
   }
 }

@@ -1,20 +1,20 @@
 import { publicDiagnostic } from '../diagnostic-places.ts';
-import type { Workplace } from '../driver.ts';
-import { toldOf } from './diagnostics.ts';
+import type { DriverContext } from '../driver.ts';
+import { summarizeDiagnostics } from './diagnostics.ts';
 import type { ToolDiagnostic } from './events.ts';
 
-const mostNamed = 3;
+const maxListed = 3;
 
 /** A failed `check` block does not stop the tool. Its `error_message` can hold values, so the warning gives only its position. */
-export function warnOfFailedChecks({ work, words, warn }: Workplace, diagnostics: readonly ToolDiagnostic[]): void {
-  const failed = toldOf(diagnostics.filter(({ summary }) => summary === 'Check block assertion failed'));
+export function warnOfFailedChecks({ work, words, warn }: DriverContext, diagnostics: readonly ToolDiagnostic[]): void {
+  const failed = summarizeDiagnostics(diagnostics.filter(({ summary }) => summary === 'Check block assertion failed'));
   if (failed.length === 0) return;
   const places = [
     ...new Set(failed.map((one) => publicDiagnostic(one, work.root.path, words)).map(({ file, line }) => (file ? `${file}:${line}` : work.root.path))),
   ];
-  const more = places.length > mostNamed ? ` and ${places.length - mostNamed} more` : '';
+  const more = places.length > maxListed ? ` and ${places.length - maxListed} more` : '';
   warn({
     code: 'TOOL_WARNING',
-    message: `Check block assertion failed at ${places.slice(0, mostNamed).join(', ')}${more}. Its message is in the tool output.`,
+    message: `Check block assertion failed at ${places.slice(0, maxListed).join(', ')}${more}. Its message is in the tool output.`,
   });
 }

@@ -72,15 +72,15 @@ export const diagnosticText = ({ severity, summary, detail, address, file, line 
     detail,
   ].join('\n');
 
-const most = 50;
+const maxReported = 50;
 
-export const toldOf = (diagnostics: readonly ToolDiagnostic[]): Diagnostic[] =>
+export const summarizeDiagnostics = (diagnostics: readonly ToolDiagnostic[]): Diagnostic[] =>
   [...diagnostics.filter(({ severity }) => severity === 'error'), ...diagnostics.filter(({ severity }) => severity === 'warning')]
-    .slice(0, most)
+    .slice(0, maxReported)
     .map(diagnosticOf);
 
 /** Returns the holder of the state lock. A lock error without a "Lock Info" block means that the lock request itself failed, and yields undefined. */
-export function lockIn(diagnostics: readonly ToolDiagnostic[]): ToolFailure['lock'] | undefined {
+export function parseLockHolder(diagnostics: readonly ToolDiagnostic[]): ToolFailure['lock'] | undefined {
   const text = diagnostics.find(({ summary, detail }) => summary.startsWith('Error acquiring the state lock') && /^Lock Info:/m.test(detail))?.detail;
   if (text === undefined) return undefined;
   const field = (name: string): string | undefined => new RegExp(`^[ \\t]*${name}:[ \\t]*(\\S.*)$`, 'm').exec(text)?.[1]?.trim().slice(0, 200);
@@ -89,7 +89,7 @@ export function lockIn(diagnostics: readonly ToolDiagnostic[]): ToolFailure['loc
   if (held !== undefined && held !== field('ID')) return { id: held };
   const [who, since, id, operation] = [
     field('Who'),
-    timeIn(field('Created')),
+    parseGoTime(field('Created')),
     field('ID'),
     field('Operation')
       ?.replace(/^OperationType/, '')
@@ -104,7 +104,7 @@ export function lockIn(diagnostics: readonly ToolDiagnostic[]): ToolFailure['loc
 }
 
 /** Parses Go's time format, such as `2026-11-30 20:13:33.162355 +0000 UTC`. */
-function timeIn(created: string | undefined): string | undefined {
+function parseGoTime(created: string | undefined): string | undefined {
   const parts = /^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d)(?:\.(\d{1,9}))? \+0000 UTC$/.exec(created ?? '');
   return parts === null ? undefined : `${parts[1]}T${parts[2]}.${(parts[3] ?? '').padEnd(3, '0').slice(0, 3)}Z`;
 }

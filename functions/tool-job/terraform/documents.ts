@@ -2,19 +2,19 @@ import { anyGraph } from '../../../shared/drift/placement.ts';
 import { inputBytes } from '../../../shared/drift/readers/input.ts';
 import type { Json } from '../../../shared/drift/readers/json.ts';
 import { parseJson } from '../../../shared/drift/readers/json-text.ts';
-import { inside, isThere, whole } from '../../../shared/drift/readers/place.ts';
+import { hasValue, optionalChild, rootNode } from '../../../shared/drift/readers/place.ts';
 import type { ReaderContext } from '../../../shared/drift/readers/reading.ts';
-import { shownOf } from '../../../shared/drift/readers/show.ts';
+import { parseShowPattern } from '../../../shared/drift/readers/show.ts';
 import { markState, objectsOfState } from '../../../shared/drift/readers/terraform.ts';
 import { markPlan, readTerraformPlan } from '../../../shared/drift/readers/terraform-plan.ts';
 import { readTerraformState } from '../../../shared/drift/readers/terraform-state.ts';
 import { UnreadableError } from '../../../shared/drift/readers/unreadable.ts';
 import type { DriftFields } from '../../../shared/drift/record.ts';
 import { fullDiff } from '../../../shared/stacks/diff/full-diff.ts';
-import { NotUnderstoodError } from '../../../shared/stacks/not-understood.ts';
+import { UnsupportedPlanError } from '../../../shared/stacks/not-understood.ts';
 import { changesOfPlan, valuesOfPlan } from '../../../shared/stacks/terraform/changes.ts';
 import type { StackChange, StackPlan } from '../../../shared/stacks/tool-work.ts';
-import type { Workplace } from '../driver.ts';
+import type { DriverContext } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';
 
 /** Parsed `show -json` output for a plan. */
@@ -25,18 +25,18 @@ export interface PlanDocument {
 }
 
 /** @throws ToolFailed `not-understood`, with the address where there is one. */
-export function readPlan(bytes: Uint8Array, place: Workplace): PlanDocument {
-  return understood(() => {
+export function readPlan(bytes: Uint8Array, job: DriverContext): PlanDocument {
+  return parseOrFail(() => {
     const json = parseJson(inputBytes(bytes));
-    markPlan(whole(json), { mark: place.words.hide });
-    const { key, show } = contextOf(place);
-    const engine = place.work.tool === 'tofu' ? 'tofu' : 'terraform';
-    return { json, changes: changesOfPlan(json, { key, show, mask: place.words.mask }), drift: readTerraformPlan(json, contextOf(place), { engine }).records };
+    markPlan(rootNode(json), { mark: job.words.addSecret });
+    const { key, show } = contextOf(job);
+    const engine = job.work.tool === 'tofu' ? 'tofu' : 'terraform';
+    return { json, changes: changesOfPlan(json, { key, show, mask: job.words.mask }), drift: readTerraformPlan(json, contextOf(job), { engine }).records };
   });
 }
 
 /** The complete diff of a plan that `readPlan` has read, if the job was asked for it. */
-export const diffOf = ({ work, words }: Workplace, json: Json, changes: readonly StackChange[]): Pick<StackPlan, 'diff'> =>
+export const diffOf = ({ work, words }: DriverContext, json: Json, changes: readonly StackChange[]): Pick<StackPlan, 'diff'> =>
   work.diff ? { diff: fullDiff(changes, valuesOfPlan(json), words.mask) } : {};
 
 /** Parsed `show -json` output for a state. */
@@ -48,36 +48,36 @@ export interface StateDocument {
 }
 
 /** @param fellBackFrom the failed read that this one replaces. @throws ToolFailed `not-understood` */
-export function readState(bytes: Uint8Array, place: Workplace, fellBackFrom?: string): StateDocument {
-  return understood(() => {
+export function readState(bytes: Uint8Array, job: DriverContext, fellBackFrom?: string): StateDocument {
+  return parseOrFail(() => {
     const json = parseJson(inputBytes(bytes));
-    const values = inside(whole(json), 'values');
-    if (isThere(values)) markState(values, { mark: place.words.hide });
-    const { records } = readTerraformState(json, contextOf(place), { engine: place.work.tool === 'tofu' ? 'tofu' : 'terraform' });
+    const values = optionalChild(rootNode(json), 'values');
+    if (hasValue(values)) markState(values, { mark: job.words.addSecret });
+    const { records } = readTerraformState(json, contextOf(job), { engine: job.work.tool === 'tofu' ? 'tofu' : 'terraform' });
     const drift = records.map((record): DriftFields => (fellBackFrom === undefined ? record : { ...record, fellBackFrom }));
-    return { json, drift, resources: isThere(values) ? objectsOfState(values).map(({ address }) => address) : [] };
+    return { json, drift, resources: hasValue(values) ? objectsOfState(values).map(({ address }) => address) : [] };
   });
 }
 
 /** The job does not know the line's name, so records use the stack's folder as their member. The worker replaces it. */
-function contextOf({ work, began }: Workplace): ReaderContext & { readonly key: NonNullable<ReaderContext['key']> } {
+function contextOf({ work, began }: DriverContext): ReaderContext & { readonly key: NonNullable<ReaderContext['key']> } {
   const { id, key } = work.fingerprintKey;
   const member = work.root.stack === undefined ? work.root.path : `${work.root.path}#${work.root.stack}`;
   return {
     member,
     observedAt: began,
-    show: work.show.flatMap((text) => shownOf(text) ?? []),
+    show: work.show.flatMap((text) => parseShowPattern(text) ?? []),
     key: { id, key: Buffer.from(key, 'base64') },
     graph: anyGraph,
   };
 }
 
 /** Converts parse errors to `ToolFailed`. Messages give positions in the document, never values. */
-function understood<T>(read: () => T): T {
+function parseOrFail<T>(read: () => T): T {
   try {
     return read();
   } catch (error) {
-    if (error instanceof NotUnderstoodError) {
+    if (error instanceof UnsupportedPlanError) {
       const diagnostics = error.address === undefined ? [] : [{ severity: 'error', kind: 'not-understood', address: error.address } as const];
       throw new ToolFailed({ cause: 'not-understood', message: error.message, diagnostics });
     }

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { StackPlan, ToolWarning, ToolWork } from '../../../shared/stacks/tool-work.ts';
-import type { Applied, Workplace } from '../driver.ts';
-import type { Exited, ToolCall } from '../run-tool.ts';
+import type { ApplyResult, DriverContext } from '../driver.ts';
+import type { ProcessOutput, ToolCall } from '../run-tool.ts';
 import { workOn } from '../stage.fixture.ts';
-import { openWords } from '../words.ts';
+import { createToolLog } from '../words.ts';
 import { terraformDriver } from './driver.ts';
 import { type PlanFile, packBundle, unpackBundle } from './plan-bundle.ts';
 import { restoreFiles } from './plan-files.ts';
@@ -18,7 +18,7 @@ const recording = (name: string): Buffer => readFileSync(join(import.meta.dirnam
 const commandOf = ({ args }: ToolCall): string => args.filter((one) => /^\w/.test(one)).join(' ');
 
 /** One job in a folder of its own. `effects` run inside a command, and `answers` replace its result. */
-function openJob(more: Partial<ToolWork> = {}, answers: Readonly<Record<string, Partial<Exited>>> = {}) {
+function openJob(more: Partial<ToolWork> = {}, answers: Readonly<Record<string, Partial<ProcessOutput>>> = {}) {
   const top = realpathSync(mkdtempSync(join(tmpdir(), 'lockkeeper-driver-')));
   onTestFinished(() => rmSync(top, { recursive: true }));
   const at = (name: string): string => resolve(top, 'source/stack', name);
@@ -30,7 +30,7 @@ function openJob(more: Partial<ToolWork> = {}, answers: Readonly<Record<string, 
   const effects: Record<string, () => void> = {};
   const calls: ToolCall[] = [];
   const warnings: ToolWarning[] = [];
-  async function run(call: ToolCall): Promise<Exited> {
+  async function run(call: ToolCall): Promise<ProcessOutput> {
     const command = commandOf(call);
     calls.push(call);
     if (command === 'init') write(`${call.environment?.['TF_DATA_DIR']}/terraform.tfstate`, '{"backend":{"type":"s3"}}');
@@ -43,14 +43,23 @@ function openJob(more: Partial<ToolWork> = {}, answers: Readonly<Record<string, 
   const work = workOn({ object: '', key: '', sha256: '' }, more);
   const folders = { source: at('..'), root: at('.'), folder: at('../../own') };
   const warn = (warning: ToolWarning): void => void warnings.push(warning);
-  const place: Workplace = { ...folders, work, run, warn, machine: 'passing', began: '2026-01-01T00:00:00Z', sleep: async () => {}, words: openWords(work) };
+  const place: DriverContext = {
+    ...folders,
+    work,
+    run,
+    warn,
+    machine: 'passing',
+    began: '2026-01-01T00:00:00Z',
+    sleep: async () => {},
+    words: createToolLog(work),
+  };
   const driver = terraformDriver(place);
   async function plan(): Promise<StackPlan> {
     const version = await driver.version();
     await driver.prepare();
     return driver.plan(version);
   }
-  async function apply({ saved, changes }: StackPlan): Promise<Applied> {
+  async function apply({ saved, changes }: StackPlan): Promise<ApplyResult> {
     const approved = { file: at('../../own/approved'), changes };
     write(approved.file, Buffer.from(saved?.bytes ?? '', 'base64'));
     await driver.version();

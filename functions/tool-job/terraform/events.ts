@@ -21,13 +21,13 @@ export type ToolEvent =
   | { readonly event: 'said'; readonly message: string };
 
 /** Returns undefined for lines that are not JSON events, such as plain text from a provider. */
-export function eventIn(line: string): ToolEvent | undefined {
-  const value = jsonIn(line);
+export function parseEvent(line: string): ToolEvent | undefined {
+  const value = tryParseJson(line);
   if (!isMap(value)) return undefined;
   const type = textOf(value, 'type');
-  if (type === 'diagnostic') return diagnosticIn(value);
+  if (type === 'diagnostic') return parseDiagnostic(value);
   const step = type === undefined ? undefined : steps[type];
-  return (step === undefined ? undefined : stepIn(step, value)) ?? { event: 'said', message: textOf(value, '@message') ?? '' };
+  return (step === undefined ? undefined : parseStep(step, value)) ?? { event: 'said', message: textOf(value, '@message') ?? '' };
 }
 
 const steps: Readonly<Record<string, 'begun' | 'done' | 'broken'>> = { apply_start: 'begun', apply_complete: 'done', apply_errored: 'broken' };
@@ -41,7 +41,7 @@ const actions: Readonly<Record<string, StackAction>> = {
   forget: 'forget',
 };
 
-function stepIn(event: 'begun' | 'done' | 'broken', value: Json): ToolEvent | undefined {
+function parseStep(event: 'begun' | 'done' | 'broken', value: Json): ToolEvent | undefined {
   const hook = isMap(value) ? memberOf(value, 'hook') : undefined;
   const resource = isMap(hook) ? memberOf(hook, 'resource') : undefined;
   const [address, named] = [textOf(resource, 'addr'), textOf(hook, 'action')];
@@ -49,7 +49,7 @@ function stepIn(event: 'begun' | 'done' | 'broken', value: Json): ToolEvent | un
   return address === undefined || action === undefined ? undefined : { event, address, action };
 }
 
-function diagnosticIn(value: Json): ToolEvent | undefined {
+function parseDiagnostic(value: Json): ToolEvent | undefined {
   const diagnostic = isMap(value) ? memberOf(value, 'diagnostic') : undefined;
   const address = textOf(diagnostic, 'address');
   const [file, line] = [valueAt(diagnostic, ['range', 'filename']), valueAt(diagnostic, ['range', 'start', 'line'])];
@@ -81,7 +81,7 @@ export function diagnosticsInText(text: string): ToolDiagnostic[] {
   });
 }
 
-function jsonIn(line: string): Json | undefined {
+function tryParseJson(line: string): Json | undefined {
   if (!line.startsWith('{')) return undefined;
   try {
     return JSON.parse(line) as Json;

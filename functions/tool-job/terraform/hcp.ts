@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
-import type { Workplace } from '../driver.ts';
+import type { DriverContext } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';
-import type { Streamed } from './call.ts';
+import type { StreamResult } from './call.ts';
 
 /**
  * With remote execution, `backend "remote"` refuses to save a plan and `cloud` saves only the id of a run, so an approval would cover neither
@@ -9,7 +9,7 @@ import type { Streamed } from './call.ts';
  *
  * @throws ToolFailed `plan-failed`
  */
-export function refuseRemoteExecution({ work }: Workplace, { diagnostics, end }: Streamed, planFile: string): void {
+export function rejectRemoteExecution({ work }: DriverContext, { diagnostics, end }: StreamResult, planFile: string): void {
   const errors = [...diagnostics.map(({ summary }) => summary), end.end === 'exited' ? end.stderr : ''];
   const isRefused = errors.some((text) => text.includes('Saving a generated plan is currently not supported'));
   const isPointer = existsSync(planFile) && readFileSync(planFile).subarray(0, 64).includes('"remote_plan_format"');

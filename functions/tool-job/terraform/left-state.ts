@@ -3,34 +3,34 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { statePushArgs } from '../../../shared/stacks/terraform/commands.ts';
 import type { ToolFailure } from '../../../shared/stacks/tool-work.ts';
-import type { Workplace } from '../driver.ts';
+import type { DriverContext } from '../driver.ts';
 import type { Calls } from './calls.ts';
-import { isDone } from './calls.ts';
+import { isSuccess } from './calls.ts';
 
 /** Terraform writes this file when it cannot save the state. It is then the only record of new resources. */
-const leftState = 'errored.tfstate';
+const erroredStateFile = 'errored.tfstate';
 
 /** Backend outages are usually brief. The total must fit in the two minutes that a worker waits after cancelling a job. */
-const pauses = [0, 5_000, 20_000];
+const retryDelaysMs = [0, 5_000, 20_000];
 
 /** Removes a committed `errored.tfstate`, so that it is never pushed as the result of this apply. */
-export const removeLeftState = ({ root }: Workplace): void => rmSync(join(root, leftState), { force: true, recursive: true });
+export const removeErroredState = ({ root }: DriverContext): void => rmSync(join(root, erroredStateFile), { force: true, recursive: true });
 
 /**
  * Uploads `errored.tfstate` with `state push`, which fails if the backend's state has changed.
  * @returns the state if the push fails, so that the outcome preserves it when the job's folder is deleted.
  */
-export async function pushLeftState({ root, words, sleep, work }: Workplace, { call }: Pick<Calls, 'call'>): Promise<Pick<ToolFailure, 'unsavedState'>> {
-  const file = join(root, leftState);
+export async function pushErroredState({ root, words, sleep, work }: DriverContext, { call }: Pick<Calls, 'call'>): Promise<Pick<ToolFailure, 'unsavedState'>> {
+  const file = join(root, erroredStateFile);
   if (!existsSync(file)) return {};
   const unsavedState = gzipSync(readFileSync(file)).toString('base64');
-  for (const pause of pauses) {
+  for (const pause of retryDelaysMs) {
     await sleep(pause);
-    const end = await call(statePushArgs(leftState), { readsBack: true });
+    const end = await call(statePushArgs(erroredStateFile), { readsBack: true });
     if (end.end !== 'exited') break;
-    words.say(end.stderr);
-    if (!isDone(end)) continue;
-    words.say(`Saved by ${work.tool} state push.`);
+    words.append(end.stderr);
+    if (!isSuccess(end)) continue;
+    words.append(`Saved by ${work.tool} state push.`);
     return {};
   }
   return { unsavedState };

@@ -15,18 +15,18 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
-import type { Workplace } from '../driver.ts';
+import type { DriverContext } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';
 import { filesTooLarge, largestUnpacked, type PlanFile } from './plan-bundle.ts';
 
-type Folders = Pick<Workplace, 'source' | 'root' | 'folder'>;
+type Folders = Pick<DriverContext, 'source' | 'root' | 'folder'>;
 
 /** By absolute path, parents before their children. */
 export type Snapshot = ReadonlyMap<string, Stats>;
 
 export const jobFolder = ({ folder }: Folders): string => dirname(folder);
 
-const watched = (place: Folders): string[] => [place.source, join(jobFolder(place), 'tmp')];
+const watched = (job: Folders): string[] => [job.source, join(jobFolder(job), 'tmp')];
 const isInside = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder}/`);
 
 function* walk(folder: string, skips: (path: string) => boolean): Generator<[string, Stats]> {
@@ -39,11 +39,11 @@ function* walk(folder: string, skips: (path: string) => boolean): Generator<[str
 }
 
 /** Covers the checkout with its fetched modules, and `TMPDIR`. Leaves out what each job's `init` makes for itself. */
-export function snapshotFiles(place: Folders): Snapshot {
+export function snapshotFiles(job: Folders): Snapshot {
   const skips = (path: string): boolean =>
     /\/\.terraform\/(?:providers|terraform\.tfstate|environment|modules\/modules\.json)$/.test(path) ||
-    (basename(path).startsWith('.terragrunt-') && !isInside(place.root, path));
-  return new Map(watched(place).flatMap((folder) => [...walk(folder, skips)]));
+    (basename(path).startsWith('.terragrunt-') && !isInside(job.root, path));
+  return new Map(watched(job).flatMap((folder) => [...walk(folder, skips)]));
 }
 
 const isUnchanged = (now: Stats, before: Stats | undefined): boolean =>
@@ -58,12 +58,12 @@ function bodyOf(path: string, stats: Stats): Buffer {
  * @param outputs paths that the plan says it wrote. Outside the job's folder, as with `/tmp/function.zip`, only these can be found.
  * @throws ToolFailed `output-too-large`
  */
-export function changedFiles(place: Folders, before: Snapshot, outputs: readonly string[]): PlanFile[] {
-  const now = snapshotFiles(place);
-  const external = [...new Set(outputs)].filter((path) => isAbsolute(path) && !isInside(path, jobFolder(place)) && existsSync(path));
+export function changedFiles(job: Folders, before: Snapshot, outputs: readonly string[]): PlanFile[] {
+  const now = snapshotFiles(job);
+  const external = [...new Set(outputs)].filter((path) => isAbsolute(path) && !isInside(path, jobFolder(job)) && existsSync(path));
   const changed = [...[...now].filter(([path, stats]) => !isUnchanged(stats, before.get(path))), ...external.map((path) => [path, lstatSync(path)] as const)];
   if (changed.reduce((sum, [, { size }]) => sum + size, 0) > largestUnpacked) throw filesTooLarge();
-  const nameOf = (path: string): string => (external.includes(path) ? path : relative(place.root, path));
+  const nameOf = (path: string): string => (external.includes(path) ? path : relative(job.root, path));
   return [
     ...[...before.keys()].filter((path) => !now.has(path)).map((path): PlanFile => ({ path: nameOf(path), kind: 'deleted', mode: 0, body: Buffer.of() })),
     ...changed.map(([path, stats]): PlanFile => {
@@ -74,9 +74,9 @@ export function changedFiles(place: Folders, before: Snapshot, outputs: readonly
 }
 
 /** @throws ToolFailed `plan-altered` for an entry that {@link changedFiles} cannot have produced. */
-export function restoreFiles(place: Folders, files: readonly PlanFile[]): void {
+export function restoreFiles(job: Folders, files: readonly PlanFile[]): void {
   for (const file of files) {
-    const path = targetOf(place, file);
+    const path = targetOf(job, file);
     if (file.kind !== 'folder' || !lstatSync(path, { throwIfNoEntry: false })?.isDirectory()) rmSync(path, { force: true, recursive: !isAbsolute(file.path) });
     if (file.kind === 'deleted') continue;
     mkdirSync(file.kind === 'folder' ? path : dirname(path), { recursive: true });
@@ -86,9 +86,9 @@ export function restoreFiles(place: Folders, files: readonly PlanFile[]): void {
   }
 }
 
-function targetOf(place: Folders, file: PlanFile): string {
-  const path = withRealParent(resolve(place.root, file.path));
-  const isValid = isAbsolute(file.path) ? file.kind === 'file' && !isInside(path, jobFolder(place)) : watched(place).some((folder) => isInside(path, folder));
+function targetOf(job: Folders, file: PlanFile): string {
+  const path = withRealParent(resolve(job.root, file.path));
+  const isValid = isAbsolute(file.path) ? file.kind === 'file' && !isInside(path, jobFolder(job)) : watched(job).some((folder) => isInside(path, folder));
   if (isValid) return path;
   throw new ToolFailed({ cause: 'plan-altered', message: 'The saved plan contains a file outside the checkout. Nothing was applied.' });
 }

@@ -3,27 +3,27 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { Json } from '../../../shared/drift/readers/json.ts';
 import { optionalText } from '../../../shared/platform/terraform-files.ts';
-import type { Workplace } from '../driver.ts';
+import type { DriverContext } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';
 import type { Calls } from './calls.ts';
 import { type PlanBundle, packBundle } from './plan-bundle.ts';
 import { changedFiles, jobFolder, modulesDigest, snapshotFiles } from './plan-files.ts';
 
-export const lockFileOf = ({ root }: Workplace): string => join(root, '.terraform.lock.hcl');
+export const lockFileOf = ({ root }: DriverContext): string => join(root, '.terraform.lock.hcl');
 
 /** Turns the tool's plan file and its JSON form into the bytes that are stored. */
 export type SavePlan = (plan: Buffer, json: Json) => Buffer;
 
 /** Call after `init` and before `plan`. */
-export function watchPlan(place: Workplace, { data }: Calls): SavePlan {
-  const before = snapshotFiles(place);
+export function watchPlan(job: DriverContext, { data }: Calls): SavePlan {
+  const before = snapshotFiles(job);
   const modules = modulesDigest(data);
   return (plan, json) => {
     const { prior_state, resource_changes } = document.safeParse(json).data ?? {};
     const archives = archivesIn(prior_state?.values?.root_module ?? {});
-    const files = changedFiles(place, before, archives);
-    const isBound = files.length > 0 && JSON.stringify([archives, resource_changes]).includes(`${jobFolder(place)}/`);
-    return packBundle({ plan, files, modules, lockFile: optionalText(lockFileOf(place)), ...(isBound ? { boundTo: jobFolder(place) } : {}) });
+    const files = changedFiles(job, before, archives);
+    const isBound = files.length > 0 && JSON.stringify([archives, resource_changes]).includes(`${jobFolder(job)}/`);
+    return packBundle({ plan, files, modules, lockFile: optionalText(lockFileOf(job)), ...(isBound ? { boundTo: jobFolder(job) } : {}) });
   };
 }
 
@@ -46,10 +46,10 @@ const archivesIn = ({ resources = [], child_modules = [] }: z.infer<typeof state
 ];
 
 /** Call after `init`. @throws ToolFailed `state-moved`, which leads to a new plan and a new approval; `source-unusable` */
-export function refuseOtherInputs(place: Workplace, { data }: Calls, { modules, boundTo }: PlanBundle): void {
+export function rejectChangedInputs(job: DriverContext, { data }: Calls, { modules, boundTo }: PlanBundle): void {
   if (modules !== modulesDigest(data))
     throw new ToolFailed({ cause: 'state-moved', message: 'A fetched module has changed since the plan was made. Nothing was applied.' });
-  if (boundTo === undefined || boundTo === jobFolder(place)) return;
+  if (boundTo === undefined || boundTo === jobFolder(job)) return;
   throw new ToolFailed({
     cause: 'source-unusable',
     message: 'The plan names generated files by absolute path, and this job runs in another folder. Use `path.module` instead of `abspath` or `path.cwd`.',

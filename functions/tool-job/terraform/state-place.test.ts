@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { ToolWork } from '../../../shared/stacks/tool-work.ts';
 import type { ToolFailed } from '../tool-failed.ts';
-import { refusePassingState } from './state-place.ts';
+import { requireDurableState } from './state-place.ts';
 
 interface Root {
   readonly backend?: object;
@@ -23,7 +23,7 @@ function said({ backend, machine = 'staying', workspace, environment = {} }: Roo
   const root = { path: 'infra/queue', varFiles: [], ...(workspace === undefined ? {} : { stack: workspace }) };
   const work = { root, environment } as unknown as ToolWork;
   try {
-    refusePassingState({ work, source: '/private/job/source', machine }, data);
+    requireDurableState({ work, source: '/private/job/source', machine }, data);
     return undefined;
   } catch (error) {
     expect((error as ToolFailed).failure).toMatchObject({ cause: 'no-backend' });

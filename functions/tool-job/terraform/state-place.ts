@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative } from 'node:path';
 import { type Backend, recordedBackend } from '../../../shared/stacks/terraform/backend.ts';
-import type { Workplace } from '../driver.ts';
+import type { DriverContext } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';
 import { workspaceOf } from './workspace.ts';
 
@@ -11,23 +11,23 @@ import { workspaceOf } from './workspace.ts';
  * @param data the tool's data folder, after `init`.
  * @throws ToolFailed `no-backend`
  */
-export function refusePassingState(place: Pick<Workplace, 'work' | 'source' | 'machine'>, data: string): Backend {
+export function requireDurableState(job: Pick<DriverContext, 'work' | 'source' | 'machine'>, data: string): Backend {
   const refusal = (why: string): ToolFailed =>
-    new ToolFailed({ cause: 'no-backend', message: `The state of ${place.work.root.path} would be lost when the job ends: ${why}.` });
+    new ToolFailed({ cause: 'no-backend', message: `The state of ${job.work.root.path} would be lost when the job ends: ${why}.` });
   const file = join(data, 'terraform.tfstate');
   if (!existsSync(file)) throw refusal('the root module declares no backend');
   const backend = recordedBackend(readFileSync(file, 'utf8'));
   if (backend === undefined) throw refusal('the backend settings written by `init` cannot be read');
-  const why = whyItPasses(place, backend);
+  const why = stateLossReason(job, backend);
   if (why !== undefined) throw refusal(why);
   return backend;
 }
 
-function whyItPasses({ work, source, machine }: Pick<Workplace, 'work' | 'source' | 'machine'>, backend: Backend): string | undefined {
+function stateLossReason({ work, source, machine }: Pick<DriverContext, 'work' | 'source' | 'machine'>, backend: Backend): string | undefined {
   if (backend.type !== 'local') return undefined;
   if (machine === 'passing') return 'its backend is `local`, and the job runs on a temporary machine';
   const name = workspaceOf({ work }) === undefined ? 'path' : 'workspace_dir';
   const path = backend.config?.[name];
-  const isKept = typeof path === 'string' && isAbsolute(path) && relative(dirname(source), path).startsWith('..');
-  return isKept ? undefined : `its backend is \`local\`, without an absolute \`${name}\` outside of the repository`;
+  const isDurable = typeof path === 'string' && isAbsolute(path) && relative(dirname(source), path).startsWith('..');
+  return isDurable ? undefined : `its backend is \`local\`, without an absolute \`${name}\` outside of the repository`;
 }

@@ -1,26 +1,26 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { engineOutput, terragruntArgs, terragruntEnvironment, terragruntVersionIn, unitIn } from '../../../shared/stacks/terraform/terragrunt.ts';
-import type { ToolDriver, Workplace } from '../driver.ts';
-import type { RunTool, ToolEnd } from '../run-tool.ts';
+import type { DriverContext, ToolDriver } from '../driver.ts';
+import type { RunTool, ToolExit } from '../run-tool.ts';
 import { ToolFailed } from '../tool-failed.ts';
 import { callFailed } from './call.ts';
-import { isDone } from './calls.ts';
+import { isSuccess } from './calls.ts';
 import { terraformDriver } from './driver.ts';
-import { checkedVersion } from './prepare.ts';
+import { validateVersion } from './prepare.ts';
 
 /** One Terragrunt unit: the Terraform driver, with every command sent through `terragrunt run`. */
-export function terragruntDriver(place: Workplace): ToolDriver {
+export function terragruntDriver(job: DriverContext): ToolDriver {
   let engine: ToolDriver;
   return {
     async version() {
-      const end = await place.run({ program: 'terragrunt', args: ['--version'] });
-      if (!isDone(end)) throw callFailed(end, 'tool-missing', 'terragrunt --version');
+      const end = await job.run({ program: 'terragrunt', args: ['--version'] });
+      if (!isSuccess(end)) throw callFailed(end, 'tool-missing', 'terragrunt --version');
       const found = terragruntVersionIn(end.stdout.toString('utf8'));
-      return found === undefined && place.work.version === undefined ? 'unknown' : checkedVersion(place, found);
+      return found === undefined && job.work.version === undefined ? 'unknown' : validateVersion(job, found);
     },
     async prepare(approved) {
-      engine = terraformDriver(await enginePlace(place));
+      engine = terraformDriver(await engineContext(job));
       await engine.version();
       await engine.prepare(approved);
     },
@@ -29,27 +29,27 @@ export function terragruntDriver(place: Workplace): ToolDriver {
   };
 }
 
-async function enginePlace(place: Workplace): Promise<Workplace> {
-  const { run, root, source, words } = place;
-  const { version: _ofTerragrunt, ...work } = place.work;
+async function engineContext(job: DriverContext): Promise<DriverContext> {
+  const { run, root, source, words } = job;
+  const { version: _ofTerragrunt, ...work } = job.work;
   if (!['terragrunt.hcl', 'terragrunt.hcl.json'].some((name) => existsSync(join(root, name))))
     throw new ToolFailed({ cause: 'source-unusable', message: `There is no terragrunt.hcl in ${work.root.path}. Set \`path\` to a single Terragrunt unit.` });
   // get_repo_root() and its relatives ask git for the top folder.
   if (!existsSync(join(source, '.git'))) await run({ program: 'git', args: ['init', '--quiet', source] });
   const end = await run({ program: 'terragrunt', args: ['info', 'print'], environment: terragruntEnvironment });
-  if (end.end === 'exited') words.say(end.stderr);
-  const unit = isDone(end) ? unitIn(end.stdout.toString('utf8')) : undefined;
+  if (end.end === 'exited') words.append(end.stderr);
+  const unit = isSuccess(end) ? unitIn(end.stdout.toString('utf8')) : undefined;
   if (unit === undefined) throw callFailed(end, 'init-failed', 'terragrunt info print');
-  if (!unit.folder.includes('.terragrunt-cache')) await refuseUnevaluated(place, end);
-  return { ...place, root: unit.folder, work: { ...work, tool: unit.engine }, run: throughTerragrunt(place) };
+  if (!unit.folder.includes('.terragrunt-cache')) await rejectUnevaluatedUnit(job, end);
+  return { ...job, root: unit.folder, work: { ...work, tool: unit.engine }, run: throughTerragrunt(job) };
 }
 
 /** If it cannot evaluate the unit, `info print` exits 0 with the unit's own folder, and gives the reason only in its debug log. */
-async function refuseUnevaluated({ run, work, words }: Workplace, printed: ToolEnd): Promise<void> {
+async function rejectUnevaluatedUnit({ run, work, words }: DriverContext, printed: ToolExit): Promise<void> {
   const end = await run({ program: 'terragrunt', args: ['info', 'print'], environment: { ...terragruntEnvironment, TG_LOG_LEVEL: 'debug' } });
   const reason = end.end === 'exited' ? end.stderr.split('Fetching info with error:')[1] : undefined;
   if (reason === undefined) return;
-  words.say(reason);
+  words.append(reason);
   if (!reason.includes('detected no outputs')) throw callFailed(printed, 'init-failed', `Reading the Terragrunt configuration of ${work.root.path}`);
   throw new ToolFailed({
     cause: 'plan-failed',
@@ -59,12 +59,12 @@ async function refuseUnevaluated({ run, work, words }: Workplace, printed: ToolE
 
 const applyFirst = 'Apply the dependency first, or name its line in `depends_on`.';
 
-function throughTerragrunt({ run, work, words }: Workplace): RunTool {
+function throughTerragrunt({ run, work, words }: DriverContext): RunTool {
   return async (call) => {
     const end = await run({ ...call, program: 'terragrunt', args: terragruntArgs(call.args), environment: { ...call.environment, ...terragruntEnvironment } });
     if (end.end !== 'exited') return end;
     if (call.args[0] === 'version' && end.exit !== 0) {
-      words.say(end.stderr);
+      words.append(end.stderr);
       throw callFailed(end, 'init-failed', 'terragrunt run');
     }
     // A saved plan would write the mock values to real resources.

@@ -1,29 +1,29 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { plain } from '../../../shared/drift/readers/disclose.ts';
+import { toPlainJson } from '../../../shared/drift/readers/disclose.ts';
 import type { Json } from '../../../shared/drift/readers/json.ts';
 import { readDeclarations } from '../../../shared/platform/terraform-files.ts';
 import { variableValues } from '../../../shared/stacks/terraform/variables.ts';
-import type { Workplace } from '../driver.ts';
+import type { DriverContext } from '../driver.ts';
 import { pathInSource } from '../source.ts';
 
 /** A file that the line names, absolute. It is relative to the line's `path`, which under Terragrunt is not where the tool runs. */
-export const lineFile = ({ source, work }: Workplace, file: string): string =>
+export const lineFile = ({ source, work }: DriverContext, file: string): string =>
   pathInSource(source, pathInSource(source, source, work.root.path, 'folder'), file, 'file');
 
 /** Values go into files because any process can read another's arguments. */
-export function privateJson({ folder }: Workplace, name: string, values: object): string {
+export function privateJson({ folder }: DriverContext, name: string, values: object): string {
   const file = join(folder, name);
   writeFileSync(file, JSON.stringify(values), { mode: 0o600 });
   return file;
 }
 
 /** The line's `var_files`, then its `variables`, which win. */
-export function variableFiles(place: Workplace): string[] {
-  const { work, root } = place;
+export function variableFiles(job: DriverContext): string[] {
+  const { work, root } = job;
   const values = variableValues(work, readDeclarations(root, work.tool));
-  return [...work.root.varFiles.map((file) => lineFile(place, file)), privateJson(place, 'line.tfvars.json', values)];
+  return [...work.root.varFiles.map((file) => lineFile(job, file)), privateJson(job, 'line.tfvars.json', values)];
 }
 
 const plannedVariables = z.object({ variables: z.record(z.string(), z.object({ value: z.custom<Json>().optional() })) });
@@ -32,12 +32,12 @@ const plannedVariables = z.object({ variables: z.record(z.string(), z.object({ v
  * Terraform needs variables next to a saved plan only if some are ephemeral. OpenTofu also needs them to decrypt the plan, and fails if
  * `terraform.tfvars` or `TF_VAR_*` alone give another value than was planned. The last file repeats planned values, in case a secret was rotated.
  */
-export function applyVariableFiles(place: Workplace, plan: Json): string[] {
-  const { work, root } = place;
+export function applyVariableFiles(job: DriverContext, plan: Json): string[] {
+  const { work, root } = job;
   const { variables } = readDeclarations(root, work.tool);
   if (work.tool !== 'tofu' && ![...variables.values()].some(({ ephemeral }) => ephemeral)) return [];
   const planned = Object.entries(plannedVariables.safeParse(plan).data?.variables ?? {})
     .filter(([name, { value }]) => (Object.hasOwn(work.variables, name) || typeof value === 'string') && !variables.get(name)?.ephemeral)
-    .map(([name, { value = null }]) => [name, plain(value)]);
-  return [...variableFiles(place), privateJson(place, 'planned.tfvars.json', Object.fromEntries(planned))];
+    .map(([name, { value = null }]) => [name, toPlainJson(value)]);
+  return [...variableFiles(job), privateJson(job, 'planned.tfvars.json', Object.fromEntries(planned))];
 }

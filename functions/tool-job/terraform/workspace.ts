@@ -3,15 +3,15 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { splitInitArgs } from '../../../shared/stacks/terraform/backend.ts';
 import { initArgs, workspaceListArgs, workspacesIn } from '../../../shared/stacks/terraform/commands.ts';
-import type { Workplace } from '../driver.ts';
+import type { DriverContext } from '../driver.ts';
 import { callFailed } from './call.ts';
-import { type CallOptions, type Calls, isDone } from './calls.ts';
+import { type CallOptions, type Calls, isSuccess } from './calls.ts';
 
 /** `simulated`: it does not exist, and the job works on an empty local state under its name. */
 export type WorkspaceStatus = 'existing' | 'created' | 'simulated';
 
 /** Undefined for the default workspace. */
-export function workspaceOf({ work }: Pick<Workplace, 'work'>): string | undefined {
+export function workspaceOf({ work }: Pick<DriverContext, 'work'>): string | undefined {
   const name = work.root.stack ?? work.environment['TF_WORKSPACE'];
   return name && name !== 'default' ? name : undefined;
 }
@@ -19,12 +19,12 @@ export function workspaceOf({ work }: Pick<Workplace, 'work'>): string | undefin
 export const noWorkspace: CallOptions = { environment: { TF_WORKSPACE: '' } };
 
 /** @throws ToolFailed `init-failed`, `busy` */
-export async function openWorkspace(place: Workplace, calls: Calls, name: string): Promise<WorkspaceStatus> {
-  const { work, words } = place;
+export async function openWorkspace(job: DriverContext, calls: Calls, name: string): Promise<WorkspaceStatus> {
+  const { work, words } = job;
   async function run(what: string, args: readonly string[], options: CallOptions): Promise<string> {
     const end = await calls.call(args, options);
-    if (end.end === 'exited') words.say(end.stderr);
-    if (!isDone(end)) throw callFailed(end, 'init-failed', `${work.tool} ${what}`, [], words);
+    if (end.end === 'exited') words.append(end.stderr);
+    if (!isSuccess(end)) throw callFailed(end, 'init-failed', `${work.tool} ${what}`, [], words);
     return end.stdout.toString('utf8');
   }
   if (workspacesIn(await run('workspace list', workspaceListArgs, noWorkspace)).includes(name)) return 'existing';
@@ -33,19 +33,19 @@ export async function openWorkspace(place: Workplace, calls: Calls, name: string
     return 'created';
   }
   // Remote backends write an empty state as soon as any command opens a missing workspace.
-  const local = { path: join(place.folder, 'empty.tfstate'), workspace_dir: join(place.folder, 'workspaces') };
-  writeFileSync(join(place.root, 'zz_lockkeeper_override.tf.json'), JSON.stringify({ terraform: { backend: { local } } }));
+  const local = { path: join(job.folder, 'empty.tfstate'), workspace_dir: join(job.folder, 'workspaces') };
+  writeFileSync(join(job.root, 'zz_lockkeeper_override.tf.json'), JSON.stringify({ terraform: { backend: { local } } }));
   const { rest } = splitInitArgs(work.environment['TF_CLI_ARGS_init'] ?? '');
   await run('init', [...initArgs, '-reconfigure'], { environment: { TF_CLI_ARGS_init: rest } });
   return 'simulated';
 }
 
 /** Deletes the line's workspace. Without `-force` the tool refuses one that still tracks resources. A failure is only a warning. */
-export async function deleteWorkspace({ work, words, warn }: Workplace, { call }: Calls): Promise<void> {
+export async function deleteWorkspace({ work, words, warn }: DriverContext, { call }: Calls): Promise<void> {
   const name = work.root.stack;
   if (name === undefined) return;
   const end = await call(['workspace', 'delete', '-no-color', name], { environment: { TF_WORKSPACE: 'default' }, readsBack: true });
-  if (end.end === 'exited') words.say(end.stderr);
-  if (isDone(end)) return;
+  if (end.end === 'exited') words.append(end.stderr);
+  if (isSuccess(end)) return;
   warn({ code: 'WORKSPACE_KEPT', message: `Workspace ${name} could not be deleted. Run \`${work.tool} workspace delete ${name}\` in ${work.root.path}.` });
 }

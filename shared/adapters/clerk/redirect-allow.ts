@@ -64,8 +64,8 @@ function diff(params: Parameters<Op['diff']>[0], { live }: Reading<Live>): reado
 
 async function apply(params: Parameters<Op['apply']>[0], reading: Reading<Live>, changes: readonly ResourceChange[], call: OpCall): Promise<Applied> {
   if (!changes.some((change) => change.kind === 'create')) return { done: true, resources: reading.resources, created: [], outputs: reading.outputs };
-  const made = await create(keyText(params, 'url'), call);
-  return { done: true, resources: [resourceOf(made)], created: [keyOf(made.url)], outputs: { id: made.id } };
+  const entry = await create(keyText(params, 'url'), call);
+  return { done: true, resources: [resourceOf(entry)], created: [keyOf(entry.url)], outputs: { id: entry.id } };
 }
 
 /** Clerk's duplicate error differs between API versions, so after a rejection this checks whether the URL exists. */

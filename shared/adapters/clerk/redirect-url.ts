@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import type { OpCall } from '../../engine/op.ts';
 import { orAbsent } from '../http/absent.ts';
-import { everyPage } from '../http/pages.ts';
+import { fetchAllPages } from '../http/pages.ts';
 import { path } from '../http/path.ts';
 
 export const redirectUrl = z.object({ id: z.string().min(1), url: z.string(), created_at: z.number().optional() });
@@ -16,7 +16,7 @@ const pageSize = 100;
 
 /** A plain array has no end marker, so paging continues until a page has no new items. */
 export function listRedirectUrls(call: Call): Promise<RedirectUrl[]> {
-  return everyPage(
+  return fetchAllPages(
     'Clerk redirect URLs',
     (found) => found.id,
     async (cursor) => {

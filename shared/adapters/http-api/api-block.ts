@@ -4,19 +4,19 @@ import { didYouMean } from '../../errors/nearest.ts';
 import { isPlainMap, listed, quoted } from '../../errors/quoted.ts';
 import type { Params, ProviderBlock } from '../../plan/types.ts';
 
-const written = (pattern: RegExp, error: string) => z.string().regex(pattern, { error, abort: true });
+const matching = (pattern: RegExp, error: string) => z.string().regex(pattern, { error, abort: true });
 
-const variable = written(/^[A-Za-z_][A-Za-z0-9_]*$/, 'expected a variable name, such as `UNLEASH_TOKEN`');
-const credentialVariable = written(/^[A-Za-z_][A-Za-z0-9_]*$/, 'expected a variable name such as `UNLEASH_TOKEN`, not the credential itself').refine(
+const variable = matching(/^[A-Za-z_][A-Za-z0-9_]*$/, 'expected a variable name, such as `UNLEASH_TOKEN`');
+const credentialVariable = matching(/^[A-Za-z_][A-Za-z0-9_]*$/, 'expected a variable name such as `UNLEASH_TOKEN`, not the credential itself').refine(
   (name) => /(TOKEN|SECRET|PASSWORD|PASSWD|_KEY|APIKEY)$/i.test(name),
   'a credential variable name must end with `TOKEN`, `SECRET`, `PASSWORD`, `PASSWD`, `_KEY` or `APIKEY`',
 );
 
 /** Headers that the HTTP client sets or that control the connection. */
-const ownHeaders =
+const reservedHeaders =
   /^(accept|accept-encoding|connection|content-length|content-type|cookie|expect|host|keep-alive|te|trailer|transfer-encoding|upgrade|user-agent)$/i;
-const headerName = written(/^[A-Za-z0-9!#$%&'*+.^_|~-]+$/, 'expected a header name, such as `X-Api-Key`').refine(
-  (name) => !ownHeaders.test(name) && !/^proxy-/i.test(name),
+const headerName = matching(/^[A-Za-z0-9!#$%&'*+.^_|~-]+$/, 'expected a header name, such as `X-Api-Key`').refine(
+  (name) => !reservedHeaders.test(name) && !/^proxy-/i.test(name),
   'this header is reserved by Lockkeeper: remove it',
 );
 const plainHeader = headerName.refine(
@@ -45,7 +45,7 @@ function isAddress(text: string): boolean {
 export const apiBlock = z
   .strictObject({
     base_url: address.meta({ description: 'Base URL for all request paths.' }),
-    base_url_env: written(/^[A-Za-z_][A-Za-z0-9_]*_URL$/, 'expected a variable name ending in `_URL`')
+    base_url_env: matching(/^[A-Za-z_][A-Za-z0-9_]*_URL$/, 'expected a variable name ending in `_URL`')
       .optional()
       .meta({ description: 'Environment variable that overrides `base_url` when set. The same policy checks apply.' }),
     account: z.string().min(1).optional().meta({ description: 'Account or project, if one URL serves several. Part of each resource’s identity.' }),
@@ -63,7 +63,7 @@ export type ApiBlock = z.infer<typeof apiBlock>;
 
 /** Schema of `providers.http`: one block per API. Blocks refer to credentials by variable name only. */
 export const provider = z.record(
-  written(/^[a-z][a-z0-9_-]*$/, 'an API name must start with a letter and contain only lowercase letters, digits, `_` and `-`'),
+  matching(/^[a-z][a-z0-9_-]*$/, 'an API name must start with a letter and contain only lowercase letters, digits, `_` and `-`'),
   apiBlock,
 );
 
@@ -88,16 +88,16 @@ export function providerFor(
 }
 
 function unknownApi(adapter: string, api: string, known: readonly string[]): LockkeeperError {
-  const instead = known.length === 0 ? 'add one' : `use ${listed(known, 'or')}, or add it`;
-  const message = `\`providers.${adapter}\` has no API ${quoted(api)}${didYouMean(api, known)}: ${instead}`;
+  const hint = known.length === 0 ? 'add one' : `use ${listed(known, 'or')}, or add it`;
+  const message = `\`providers.${adapter}\` has no API ${quoted(api)}${didYouMean(api, known)}: ${hint}`;
   return new LockkeeperError({ code: 'PLAN_INVALID', message, details: { api } });
 }
 
 /** Parses a block narrowed by `providerFor`. @throws LockkeeperError PLAN_INVALID unless it has exactly one valid API. */
 export function apiOf(narrowed: ProviderBlock): ApiBlock {
   const [found, ...others] = Object.values(narrowed);
-  const judged = apiBlock.safeParse(found);
-  if (judged.success && others.length === 0) return judged.data;
+  const parsed = apiBlock.safeParse(found);
+  if (parsed.success && others.length === 0) return parsed.data;
   throw new LockkeeperError({ code: 'PLAN_INVALID', message: 'The line must refer to exactly one valid API in `providers.http`.' });
 }
 

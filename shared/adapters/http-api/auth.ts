@@ -5,8 +5,8 @@ import { type ApiBlock, apiBlock, apiOf, baseOf } from './api-block.ts';
 /** Lists the credential variables that the line's API needs. */
 export function credentialsFor(narrowed: ProviderBlock): readonly CredentialSpec[] {
   return Object.values(narrowed).flatMap((block) => {
-    const judged = apiBlock.safeParse(block);
-    return judged.success ? variablesOf(judged.data.auth).map((variable) => ({ variable })) : [];
+    const parsed = apiBlock.safeParse(block);
+    return parsed.success ? variablesOf(parsed.data.auth).map((variable) => ({ variable })) : [];
   });
 }
 

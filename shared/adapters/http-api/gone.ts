@@ -1,9 +1,9 @@
 import { LockkeeperError } from '../../errors/error.ts';
 
 /** Resolves to undefined if the request fails with 404 or one of the `gone` statuses. */
-export async function orGone<T>(answer: Promise<T>, gone: readonly number[]): Promise<T | undefined> {
+export async function orGone<T>(response: Promise<T>, gone: readonly number[]): Promise<T | undefined> {
   try {
-    return await answer;
+    return await response;
   } catch (thrown) {
     if (isGone(thrown, gone)) return undefined;
     throw thrown;

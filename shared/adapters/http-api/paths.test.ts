@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { wireBody } from '../http/wire-body.ts';
-import { filled, named, placeholdersIn } from './placeholders.ts';
-import { isField, merged, valueAt, withValueAt } from './pointer.ts';
+import { encodeBody } from '../http/wire-body.ts';
+import { displayPath, expandPath, placeholdersIn } from './placeholders.ts';
+import { deepMerge, isField, valueAt, withValueAt } from './pointer.ts';
 
 describe('a path', () => {
   test('takes each value as one step, whatever is in it', () => {
-    expect(filled('/projects/{project}/flags/{id}?x={project}', { project: 'a/b', id: '?#%' })).toBe('/projects/a%2Fb/flags/%3F%23%25?x=a%2Fb');
+    expect(expandPath('/projects/{project}/flags/{id}?x={project}', { project: 'a/b', id: '?#%' })).toBe('/projects/a%2Fb/flags/%3F%23%25?x=a%2Fb');
     expect(placeholdersIn('/a/{x}/{y}/{x}/${ctx.scope}')).toEqual(['x', 'y']);
   });
 
@@ -18,12 +18,12 @@ describe('a path', () => {
     ['/a#b', {}],
     ['https://other.example', {}],
   ])('that would leave the API is refused: %s %j', (path, values) => {
-    expect(() => filled(path, values as Record<string, string>)).toThrow(expect.objectContaining({ code: 'PARAM_INVALID' }));
+    expect(() => expandPath(path, values as Record<string, string>)).toThrow(expect.objectContaining({ code: 'PARAM_INVALID' }));
   });
 
   test('in a name keeps the mark of an output that is not there yet', () => {
-    expect(named('/sites/{site}', { site: '{web.id}' })).toBe('/sites/{web.id}');
-    expect(named('/sites/{site}', { site: 'a/b' })).toBe('/sites/a%2Fb');
+    expect(displayPath('/sites/{site}', { site: '{web.id}' })).toBe('/sites/{web.id}');
+    expect(displayPath('/sites/{site}', { site: 'a/b' })).toBe('/sites/a%2Fb');
   });
 });
 
@@ -59,18 +59,18 @@ describe('a field (RFC 6901)', () => {
   });
 
   test('of two bodies are merged at any depth, the second’s first', () => {
-    expect(merged({ a: { b: 1, c: 1 }, l: [1] }, { a: { c: 2 }, l: [2, 3] })).toEqual({ a: { b: 1, c: 2 }, l: [2, 3] });
+    expect(deepMerge({ a: { b: 1, c: 1 }, l: [1] }, { a: { c: 2 }, l: [2, 3] })).toEqual({ a: { b: 1, c: 2 }, l: [2, 3] });
   });
 });
 
 describe('a body', () => {
   test('is JSON, or a form in which names nest', () => {
-    expect(wireBody({ body: { a: 1 } })).toEqual({ body: { type: 'application/json', text: '{"a":1}' } });
-    expect(wireBody({ body: { a: { b: ['x y', true] }, c: 'ü&' }, encoding: 'form' }).body).toEqual({
+    expect(encodeBody({ body: { a: 1 } })).toEqual({ body: { type: 'application/json', text: '{"a":1}' } });
+    expect(encodeBody({ body: { a: { b: ['x y', true] }, c: 'ü&' }, encoding: 'form' }).body).toEqual({
       type: 'application/x-www-form-urlencoded',
       text: 'a%5Bb%5D%5B0%5D=x+y&a%5Bb%5D%5B1%5D=true&c=%C3%BC%26',
     });
-    expect(wireBody({ body: {}, contentType: 'application/merge-patch+json' }).body?.type).toBe('application/merge-patch+json');
-    expect(wireBody({})).toEqual({});
+    expect(encodeBody({ body: {}, contentType: 'application/merge-patch+json' }).body?.type).toBe('application/merge-patch+json');
+    expect(encodeBody({})).toEqual({});
   });
 });

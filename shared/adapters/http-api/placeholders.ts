@@ -9,22 +9,22 @@ export const placeholdersIn = (path: string): readonly string[] => [...new Set([
  * Substitutes URI-encoded values, leaving unknown placeholders in place.
  * @throws LockkeeperError PARAM_INVALID for an empty value or a `.` or `..` segment, which would address a different resource.
  */
-export function filled(path: string, values: Readonly<Record<string, string>>): string {
-  const whole = path.replaceAll(placeholder, (text, name: string) => (Object.hasOwn(values, name) ? encodeURIComponent(values[name] as string) : text));
-  const [below = ''] = whole.split(/[?#]/);
-  const steps = below.split('/').slice(1);
+export function expandPath(path: string, values: Readonly<Record<string, string>>): string {
+  const expanded = path.replaceAll(placeholder, (text, name: string) => (Object.hasOwn(values, name) ? encodeURIComponent(values[name] as string) : text));
+  const [pathname = ''] = expanded.split(/[?#]/);
+  const segments = pathname.split('/').slice(1);
   const empty = Object.entries(values).find(([name, value]) => value === '' && path.includes(`{${name}}`));
   if (empty) throw invalid(path, `\`${empty[0]}\` is empty`);
   if (!path.startsWith('/')) throw invalid(path, 'it must start with `/`');
-  if (whole.includes('#') || steps.some((step) => /^(\.|%2e){1,2}$/i.test(step))) throw invalid(path, 'it must not contain `#` or a `.` or `..` segment');
-  return whole;
+  if (expanded.includes('#') || segments.some((step) => /^(\.|%2e){1,2}$/i.test(step))) throw invalid(path, 'it must not contain `#` or a `.` or `..` segment');
+  return expanded;
 }
 
 /** Expands a path for keys and labels. Placeholders for pending outputs stay unencoded so that they can be substituted later. */
-export function named(path: string, values: Readonly<Record<string, string>>): string {
+export function displayPath(path: string, values: Readonly<Record<string, string>>): string {
   const encode = (value: string) => (/^\{[^{}]+\}$/.test(value) ? value : encodeURIComponent(value));
   return path.replaceAll(placeholder, (text, name: string) => (Object.hasOwn(values, name) ? encode(values[name] as string) : text));
 }
 
-const invalid = (path: string, why: string): LockkeeperError =>
-  new LockkeeperError({ code: 'PARAM_INVALID', message: `Invalid request path \`${path}\`: ${why}.`, details: { path } });
+const invalid = (path: string, reason: string): LockkeeperError =>
+  new LockkeeperError({ code: 'PARAM_INVALID', message: `Invalid request path \`${path}\`: ${reason}.`, details: { path } });

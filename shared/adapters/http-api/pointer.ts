@@ -1,7 +1,7 @@
 /** A field is a top-level name or a JSON Pointer (RFC 6901). The empty string means the whole document, and `/` the member with an empty name. */
 
 /** Splits a field into segments: `/a/b~1c` gives `a` and `b/c`. */
-export function stepsOf(field: string): readonly string[] {
+export function parsePointer(field: string): readonly string[] {
   if (field === '') return [];
   if (!field.startsWith('/')) return [field];
   return field
@@ -15,38 +15,38 @@ export const isField = (text: string): boolean => !text.startsWith('/') || !/~(?
 
 /** Returns the field's value, or undefined. Array indexes cannot have leading zeros. */
 export function valueAt(document: unknown, field: string): unknown {
-  let here = document;
-  for (const step of stepsOf(field)) {
-    if (Array.isArray(here)) here = /^(0|[1-9]\d*)$/.test(step) ? here[Number(step)] : undefined;
-    else if (typeof here === 'object' && here !== null && Object.hasOwn(here, step)) here = (here as Record<string, unknown>)[step];
+  let node = document;
+  for (const step of parsePointer(field)) {
+    if (Array.isArray(node)) node = /^(0|[1-9]\d*)$/.test(step) ? node[Number(step)] : undefined;
+    else if (typeof node === 'object' && node !== null && Object.hasOwn(node, step)) node = (node as Record<string, unknown>)[step];
     else return undefined;
   }
-  return here;
+  return node;
 }
 
 /** Returns a copy with the field set, creating intermediate objects as needed. */
 export function withValueAt(document: unknown, field: string, value: unknown): unknown {
-  return placed(document, stepsOf(field), value);
+  return setAt(document, parsePointer(field), value);
 }
 
-function placed(here: unknown, [step, ...rest]: readonly string[], value: unknown): unknown {
+function setAt(node: unknown, [step, ...rest]: readonly string[], value: unknown): unknown {
   if (step === undefined) return value;
-  if (Array.isArray(here) && /^(0|[1-9]\d*)$/.test(step)) {
-    const copy = [...here];
-    copy[Number(step)] = placed(here[Number(step)], rest, value);
+  if (Array.isArray(node) && /^(0|[1-9]\d*)$/.test(step)) {
+    const copy = [...node];
+    copy[Number(step)] = setAt(node[Number(step)], rest, value);
     return copy;
   }
-  const map = typeof here === 'object' && here !== null && !Array.isArray(here) ? (here as Record<string, unknown>) : {};
+  const map = typeof node === 'object' && node !== null && !Array.isArray(node) ? (node as Record<string, unknown>) : {};
   const member = Object.hasOwn(map, step) ? map[step] : undefined;
-  return Object.fromEntries([...Object.entries(map).filter(([name]) => name !== step), [step, placed(member, rest, value)]]);
+  return Object.fromEntries([...Object.entries(map).filter(([name]) => name !== step), [step, setAt(member, rest, value)]]);
 }
 
 /** Merges objects recursively. For other values, `other` wins. */
-export function merged(one: unknown, other: unknown): unknown {
+export function deepMerge(one: unknown, other: unknown): unknown {
   if (!isMap(one) || !isMap(other)) return other;
   const names = [...new Set([...Object.keys(one), ...Object.keys(other)])];
   return Object.fromEntries(
-    names.map((name) => [name, !Object.hasOwn(other, name) ? one[name] : Object.hasOwn(one, name) ? merged(one[name], other[name]) : other[name]]),
+    names.map((name) => [name, !Object.hasOwn(other, name) ? one[name] : Object.hasOwn(one, name) ? deepMerge(one[name], other[name]) : other[name]]),
   );
 }
 

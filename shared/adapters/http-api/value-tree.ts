@@ -18,12 +18,12 @@ export const valueTree: z.ZodType = z
 
 /** Returns the nested parameter, or undefined if the line omits it. */
 export function partAt(params: ResolvedParams, ...names: readonly string[]): Resolved | undefined {
-  let here: Resolved | undefined = params as Resolved;
+  let node: Resolved | undefined = params as Resolved;
   for (const name of names) {
-    if (here === undefined || isValue(here) || Array.isArray(here)) return undefined;
-    here = Object.hasOwn(here, name) ? (here as ResolvedParams)[name] : undefined;
+    if (node === undefined || isValue(node) || Array.isArray(node)) return undefined;
+    node = Object.hasOwn(node, name) ? (node as ResolvedParams)[name] : undefined;
   }
-  return here;
+  return node;
 }
 
 /** Returns the nested parameter if it is a known scalar. */
@@ -48,22 +48,22 @@ export function entriesAt(params: ResolvedParams, ...names: readonly string[]): 
 }
 
 /** Converts a resolved tree to JSON. @throws LockkeeperError PARAM_INVALID for a nested `keep`; INTERNAL for a value that is not yet known. */
-export function plain(tree: Resolved, name: string): unknown {
-  if (Array.isArray(tree)) return tree.map((item: Resolved) => plain(item, name));
-  if (!isValue(tree)) return Object.fromEntries(Object.entries(tree).map(([key, inside]) => [key, plain(inside as Resolved, name)]));
+export function toJsonValue(tree: Resolved, name: string): unknown {
+  if (Array.isArray(tree)) return tree.map((item: Resolved) => toJsonValue(item, name));
+  if (!isValue(tree)) return Object.fromEntries(Object.entries(tree).map(([key, inside]) => [key, toJsonValue(inside as Resolved, name)]));
   if (tree.kind === 'keep') throw invalid(`\`${name}\` contains a nested \`keep\`. Only a whole field can be \`keep\`.`);
   if (tree.kind !== 'known') known(tree, name);
   return tree.kind === 'known' ? tree.value : undefined;
 }
 
 /** Collapses a list or map into one canonical JSON value, which is sensitive or pending if any leaf is. */
-export function whole(tree: Resolved, name: string): Value {
+export function collapseTree(tree: Resolved, name: string): Value {
   if (isValue(tree)) return tree;
   const inside = leavesOf(tree);
   const waiting = inside.find((leaf) => leaf.kind === 'pending' || leaf.kind === 'unresolved');
   if (waiting) return waiting;
   const sensitive = inside.some((leaf) => leaf.kind === 'known' && leaf.sensitive);
-  return { kind: 'known', value: canonicalJson(plain(tree, name)), sensitive };
+  return { kind: 'known', value: canonicalJson(toJsonValue(tree, name)), sensitive };
 }
 
 function leavesOf(tree: Resolved): readonly Value[] {

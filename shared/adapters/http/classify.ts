@@ -1,7 +1,7 @@
 import type { Code } from '../../errors/codes.ts';
 
 /** `exists` is true if the response says that the resource already exists. */
-export interface Refusal {
+export interface HttpFailure {
   readonly code: Code;
   readonly exists: boolean;
 }
@@ -13,7 +13,7 @@ export const isBusy = (status: number, body: string): boolean =>
   status === 429 || status === 423 || ((status === 400 || status === 409) && /\benvs_ongoing_update\b/i.test(body));
 
 /** Maps an HTTP status to an error code. Providers report duplicates as 400, 409, 422 or (Vercel) 403, so the unredacted `body` is searched too. */
-export function classify(status: number, body: string): Refusal {
+export function classify(status: number, body: string): HttpFailure {
   const exists = status === 403 ? /\bENV_ALREADY_EXISTS\b/i.test(body) : [400, 409, 422].includes(status) && mentionsExisting(body);
   return { code: exists ? 'PROVIDER_CONFLICT' : codeOf(status), exists };
 }

@@ -3,14 +3,14 @@ import type { CredentialSpec, ProviderHttp, ProviderRequest } from '../../engine
 import type { Code } from '../../errors/codes.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Clock } from '../../ports/clock.ts';
-import { addressOf } from './address.ts';
-import { parseAnswer } from './answer.ts';
+import { buildUrl } from './address.ts';
+import { parseResponse } from './answer.ts';
 import { classify, isBusy } from './classify.ts';
-import { whereFrom } from './credential.ts';
+import { credentialHint } from './credential.ts';
 import { errorText } from './error-text.ts';
 import { type Attempt, exchange } from './exchange.ts';
 import { nextStep } from './retry.ts';
-import { wireBody } from './wire-body.ts';
+import { encodeBody } from './wire-body.ts';
 
 /** The timeout covers one attempt, including reading the body. */
 export const httpDefaults = { timeoutMs: 30_000, retries: 4, retryBaseMs: 500 } as const;
@@ -57,26 +57,26 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
   const attemptOnce = async <T>(request: ProviderRequest<T>): Promise<Attempt> => {
     if (request.method !== 'GET') await guard.beforeWrite(timeoutMs);
     return exchange(
-      addressOf(options.baseUrl, request.path, request.query),
-      { method: request.method, headers: { ...options.authorize, ...request.headers }, ...wireBody(request) },
+      buildUrl(options.baseUrl, request.path, request.query),
+      { method: request.method, headers: { ...options.authorize, ...request.headers }, ...encodeBody(request) },
       (options.deadline ?? AbortSignal.timeout)(timeoutMs),
       options.fetch ?? fetch,
     );
   };
 
-  const failure = (request: ProviderRequest<unknown>, code: Code, said: string, details: Record<string, unknown> = {}): LockkeeperError => {
+  const failure = (request: ProviderRequest<unknown>, code: Code, description: string, details: Record<string, unknown> = {}): LockkeeperError => {
     const path = redact(request.path);
     return new LockkeeperError({
       code,
-      message: `${adapter}: ${request.method} ${path} ${said}`,
+      message: `${adapter}: ${request.method} ${path} ${description}`,
       details: { adapter, method: request.method, path, ...details },
     });
   };
 
-  const refusal = (request: ProviderRequest<unknown>, status: number, body: string): LockkeeperError => {
+  const statusError = (request: ProviderRequest<unknown>, status: number, body: string): LockkeeperError => {
     const { code, exists } = classify(status, body);
     const text = sentence(errorText(body, redact));
-    const credential = code === 'PROVIDER_AUTH' && options.credential ? ` Check ${options.credential.variable}. ${whereFrom(options.credential)}` : '';
+    const credential = code === 'PROVIDER_AUTH' && options.credential ? ` Check ${options.credential.variable}. ${credentialHint(options.credential)}` : '';
     const redirected = status < 400 ? ' (redirects are not followed)' : '';
     return failure(request, code, `returned ${status}${redirected}${text === '' ? '.' : `: ${text}`}${credential}`, {
       status,
@@ -101,12 +101,12 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
     }
   };
 
-  const settle = <T>(request: ProviderRequest<T>, attempt: Attempt): T => {
+  const toResult = <T>(request: ProviderRequest<T>, attempt: Attempt): T => {
     if (attempt.kind !== 'answered') throw errorOf(request, attempt);
     const asksToRetry = attempt.status === 503 && attempt.retryAfter !== null && isIdempotent(request);
     if (isBusy(attempt.status, attempt.text) || asksToRetry) throw stillBusy(request, attempt.status, attempt.text);
-    if (attempt.status < 200 || attempt.status > 299) throw refusal(request, attempt.status, attempt.text);
-    const answer = parseAnswer(attempt.text, request.answer);
+    if (attempt.status < 200 || attempt.status > 299) throw statusError(request, attempt.status, attempt.text);
+    const answer = parseResponse(attempt.text, request.answer);
     if (answer.ok) return answer.value;
     throw failure(request, 'PROVIDER_RESPONSE', `returned an invalid response: ${errorText(answer.wrong, redact)}.`, { status: attempt.status });
   };
@@ -116,12 +116,12 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
       const idempotent = isIdempotent(request);
       for (let count = 0; ; count++) {
         const attempt = await attemptOnce(request);
-        if (attempt.kind !== 'broken' && attempt.kind !== 'answered') return settle(request, attempt);
+        if (attempt.kind !== 'broken' && attempt.kind !== 'answered') return toResult(request, attempt);
         const status = attempt.kind === 'answered' ? attempt.status : undefined;
         const retryAfter = attempt.kind === 'answered' ? attempt.retryAfter : null;
         const busy = attempt.kind === 'answered' && isBusy(attempt.status, attempt.text);
         const next = nextStep({ ...(status === undefined ? {} : { status }), busy, retryAfter, idempotent, attempt: count }, policy, clock.now());
-        if (next.step === 'give-up') return settle(request, attempt);
+        if (next.step === 'give-up') return toResult(request, attempt);
         if (next.step === 'again') {
           throw failure(request, 'PROVIDER_AGAIN', `can be retried at ${new Date(next.at).toISOString()}.`, { at: next.at, status });
         }

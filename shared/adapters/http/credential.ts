@@ -4,19 +4,19 @@ import { LockkeeperError } from '../../errors/error.ts';
 /** @throws LockkeeperError PROVIDER_AUTH if the credential is missing, blank or not valid in a header. The error never includes the value. */
 export function requireCredential(spec: CredentialSpec, values: Readonly<Record<string, string>>, line: string): string {
   const value = Object.hasOwn(values, spec.variable) ? values[spec.variable] : undefined;
-  if (value === undefined || value.trim() === '') throw unusable(spec, line, 'is not set');
+  if (value === undefined || value.trim() === '') throw credentialError(spec, line, 'is not set');
   // Usually a newline pasted with the token. Caught here because fetch's own error would quote the header.
-  if (!/^[\x21-\x7e]+$/.test(value)) throw unusable(spec, line, 'contains whitespace or other invalid characters');
+  if (!/^[\x21-\x7e]+$/.test(value)) throw credentialError(spec, line, 'contains whitespace or other invalid characters');
   return value;
 }
 
-export const whereFrom = ({ variable, createAt }: CredentialSpec): string =>
+export const credentialHint = ({ variable, createAt }: CredentialSpec): string =>
   createAt === undefined ? `Store it as ${variable} in this environment's secrets.` : `Create one at ${createAt}.`;
 
-function unusable(spec: CredentialSpec, line: string, what: string): LockkeeperError {
+function credentialError(spec: CredentialSpec, line: string, what: string): LockkeeperError {
   return new LockkeeperError({
     code: 'PROVIDER_AUTH',
-    message: `Line \`${line}\` needs ${spec.variable}, which ${what}. ${whereFrom(spec)}`,
+    message: `Line \`${line}\` needs ${spec.variable}, which ${what}. ${credentialHint(spec)}`,
     details: { variable: spec.variable, line },
   });
 }

@@ -4,21 +4,21 @@ import { replaceInvisible } from '../../errors/invisible.ts';
 export const errorTextLimit = 500;
 
 /** JSON fields in which providers put error messages. */
-const spokenFields = new Set(['code', 'message', 'long_message', 'error', 'errors', 'detail', 'error_description']);
-const deepest = 4;
+const messageFields = new Set(['code', 'message', 'long_message', 'error', 'errors', 'detail', 'error_description']);
+const maxDepth = 4;
 
 /**
  * Makes a provider's error body safe to display. Redacts before flattening, to catch multi-line secrets, and again afterwards, because
  * removing a control character can join a split secret. Truncates last so that no partial secret remains.
  */
 export function errorText(body: string, redact: (text: string) => string): string {
-  const spoken = sentences(body).map(redact).join(': ');
-  return cut(redact(flatten(spoken)));
+  const joined = extractMessages(body).map(redact).join(': ');
+  return truncate(redact(flatten(joined)));
 }
 
-function sentences(body: string): string[] {
+function extractMessages(body: string): string[] {
   try {
-    const found = [...new Set(spokenIn(JSON.parse(body), deepest))];
+    const found = [...new Set(messagesIn(JSON.parse(body), maxDepth))];
     return found.length > 0 ? found : [body];
   } catch {
     // Not JSON: a proxy's page, or plain text.
@@ -26,11 +26,11 @@ function sentences(body: string): string[] {
   }
 }
 
-function spokenIn(node: unknown, depth: number): string[] {
+function messagesIn(node: unknown, depth: number): string[] {
   if (typeof node === 'string') return node === '' ? [] : [node];
   if (typeof node !== 'object' || node === null || depth === 0) return [];
-  if (Array.isArray(node)) return node.flatMap((entry) => spokenIn(entry, depth - 1));
-  return Object.entries(node).flatMap(([name, value]) => (spokenFields.has(name) ? spokenIn(value, depth - 1) : []));
+  if (Array.isArray(node)) return node.flatMap((entry) => messagesIn(entry, depth - 1));
+  return Object.entries(node).flatMap(([name, value]) => (messageFields.has(name) ? messagesIn(value, depth - 1) : []));
 }
 
 /** Collapses to one line and strips control and formatting characters, to prevent terminal injection and spoofing. */
@@ -38,7 +38,7 @@ function flatten(text: string): string {
   return replaceInvisible(text.replace(/\s+/g, ' '), () => '').trim();
 }
 
-function cut(text: string): string {
+function truncate(text: string): string {
   if (text.length <= errorTextLimit) return text;
   const kept = text.slice(0, errorTextLimit).replace(/[\uD800-\uDBFF]$/, '');
   return `${kept}… (${text.length} characters)`;

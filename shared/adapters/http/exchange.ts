@@ -1,5 +1,5 @@
 import { LockkeeperError } from '../../errors/error.ts';
-import { AnswerTooLarge, readBody } from './body.ts';
+import { ResponseTooLarge, readBody } from './body.ts';
 import type { WireBody } from './wire-body.ts';
 
 /** The outcome of sending a request once. */
@@ -10,7 +10,7 @@ export type Attempt =
   /** A network failure. `why` is the system error code, such as ECONNRESET. */
   | { readonly kind: 'broken'; readonly why: string };
 
-export interface Sending {
+export interface OutgoingRequest {
   readonly method: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: WireBody;
@@ -20,17 +20,17 @@ export interface Sending {
  * Sends a request once and reads the response before `deadline`. Redirects are not followed, so credentials never reach another host.
  * @throws LockkeeperError if `send` rejects the address.
  */
-export async function exchange(url: URL, sending: Sending, deadline: AbortSignal, send: typeof fetch): Promise<Attempt> {
+export async function exchange(url: URL, request: OutgoingRequest, deadline: AbortSignal, send: typeof fetch): Promise<Attempt> {
   try {
     const response = await send(url, {
-      method: sending.method,
+      method: request.method,
       headers: {
         accept: 'application/json',
         'user-agent': 'lockkeeper',
-        ...sending.headers,
-        ...(sending.body === undefined ? {} : { 'content-type': sending.body.type }),
+        ...request.headers,
+        ...(request.body === undefined ? {} : { 'content-type': request.body.type }),
       },
-      ...(sending.body === undefined ? {} : { body: sending.body.text }),
+      ...(request.body === undefined ? {} : { body: request.body.text }),
       redirect: 'manual',
       signal: deadline,
     });
@@ -38,7 +38,7 @@ export async function exchange(url: URL, sending: Sending, deadline: AbortSignal
   } catch (thrown) {
     if (deadline.aborted) return { kind: 'timed-out' };
     if (thrown instanceof LockkeeperError) throw thrown;
-    if (thrown instanceof AnswerTooLarge) return { kind: 'too-large' };
+    if (thrown instanceof ResponseTooLarge) return { kind: 'too-large' };
     return { kind: 'broken', why: systemCode(thrown) };
   }
 }

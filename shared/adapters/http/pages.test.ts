@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { everyPage, type Page } from './pages.ts';
+import { fetchAllPages, type Page } from './pages.ts';
 
 const self = (item: string): string => item;
 
@@ -9,7 +9,7 @@ function pages(byCursor: Record<string, Page<string>>) {
   return {
     asked,
     read: () =>
-      everyPage('things', self, async (cursor = 'first') => {
+      fetchAllPages('things', self, async (cursor = 'first') => {
         asked.push(cursor);
         return byCursor[cursor] ?? { items: [] };
       }),
@@ -47,7 +47,7 @@ describe('a paged list', () => {
 
   it('that never ends is refused, not cut: what exists must not look absent', async () => {
     let count = 0;
-    const endless = everyPage('things', self, async () => ({ items: [`item ${count++}`], next: String(count) }));
+    const endless = fetchAllPages('things', self, async () => ({ items: [`item ${count++}`], next: String(count) }));
     await expect(endless).rejects.toMatchObject({ code: 'PROVIDER_RESPONSE' });
     expect(count).toBe(1_000);
   });

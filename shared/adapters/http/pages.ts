@@ -6,18 +6,18 @@ export interface Page<T> {
   readonly next?: string | undefined;
 }
 
-const mostPages = 1_000;
+const maxPages = 1_000;
 
 /**
  * Collects all items, deduplicated by id. Also stops at a page with no new items or a repeated cursor, because some providers always return a
  * cursor.
  * @throws LockkeeperError PROVIDER_RESPONSE after 1,000 pages, since a truncated list would make resources look deleted.
  */
-export async function everyPage<T>(list: string, idOf: (item: T) => string, fetchPage: (cursor: string | undefined) => Promise<Page<T>>): Promise<T[]> {
+export async function fetchAllPages<T>(list: string, idOf: (item: T) => string, fetchPage: (cursor: string | undefined) => Promise<Page<T>>): Promise<T[]> {
   const items = new Map<string, T>();
   const cursors = new Set<string>();
   let cursor: string | undefined;
-  for (let count = 0; count < mostPages; count++) {
+  for (let count = 0; count < maxPages; count++) {
     const page = await fetchPage(cursor);
     const known = items.size;
     for (const item of page.items) if (!items.has(idOf(item))) items.set(idOf(item), item);
@@ -25,5 +25,5 @@ export async function everyPage<T>(list: string, idOf: (item: T) => string, fetc
     cursors.add(page.next);
     cursor = page.next;
   }
-  throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `The list of ${list} exceeds the limit of ${mostPages} pages.` });
+  throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `The list of ${list} exceeds the limit of ${maxPages} pages.` });
 }

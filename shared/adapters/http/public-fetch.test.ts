@@ -2,7 +2,7 @@ import type { LookupAddress } from 'node:dns';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
-import { notPublic } from '../../policy/public-address.ts';
+import { nonPublicKind } from '../../policy/public-address.ts';
 import { publicFetch, type Resolve } from './public-fetch.ts';
 
 let server: Server | undefined;
@@ -67,7 +67,7 @@ describe('a connection to an address that a plan names', () => {
   test('asks for a name once: an answer that would be another the second time (DNS rebinding) is never heard', async () => {
     const { port, asked } = await forbidden();
     const { resolve, lookups } = resolver(['127.0.0.1'], ['169.254.169.254']);
-    const reach = publicFetch(resolve, (address) => (address === '127.0.0.1' ? undefined : notPublic(address)));
+    const reach = publicFetch(resolve, (address) => (address === '127.0.0.1' ? undefined : nonPublicKind(address)));
     expect((await reach(`http://rebind.example.com:${port}/once`)).status).toBe(200);
     expect([lookups, asked]).toEqual([['rebind.example.com'], ['/once']]);
   });

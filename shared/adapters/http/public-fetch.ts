@@ -5,7 +5,7 @@ import type { LookupFunction } from 'node:net';
 import { Readable } from 'node:stream';
 import { LockkeeperError } from '../../errors/error.ts';
 import { type ProxySettings, proxyFor } from '../../policy/proxy-settings.ts';
-import { notPublic, notPublicHost } from '../../policy/public-address.ts';
+import { nonPublicHostKind, nonPublicKind } from '../../policy/public-address.ts';
 import { tunnel } from './tunnel.ts';
 
 /** Resolves a name to all its addresses, as `dns.lookup` does with `all`. */
@@ -21,16 +21,16 @@ const systemResolve: Resolve = (hostname, answer) => systemLookup(hostname, { al
  * @param proxies with a proxy, the host is still resolved and checked here.
  * @throws LockkeeperError POLICY_DENIED
  */
-export function publicFetch(resolve: Resolve = systemResolve, judge = notPublic, proxies?: ProxySettings): typeof fetch {
-  const lookup = judged(resolve, judge);
+export function publicFetch(resolve: Resolve = systemResolve, checkAddress = nonPublicKind, proxies?: ProxySettings): typeof fetch {
+  const lookup = checkedLookup(resolve, checkAddress);
   const agents = { 'http:': new HttpAgent({ keepAlive: true, lookup }), 'https:': new HttpsAgent({ keepAlive: true, lookup }) };
   return async (input, init = {}) => {
     const url = new URL(String(input));
-    const kind = notPublicHost(url.hostname);
+    const kind = nonPublicHostKind(url.hostname);
     if (kind !== undefined) throw denied(url.hostname, kind);
     const proxy = proxies && proxyFor(url, proxies);
     const route = proxy ? await proxied(proxy, url, lookup, init.signal ?? undefined) : { agent: agents[url.protocol === 'https:' ? 'https:' : 'http:'] };
-    const answer = await sent(url, init, route);
+    const answer = await sendRequest(url, init, route);
     const status = answer.statusCode ?? 0;
     const empty = status === 204 || status === 205 || status === 304;
     if (empty) answer.resume();
@@ -55,21 +55,21 @@ async function proxied(proxy: URL, url: URL, lookup: LookupFunction, signal: Abo
 
 const fetchFailure = (error: unknown): Error => (error instanceof LockkeeperError ? error : new TypeError('fetch failed', { cause: error }));
 
-function sent(url: URL, init: RequestInit, route: RequestOptions): Promise<IncomingMessage> {
+function sendRequest(url: URL, init: RequestInit, route: RequestOptions): Promise<IncomingMessage> {
   const headers = { ...Object.fromEntries(new Headers(init.headers)), 'accept-encoding': 'identity' };
   const options = { method: init.method ?? 'GET', headers, ...(init.signal ? { signal: init.signal } : {}) };
-  return new Promise((answered, failed) => {
-    const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, { ...options, ...route }, answered);
-    request.once('error', (error) => failed(fetchFailure(error)));
+  return new Promise((resolve, reject) => {
+    const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, { ...options, ...route }, resolve);
+    request.once('error', (error) => reject(fetchFailure(error)));
     request.end(typeof init.body === 'string' ? init.body : undefined);
   });
 }
 
-function judged(resolve: Resolve, judge: typeof notPublic): LookupFunction {
+function checkedLookup(resolve: Resolve, checkAddress: typeof nonPublicKind): LookupFunction {
   return (hostname, options, answer) =>
     resolve(hostname, (error, found) => {
       if (error) return answer(error, []);
-      const bad = found.map(({ address }) => ({ address, kind: judge(address) })).find(({ kind }) => kind !== undefined);
+      const bad = found.map(({ address }) => ({ address, kind: checkAddress(address) })).find(({ kind }) => kind !== undefined);
       const [first] = found;
       if (bad?.kind !== undefined) return answer(denied(hostname, bad.kind, bad.address), []);
       if (first === undefined) return answer(Object.assign(new Error('no address'), { code: 'ENOTFOUND' }), []);

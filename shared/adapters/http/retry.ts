@@ -32,11 +32,11 @@ export type NextStep = { readonly step: 'wait'; readonly ms: number } | { readon
  */
 export function nextStep(failed: FailedAttempt, policy: RetryPolicy, now: number): NextStep {
   if (!mayRepeat(failed)) return { step: 'give-up' };
-  const asked = retryAfterMs(failed.retryAfter ?? null, now);
-  if (asked !== undefined && asked > longestWaitMs) return { step: 'again', at: now + asked };
+  const requestedMs = retryAfterMs(failed.retryAfter ?? null, now);
+  if (requestedMs !== undefined && requestedMs > longestWaitMs) return { step: 'again', at: now + requestedMs };
   if (failed.attempt >= policy.retries) return { step: 'give-up' };
   const backoff = Math.min(policy.baseMs * 2 ** failed.attempt, longestWaitMs);
-  return { step: 'wait', ms: Math.max(asked ?? 0, Math.round(backoff * (0.5 + policy.random() / 2))) };
+  return { step: 'wait', ms: Math.max(requestedMs ?? 0, Math.round(backoff * (0.5 + policy.random() / 2))) };
 }
 
 function mayRepeat({ status, busy, idempotent }: FailedAttempt): boolean {

@@ -5,10 +5,10 @@ export interface WireBody {
   readonly text: string;
 }
 
-type Bodied = Pick<ProviderRequest<unknown>, 'body' | 'encoding' | 'contentType'>;
+type BodyOptions = Pick<ProviderRequest<unknown>, 'body' | 'encoding' | 'contentType'>;
 
 /** Encodes the body as JSON or as a form, where `a: { b: [c] }` becomes `a[b][0]=c`. */
-export function wireBody({ body, encoding = 'json', contentType }: Bodied): { readonly body?: WireBody } {
+export function encodeBody({ body, encoding = 'json', contentType }: BodyOptions): { readonly body?: WireBody } {
   if (body === undefined) return {};
   if (encoding === 'json') return { body: { type: contentType ?? 'application/json', text: JSON.stringify(body) } };
   return { body: { type: contentType ?? 'application/x-www-form-urlencoded', text: new URLSearchParams(pairs(body)).toString() } };

@@ -8,10 +8,10 @@ const placeholder = /(?<!\$)\{([a-z][a-z0-9_]*)\}/g;
 export const namesIn = (text: string): string[] => [...new Set([...text.matchAll(placeholder)].map((found) => found[1] as string))];
 
 /** Substitutes placeholders in a single pass. */
-export const filled = (text: string, lookUp: (name: string) => string): string => text.replace(placeholder, (_whole, name: string) => lookUp(name));
+export const interpolate = (text: string, lookUp: (name: string) => string): string => text.replace(placeholder, (_whole, name: string) => lookUp(name));
 
 /** @throws LockkeeperError PARAM_INVALID for an undefined placeholder, which is usually a typo. */
-export function judgePlaceholders(param: string, text: string, vars: readonly string[]): void {
+export function validatePlaceholders(param: string, text: string, vars: readonly string[]): void {
   const unknown = namesIn(text).find((name) => !vars.includes(name));
   if (unknown === undefined) return;
   const what = `\`${param}\` uses ${quoted(`{${unknown}}`)}, which is not defined in \`vars\`${didYouMean(unknown, vars)}`;

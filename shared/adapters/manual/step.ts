@@ -11,11 +11,11 @@ import { credentialsFor } from '../http-api/auth.ts';
 import { keepsType } from '../http-api/keeps-type.ts';
 import { noResource } from '../no-resource.ts';
 import { invalid, oneValue } from '../param.ts';
-import { filled, judgePlaceholders } from './placeholders.ts';
-import { connectionOf, isSeen, providerOf, verify } from './verify.ts';
+import { interpolate, validatePlaceholders } from './placeholders.ts';
+import { connectionOf, providerOf, verify, verifyStep } from './verify.ts';
 
 /** Accepts a literal, template or `from` reference, but not `secret` or `keep`. */
-const open = <T extends z.ZodType>(literal: T) => z.union([literal, templateText, fromForm]);
+const nonSecret = <T extends z.ZodType>(literal: T) => z.union([literal, templateText, fromForm]);
 const markdown = z.string().trim().min(1);
 
 const params = z.strictObject({
@@ -29,10 +29,13 @@ const params = z.strictObject({
       templateText,
     ])
     .describe('One-line summary that identifies the step. Changing it creates a new step.'),
-  instructions: open(markdown).describe('Instructions in Markdown. Changing them requires a new confirmation.'),
-  undo: open(markdown).optional().describe('Undo instructions in Markdown. If set, a destroy waits until the undo is confirmed.'),
+  instructions: nonSecret(markdown).describe('Instructions in Markdown. Changing them requires a new confirmation.'),
+  undo: nonSecret(markdown).optional().describe('Undo instructions in Markdown. If set, a destroy waits until the undo is confirmed.'),
   vars: z
-    .record(z.string().regex(/^[a-z][a-z0-9_]*$/, 'a variable name must start with a letter and contain only lowercase letters, digits and `_`'), open(scalar))
+    .record(
+      z.string().regex(/^[a-z][a-z0-9_]*$/, 'a variable name must start with a letter and contain only lowercase letters, digits and `_`'),
+      nonSecret(scalar),
+    )
     .optional()
     .describe('Values for `{name}` placeholders in `title`, `instructions`, `undo` and `verify.path`.'),
   verify: verify.optional(),
@@ -56,27 +59,27 @@ export const step: Op<undefined> = {
   defaults,
   identity: async () => ({}),
   diff,
-  manual: { step: stepOf, seen: isSeen },
+  manual: { step: stepOf, seen: verifyStep },
 };
 
 function defaults(given: Params): Params {
   const vars = Object.keys((given['vars'] ?? {}) as object);
   for (const name of texts) {
     const text = given[name];
-    if (typeof text === 'string') judgePlaceholders(name, text, vars);
+    if (typeof text === 'string') validatePlaceholders(name, text, vars);
   }
-  const look = given['verify'];
-  if (isPlainMap(look) && typeof look['path'] === 'string') judgePlaceholders('verify.path', look['path'], vars);
+  const check = given['verify'];
+  if (isPlainMap(check) && typeof check['path'] === 'string') validatePlaceholders('verify.path', check['path'], vars);
   return given;
 }
 
 /** Always returns one change. The engine decides from the ledger whether the step is already done. */
 function diff(given: ResolvedParams, _reading: Reading<undefined>): readonly ResourceChange[] {
-  const title = rendered(given, 'title') ?? '';
-  const instructions = isKnown(given) ? { hash: stateDigest({ title, instructions: rendered(given, 'instructions') ?? '' }) } : {};
+  const title = renderText(given, 'title') ?? '';
+  const instructions = isKnown(given) ? { hash: stateDigest({ title, instructions: renderText(given, 'instructions') ?? '' }) } : {};
   // `verify` is not part of the user's task, so the diff omits it.
-  const told = leaves(given).filter(({ path }) => !path.startsWith('verify'));
-  const fields = told.map(({ path, value }) => ({
+  const displayed = leaves(given).filter(({ path }) => !path.startsWith('verify'));
+  const fields = displayed.map(({ path, value }) => ({
     path,
     before: { state: 'absent' } as const,
     after: sideOf(value),
@@ -92,16 +95,16 @@ function stepOf(given: ResolvedParams): Step {
     if (value.kind === 'keep' || value.kind === 'unresolved' || value.sensitive)
       throw invalid(`\`${path}\` cannot be secret, because manual steps are displayed in full.`);
   }
-  const undo = rendered(given, 'undo');
-  return { title: rendered(given, 'title') ?? '', instructions: rendered(given, 'instructions') ?? '', ...(undo === undefined ? {} : { undo }) };
+  const undo = renderText(given, 'undo');
+  return { title: renderText(given, 'title') ?? '', instructions: renderText(given, 'instructions') ?? '', ...(undo === undefined ? {} : { undo }) };
 }
 
 /** Substitutes `vars` into the text. Pending values keep the engine's placeholder. */
-function rendered(given: ResolvedParams, name: (typeof texts)[number]): string | undefined {
+function renderText(given: ResolvedParams, name: (typeof texts)[number]): string | undefined {
   const text = oneValue(given, name);
   if (text === undefined) return undefined;
   const vars = (given['vars'] ?? {}) as ResolvedParams;
-  const shown = filled(textOf(text), (variable) => {
+  const shown = interpolate(textOf(text), (variable) => {
     const value = vars[variable];
     return value !== undefined && isValue(value) ? textOf(value) : `{${variable}}`;
   });

@@ -8,7 +8,7 @@ import type { Params, ProviderBlock } from '../../plan/types.ts';
 import { fromForm, scalar, templateText } from '../../plan/value-forms.ts';
 import { providerFor } from '../http-api/api-block.ts';
 import { connection } from '../http-api/auth.ts';
-import { filled } from '../http-api/placeholders.ts';
+import { expandPath } from '../http-api/placeholders.ts';
 import { isField, valueAt } from '../http-api/pointer.ts';
 import { known } from '../param.ts';
 
@@ -26,8 +26,8 @@ export const verify = z
   );
 
 /** Narrows the provider block to the `verify` API. Empty if the line has no `verify`. */
-export function providerOf(blocks: ProviderBlock, { verify: look }: Params, variableOf: (name: string) => string | undefined): ProviderBlock {
-  return isPlainMap(look) ? providerFor(blocks, look as Params, variableOf, 'manual') : {};
+export function providerOf(blocks: ProviderBlock, { verify: check }: Params, variableOf: (name: string) => string | undefined): ProviderBlock {
+  return isPlainMap(check) ? providerFor(blocks, check as Params, variableOf, 'manual') : {};
 }
 
 /** A step without `verify` sends no requests, so it gets a dummy URL. */
@@ -36,23 +36,23 @@ export function connectionOf(narrowed: ProviderBlock, credential: (spec: Credent
 }
 
 /** Whether the API shows the step as done. Undefined if the line has no `verify`. */
-export async function isSeen(given: ResolvedParams, call: OpCall): Promise<boolean | undefined> {
-  const look = given['verify'] as ResolvedParams | undefined;
-  if (look === undefined) return undefined;
+export async function verifyStep(given: ResolvedParams, call: OpCall): Promise<boolean | undefined> {
+  const check = given['verify'] as ResolvedParams | undefined;
+  if (check === undefined) return undefined;
   const vars = Object.entries((given['vars'] ?? {}) as ResolvedParams).flatMap(([name, value]) =>
     isValue(value) ? [[name, known(value, name)] as const] : [],
   );
-  const path = filled(known(look['path'] as Value, 'verify.path'), Object.fromEntries(vars));
-  const answer = await orAbsent(call.http.send({ method: 'GET', path, answer: z.unknown() }), statusesIn(look));
+  const path = expandPath(known(check['path'] as Value, 'verify.path'), Object.fromEntries(vars));
+  const answer = await orAbsent(call.http.send({ method: 'GET', path, answer: z.unknown() }), statusesIn(check));
   if (answer === undefined) return false;
-  return Object.entries((look['match'] ?? {}) as Record<string, Value>).every(([at, wanted]) => {
+  return Object.entries((check['match'] ?? {}) as Record<string, Value>).every(([at, wanted]) => {
     const found = valueAt(answer.found, at);
     return found !== undefined && wanted.kind === 'known' && canonicalJson(found) === canonicalJson(wanted.value);
   });
 }
 
-const statusesIn = (look: ResolvedParams): readonly number[] => {
-  const listed = look['absent_status'];
+const statusesIn = (check: ResolvedParams): readonly number[] => {
+  const listed = check['absent_status'];
   return Array.isArray(listed) ? listed.map((one) => Number(known(one as Value, 'absent_status'))) : [];
 };
 

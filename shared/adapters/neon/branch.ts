@@ -81,7 +81,7 @@ async function read(params: Parameters<Op['read']>[0], call: OpCall): Promise<Re
   const found = branches.find((one) => one.name === name);
   if (found && (!call.begun?.has(keyOf(name)) || reservedAs(found))) return readExisting(params, found, branches, call);
   const wanted = oneValue(params, 'parent');
-  const parent = wanted && isOpen(wanted) ? undefined : parentOf(branches, wanted && known(wanted, 'parent'));
+  const parent = wanted && isParentPending(wanted) ? undefined : parentOf(branches, wanted && known(wanted, 'parent'));
   if (found && found.parent_id !== parent?.id) return readExisting(params, found, branches, call);
   if (parent === undefined) return { resources: [], outputs: {}, live: {} };
   const selection = selectionOf(params);
@@ -137,8 +137,8 @@ async function apply(
   const target = live.branch ?? live.unfinished ?? (await create(keyText(params, 'name'), live.parent, call));
   const secured = await secureBranch(call, target, live.ancestors ?? [], selectionOf(params) ?? {});
   if (!('outputs' in secured)) return secured;
-  const made = resourceOf(target);
-  return { done: true, resources: [made], created: live.branch ? [] : [made.key], outputs: secured.outputs };
+  const resource = resourceOf(target);
+  return { done: true, resources: [resource], created: live.branch ? [] : [resource.key], outputs: secured.outputs };
 }
 
 function create(name: string, parent: BranchRecord | undefined, call: NeonCall): Promise<BranchRecord> {
@@ -150,11 +150,11 @@ function create(name: string, parent: BranchRecord | undefined, call: NeonCall):
 async function destroy(resource: LiveResource, call: NeonCall): Promise<void> {
   const found = await findBranch(call, resource.id);
   if (found === undefined) return;
-  const why = reservedAs(found);
-  if (why === undefined) return deleteBranch(call, found.id);
+  const reserved = reservedAs(found);
+  if (reserved === undefined) return deleteBranch(call, found.id);
   throw new LockkeeperError({
     code: 'PROVIDER_CONFLICT',
-    message: `Lockkeeper will not delete Neon branch \`${found.name}\` in project \`${projectOf(call)}\`, because it is ${why}.`,
+    message: `Lockkeeper will not delete Neon branch \`${found.name}\` in project \`${projectOf(call)}\`, because it is ${reserved}.`,
     details: { adapter: 'neon', key: resource.key, id: found.id },
   });
 }
@@ -173,7 +173,7 @@ function resourceOf(found: BranchRecord): LiveResource {
 const hashOf = (name: string, parentId: string | undefined): string => stateDigest({ name, parent_id: parentId ?? null });
 const labelOf = (name: string): string => `Neon branch ${name}`;
 
-function isOpen(wanted: Value): boolean {
+function isParentPending(wanted: Value): boolean {
   if (wanted.kind === 'keep') throw invalid('`parent` cannot be `keep`: omit it to use the default.');
   return wanted.kind !== 'known';
 }

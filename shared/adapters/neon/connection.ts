@@ -8,7 +8,7 @@ import type { NeonCall } from './provider.ts';
 import { connectionUriOf, listDatabases, listEndpoints, listRoles } from './requests.ts';
 
 /** The database that Neon creates with a project. */
-const usualDatabase = 'neondb';
+const defaultDatabase = 'neondb';
 
 /** The line's optional `database` and `role`. */
 export interface Selection {
@@ -38,7 +38,7 @@ export async function resolveSelection(call: NeonCall, branch: BranchRecord, wan
   const databases = await listDatabases(call, branch.id);
   if (wanted.database !== undefined) requireAmong(databases, 'database', wanted.database, branch);
   if (wanted.role !== undefined) requireAmong(await listRoles(call, branch.id), 'role', wanted.role, branch);
-  const database = databases.find(({ name }) => name === (wanted.database ?? usualDatabase)) ?? databases[0];
+  const database = databases.find(({ name }) => name === (wanted.database ?? defaultDatabase)) ?? databases[0];
   return database && { database: database.name, role: wanted.role ?? database.owner_name };
 }
 

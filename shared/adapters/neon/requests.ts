@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { sha256 } from '../digest.ts';
 import { orAbsent } from '../http/absent.ts';
-import { everyPage } from '../http/pages.ts';
+import { fetchAllPages } from '../http/pages.ts';
 import { path } from '../http/path.ts';
 import {
   annotatedBranch,
@@ -24,7 +24,7 @@ import { type NeonCall, projectOf } from './provider.ts';
 const pageSize = 1_000;
 
 export function listBranches(call: NeonCall): Promise<BranchRecord[]> {
-  return everyPage(
+  return fetchAllPages(
     'Neon branches',
     (found) => found.id,
     async (cursor) => {

@@ -5,7 +5,7 @@ import { templated } from '../../plan/value-forms.ts';
 import { valueTree } from '../http-api/value-tree.ts';
 import { noResource } from '../no-resource.ts';
 import { keyText } from '../param.ts';
-import { exactVersion, invalidName, outputsNamed, pathBelow, textGiven, valuesGiven } from '../stack-params.ts';
+import { declaredOutputs, exactVersion, invalidName, optionalText, repositoryPath, stackVariables } from '../stack-params.ts';
 
 const stackName = z
   .string()
@@ -20,7 +20,7 @@ const configName = z
 const outputName = z.string().regex(/^[^\s\p{Cc}]{1,200}$/u, 'an output name must be 1 to 200 characters without whitespace');
 
 const params = z.strictObject({
-  path: pathBelow.describe('Directory containing `Pulumi.yaml`, relative to the repository root. Use `.` for the root.'),
+  path: repositoryPath.describe('Directory containing `Pulumi.yaml`, relative to the repository root. Use `.` for the root.'),
   stack: templated(stackName).describe('Name of an existing Pulumi stack. Part of the stack’s identity.'),
   config: z
     .record(configName, valueTree)
@@ -45,18 +45,18 @@ export const stack: Op<undefined> = {
   // A single value is text, but programs may not parse `True` as a boolean. Lists and maps are JSON.
   keepsType: ({ path, value }) => typeof value === 'boolean' || path.length > 2,
   defaults: (given) => given,
-  outputsFor: (line) => outputsNamed(line, outputName, 'An output of the stack.'),
+  outputsFor: (line) => declaredOutputs(line, outputName, 'An output of the stack.'),
   identity: async () => ({}),
   diff: () => [],
   stack: { readsLive: false, of },
 };
 
 function of(given: ResolvedParams): StackLine {
-  const version = textGiven(given, 'version');
+  const version = optionalText(given, 'version');
   return {
     tool: 'pulumi',
     ...(version === undefined ? {} : { version }),
     root: { path: keyText(given, 'path'), stack: keyText(given, 'stack'), varFiles: [] },
-    ...valuesGiven(given, 'config', 'omit it to use the value in the stack’s settings file.'),
+    ...stackVariables(given, 'config', 'omit it to use the value in the stack’s settings file.'),
   };
 }

@@ -17,7 +17,7 @@ export const backendConfigParam = z.union([relativeFile, settings, z.array(z.uni
  * identity.
  * @throws LockkeeperError PARAM_INVALID
  */
-export function backendGiven(given: ResolvedParams): Pick<StackLine, 'backend'> & { readonly id?: string } {
+export function parseBackendConfig(given: ResolvedParams): Pick<StackLine, 'backend'> & { readonly id?: string } {
   const node = given['backend_config'];
   if (node === undefined) return {};
   for (const { path, value } of leaves({ backend_config: node })) {

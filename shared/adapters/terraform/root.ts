@@ -4,15 +4,15 @@ import { isValue, type ResolvedParams } from '../../engine/value.ts';
 import { templated } from '../../plan/value-forms.ts';
 import { valueTree } from '../http-api/value-tree.ts';
 import { noResource } from '../no-resource.ts';
-import { exactVersion, invalidName, outputsNamed, pathBelow, relativeFile, textGiven, valuesGiven } from '../stack-params.ts';
-import { backendConfigParam, backendGiven } from './backend-config.ts';
+import { declaredOutputs, exactVersion, invalidName, optionalText, relativeFile, repositoryPath, stackVariables } from '../stack-params.ts';
+import { backendConfigParam, parseBackendConfig } from './backend-config.ts';
 
 const outputName = z
   .string()
   .regex(/^[A-Za-z_][A-Za-z0-9_-]*$/, 'an output name must start with a letter or `_` and contain only letters, digits, `_` and `-`');
 
 const params = z.strictObject({
-  path: pathBelow.meta({ description: 'Root module directory, relative to the repository root. Use `.` for the root.' }),
+  path: repositoryPath.meta({ description: 'Root module directory, relative to the repository root. Use `.` for the root.' }),
   tool: z.enum(['terraform', 'tofu', 'terragrunt']).optional().meta({ description: 'Tool to run. Terragrunt supports a single unit. Default: `terraform`.' }),
   version: exactVersion('1.11.4').optional().meta({
     description:
@@ -50,26 +50,26 @@ export const root: Op<undefined> = {
   // The tool converts decimal text to a declared number, but not `True` or `0x1F`. `variableValues` converts the latter for a whole variable.
   keepsType: ({ path, value, source }) => typeof value === 'boolean' || (path.length > 2 && /^0[xo]/.test(source)),
   defaults: (given) => given,
-  outputsFor: (line) => outputsNamed(line, outputName, 'An output of the root module.'),
+  outputsFor: (line) => declaredOutputs(line, outputName, 'An output of the root module.'),
   identity: async () => ({}),
   diff: () => [],
   stack: { readsLive: true, of },
 };
 
 function of(given: ResolvedParams): StackLine {
-  const [tool, version, workspace] = [textGiven(given, 'tool'), textGiven(given, 'version'), textGiven(given, 'workspace')];
-  const { id, ...backend } = backendGiven(given);
+  const [tool, version, workspace] = [optionalText(given, 'tool'), optionalText(given, 'version'), optionalText(given, 'workspace')];
+  const { id, ...backend } = parseBackendConfig(given);
   return {
     tool: tool === 'tofu' || tool === 'terragrunt' ? tool : 'terraform',
     ...backend,
     ...(version === undefined ? {} : { version }),
     root: {
-      path: textGiven(given, 'path') ?? '.',
+      path: optionalText(given, 'path') ?? '.',
       ...(workspace === undefined || workspace === 'default' ? {} : { stack: workspace }),
       ...(id === undefined ? {} : { backend: id }),
       varFiles: texts(given, 'var_files'),
     },
-    ...valuesGiven(given, 'variables', 'set a value, because variables are not remembered between runs.'),
+    ...stackVariables(given, 'variables', 'set a value, because variables are not remembered between runs.'),
   };
 }
 

@@ -11,17 +11,17 @@ import {
   deploymentFailed,
   deploymentsOf,
   findDeployment,
-  isAskedFor,
   isFailed,
   isReady,
   isSkipped,
   outputsOf,
+  startedByLockkeeper,
   stillBuilding,
 } from './deployment.ts';
 import { checkPromotion } from './preflight.ts';
 import { identity } from './project.ts';
 import { baseUrl, credential, provider } from './provider.ts';
-import { customEnvironment, targetOf, usualTarget } from './target.ts';
+import { customEnvironment, defaultTarget, targetOf } from './target.ts';
 
 type Live = { readonly newest?: Deployment };
 
@@ -59,7 +59,7 @@ export const deploy: Op<Live> = {
 };
 
 const targetIn = (params: ResolvedParams, context: ReleaseContext): string =>
-  params['custom_environment'] === undefined ? usualTarget(context) : keyText(params, 'custom_environment');
+  params['custom_environment'] === undefined ? defaultTarget(context) : keyText(params, 'custom_environment');
 
 async function read(target: string, call: OpCall): Promise<Reading<Live>> {
   const { own, builds } = await commitBuilds(call, target);
@@ -79,11 +79,11 @@ function diff(target: string, { live }: Reading<Live>, context: ReleaseContext):
 async function apply(target: string, { live, resources, outputs }: Reading<Live>, changes: readonly ResourceChange[], call: OpCall): Promise<Applied> {
   const { newest } = live;
   if (newest !== undefined && isReady(newest)) {
-    const ours = isAskedFor(newest, call) && changes.some((change) => change.kind === 'create');
+    const ours = startedByLockkeeper(newest, call) && changes.some((change) => change.kind === 'create');
     return { done: true, resources, created: ours ? [keyOf(target, call.context.sha)] : [], outputs };
   }
   // Retry a failed build only if Vercel started it. Retrying our own would rebuild a broken commit forever.
-  if (newest !== undefined && isFailed(newest) && isAskedFor(newest, call)) throw deploymentFailed(newest);
+  if (newest !== undefined && isFailed(newest) && startedByLockkeeper(newest, call)) throw deploymentFailed(newest);
   const watched = newest === undefined || isFailed(newest) ? await startBuild(call, target) : newest;
   return stillBuilding(watched, call.now());
 }

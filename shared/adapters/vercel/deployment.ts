@@ -53,7 +53,7 @@ const deploymentRecord = z
 export type Deployment = z.infer<typeof deploymentRecord>;
 
 const listing = z.object({ deployments: z.array(deploymentRecord) });
-const newestListed = 20;
+const listLimit = 20;
 const failedStates = new Set(['ERROR', 'CANCELED', 'BLOCKED', 'DELETED']);
 
 export const isReady = (deployment: Deployment): boolean => deployment.state === 'READY';
@@ -68,7 +68,7 @@ export const outputsOf = (deployment: Deployment): Outputs => ({
 });
 
 /** Whether Lockkeeper started the build for the run's commit. Vercel's `source` field is only a guess (V16). */
-export const isAskedFor = (deployment: Deployment, call: OpCall): boolean => deployment.startedFor === call.context.sha;
+export const startedByLockkeeper = (deployment: Deployment, call: OpCall): boolean => deployment.startedFor === call.context.sha;
 
 /** Adds the branch's stable URL, if it has one (V15). Fetches the deployment when the list response omits the alias. */
 export async function withBranchUrl(outputs: Outputs, listed: Deployment, call: VercelCall): Promise<Outputs> {
@@ -96,7 +96,7 @@ export async function deploymentsOfBranch(call: VercelCall, branch: string, targ
 
 async function listDeployments(call: VercelCall, target: string, filter: Readonly<Record<string, string>>): Promise<Deployment[]> {
   const custom = await requireCustomEnvironment(call, target);
-  const query = { ...teamQuery(call), projectId: projectOf(call), ...filter, ...(custom === undefined ? { target } : {}), limit: newestListed };
+  const query = { ...teamQuery(call), projectId: projectOf(call), ...filter, ...(custom === undefined ? { target } : {}), limit: listLimit };
   const { deployments } = await call.http.send({ method: 'GET', path: path`/v7/deployments`, query, answer: listing });
   const sorted = deployments.toSorted((a, b) => b.createdAt - a.createdAt);
   if (custom !== undefined) return sorted.filter((one) => one.customEnvironment === custom);

@@ -6,10 +6,10 @@ import { sha256 } from '../digest.ts';
 import { isBusy, mentionsExisting } from '../http/classify.ts';
 import { known } from '../param.ts';
 import { branchHint } from './preflight.ts';
-import { isAt, keyOf, type LiveVariables, placeOf, resourceAt, type VariableRecord } from './variable.ts';
+import { isAt, keyOf, type LiveVariables, parseVariableKey, resourceAt, type VariableRecord } from './variable.ts';
 import { createVariables, type RefusedVariable, updateVariable, type VariableWrite, withCustomTarget } from './variable-requests.ts';
 
-type Written = { readonly write: VariableWrite; readonly record: VariableRecord };
+type WrittenVariable = { readonly write: VariableWrite; readonly record: VariableRecord };
 
 /**
  * Writes the changed variables. They take effect with the redeploy after the run's last write (P8).
@@ -38,13 +38,13 @@ function writesOf(
 ): VariableWrite[] {
   const byName = new Map(values);
   return changes.flatMap((change) => {
-    const place = change.kind === kind ? placeOf(change.key) : undefined;
+    const place = change.kind === kind ? parseVariableKey(change.key) : undefined;
     const value = place && byName.get(place.name);
     return place === undefined || value === undefined ? [] : [{ place, value: known(value, `values.${place.name}`), sensitive: sensitive.has(place.name) }];
   });
 }
 
-async function create(writes: readonly VariableWrite[], call: OpCall): Promise<Written[]> {
+async function create(writes: readonly VariableWrite[], call: OpCall): Promise<WrittenVariable[]> {
   if (writes.length === 0) return [];
   const { records, refused } = await sendCreates(writes, call);
   const written = writes.flatMap((write) => {
@@ -56,9 +56,9 @@ async function create(writes: readonly VariableWrite[], call: OpCall): Promise<W
     return [...written, ...(await create(left.map(asSensitive), call))];
   if (refused.length > 0 && refused.every(({ error }) => isBusy(400, error.code))) {
     const message = 'vercel: another update of the project’s variables is in progress.';
-    interrupted(new LockkeeperError({ code: 'PROVIDER_AGAIN', message, details: { adapter: 'vercel', busy: true } }), written);
+    throwWithProgress(new LockkeeperError({ code: 'PROVIDER_AGAIN', message, details: { adapter: 'vercel', busy: true } }), written);
   }
-  if (refused.length > 0) throw refusal(refused, written);
+  if (refused.length > 0) throw rejectionError(refused, written);
   if (written.length === writes.length) return written;
   throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: 'vercel: the response lists some variables as neither created nor rejected.' });
 }
@@ -85,7 +85,7 @@ const needsSensitive = (text: string, writes: readonly VariableWrite[]): boolean
 const asSensitive = (write: VariableWrite): VariableWrite => ({ ...write, sensitive: true });
 
 /** Reports variable names and error codes only, because Vercel's messages can quote values. */
-function refusal(refused: readonly RefusedVariable[], written: readonly Written[]): LockkeeperError {
+function rejectionError(refused: readonly RefusedVariable[], written: readonly WrittenVariable[]): LockkeeperError {
   const taken = refused.every(({ error }) => mentionsExisting(`${error.code} ${error.message ?? ''}`));
   const named = refused.map(({ error }) => `${error.envVarKey ?? error.key ?? 'a variable'} (${/^\w{1,60}$/.test(error.code) ? error.code : 'refused'})`);
   return new LockkeeperError({
@@ -96,27 +96,28 @@ function refusal(refused: readonly RefusedVariable[], written: readonly Written[
   });
 }
 
-async function update(writes: readonly VariableWrite[], live: LiveVariables, call: OpCall, created: readonly Written[]): Promise<Written[]> {
+async function update(writes: readonly VariableWrite[], live: LiveVariables, call: OpCall, created: readonly WrittenVariable[]): Promise<WrittenVariable[]> {
   const written = [...created];
   for (const write of writes) {
     const record = live[write.place.name];
     if (record === undefined) throw new LockkeeperError({ code: 'INTERNAL', message: `vercel: cannot update ${write.place.name} before reading it.` });
-    written.push({ write, record: await patched(record, write, call).catch((error: unknown) => interrupted(error, written)) });
+    written.push({ write, record: await patchVariable(record, write, call).catch((error: unknown) => throwWithProgress(error, written)) });
   }
   return written;
 }
 
-function interrupted(error: unknown, written: readonly Written[]): never {
+function throwWithProgress(error: unknown, written: readonly WrittenVariable[]): never {
   const isRequeued = error instanceof LockkeeperError && error.code === 'PROVIDER_AGAIN';
   throw isRequeued && written.length > 0 ? new PartlyApplied(error, written.map(resourceOf)) : error;
 }
 
-async function patched(record: VariableRecord, write: VariableWrite, call: OpCall): Promise<VariableRecord> {
+async function patchVariable(record: VariableRecord, write: VariableWrite, call: OpCall): Promise<VariableRecord> {
   try {
     const updated = await updateVariable(call, record, write.value, write.sensitive ? 'sensitive' : 'encrypted');
     return (await withCustomTarget(call, write.place.target, [updated]))[0] ?? updated;
   } catch (thrown) {
-    if (thrown instanceof LockkeeperError && isRejection(thrown) && needsSensitive(thrown.message, [write])) return patched(record, asSensitive(write), call);
+    if (thrown instanceof LockkeeperError && isRejection(thrown) && needsSensitive(thrown.message, [write]))
+      return patchVariable(record, asSensitive(write), call);
     if (!(thrown instanceof LockkeeperError) || thrown.code !== 'PROVIDER_NOT_FOUND') throw thrown;
     throw new LockkeeperError(
       {
@@ -131,7 +132,7 @@ async function patched(record: VariableRecord, write: VariableWrite, call: OpCal
 }
 
 /** Hashes the value that was sent, because the response may contain ciphertext. `sensitive` variables keep their metadata hash. */
-function resourceOf({ write, record }: Written): LiveResource {
+function resourceOf({ write, record }: WrittenVariable): LiveResource {
   const resource = resourceAt(record, write.place);
   return record.type === 'encrypted' ? { ...resource, hash: sha256(write.value) } : resource;
 }

@@ -2,14 +2,24 @@ import type { ResourceChange } from '../../engine/op.ts';
 import { fieldHashes, sideOf, type Value } from '../../engine/value.ts';
 import { sha256 } from '../digest.ts';
 import { invalid } from '../param.ts';
-import { isShared, keptHash, keyOf, type LiveVariables, labelOf, readable, sharedRecord, type VariablePlace, type VariableRecord } from './variable.ts';
+import {
+  isShared,
+  keptHash,
+  keyOf,
+  type LiveVariables,
+  labelOf,
+  plaintextOf,
+  sharedVariableError,
+  type VariableLocation,
+  type VariableRecord,
+} from './variable.ts';
 
 /**
  * Compares desired and live variables.
  * @throws LockkeeperError PARAM_INVALID for `keep` on a missing variable; PROVIDER_CONFLICT for a variable shared with other environments.
  */
 export function diffVariables(
-  placeFor: (name: string) => VariablePlace,
+  placeFor: (name: string) => VariableLocation,
   values: readonly [string, Value][],
   sensitive: ReadonlySet<string>,
   live: LiveVariables,
@@ -20,19 +30,19 @@ export function diffVariables(
   });
 }
 
-function keep(place: VariablePlace, record: VariableRecord | undefined): ResourceChange {
+function keep(place: VariableLocation, record: VariableRecord | undefined): ResourceChange {
   if (record !== undefined) return { key: keyOf(place), kind: 'unchanged', label: labelOf(place), hash: keptHash, fields: [] };
   throw invalid(`\`values.${place.name}\` is \`keep\`, but the variable does not exist for ${place.target}. Create it in Vercel, or set a value.`);
 }
 
-function change(place: VariablePlace, value: Value, record: VariableRecord | undefined, sensitive: boolean): ResourceChange {
+function change(place: VariableLocation, value: Value, record: VariableRecord | undefined, sensitive: boolean): ResourceChange {
   const hash = value.kind === 'known' ? { hash: sha256(String(value.value)) } : {};
   const base = { key: keyOf(place), label: labelOf(place), ...hash };
   const path = `values.${place.name}`;
   if (record === undefined)
     return { ...base, kind: 'create', fields: [{ path, before: { state: 'absent' }, after: sideOf(value), ...fieldHashes(undefined, value) }] };
-  if (isShared(record)) throw sharedRecord(place);
-  const present = readable(record);
+  if (isShared(record)) throw sharedVariableError(place);
+  const present = plaintextOf(record);
   const converts = sensitive && record.type !== 'sensitive';
   if (!converts && present !== undefined && value.kind === 'known' && String(value.value) === present) return { ...base, kind: 'unchanged', fields: [] };
   const label = present === undefined ? `${base.label}, written again because Vercel does not show its present value (type ${record.type})` : base.label;

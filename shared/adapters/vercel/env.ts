@@ -7,7 +7,7 @@ import { invalid, keyText, manyValues } from '../param.ts';
 import { requireCustomEnvironment } from './custom-environment.ts';
 import { applyVariables } from './env-apply.ts';
 import { diffVariables } from './env-diff.ts';
-import { keptLines } from './kept-lines.ts';
+import { adoptVariables } from './kept-lines.ts';
 import { checkBranches, checkPromotion } from './preflight.ts';
 import { identity } from './project.ts';
 import { baseUrl, credential, provider, type VercelCall } from './provider.ts';
@@ -16,15 +16,15 @@ import { checkSensitive, sensitiveNames, sensitiveParam } from './sensitive.ts';
 import { branchDefault, customEnvironment, everyBranch, targetOf, targets } from './target.ts';
 import {
   isAt,
-  isSealed,
+  isCiphertext,
   isShared,
   keptAt,
   type LiveVariables,
-  placeOf,
-  readable,
+  parseVariableKey,
+  plaintextOf,
   resourceAt,
-  sharedRecord,
-  type VariablePlace,
+  sharedVariableError,
+  type VariableLocation,
   type VariableRecord,
 } from './variable.ts';
 import { deleteVariable, findVariable, listVariables, updateVariable, withCustomTarget } from './variable-requests.ts';
@@ -81,7 +81,7 @@ export const env: Op<LiveVariables> = {
   redeploy: { group: groupOf, run: redeploy, status: redeployStatus, outputs: deploymentOutputs },
   list,
   listParams: ['target', 'branch'],
-  adopt: keptLines,
+  adopt: adoptVariables,
 };
 
 function defaults(params: Params, context: ReleaseContext): Params {
@@ -91,7 +91,7 @@ function defaults(params: Params, context: ReleaseContext): Params {
 }
 
 /** Returns a function that qualifies a variable name with the line's target and branch. */
-function placesOf(params: ResolvedParams): (name: string) => VariablePlace {
+function placesOf(params: ResolvedParams): (name: string) => VariableLocation {
   const target = keyText(params, 'target');
   const branch = keyText(params, 'branch') || everyBranch;
   if (branch.includes(':')) throw invalid('`branch` cannot contain a colon.');
@@ -118,7 +118,7 @@ async function read(params: ResolvedParams, call: VercelCall): Promise<Reading<L
   while (records.length < values.length) {
     const batch = values.slice(records.length, records.length + parallelReads).map(([name, wanted]) => {
       const found = listed.find((record) => isAt(record, placeFor(name)));
-      return found === undefined || wanted.kind === 'keep' ? found : unsealed(found, target, call);
+      return found === undefined || wanted.kind === 'keep' ? found : withPlaintext(found, target, call);
     });
     records.push(...(await Promise.all(batch)));
   }
@@ -133,12 +133,12 @@ async function read(params: ResolvedParams, call: VercelCall): Promise<Reading<L
   return { resources, outputs: {}, live };
 }
 
-async function unsealed(record: VariableRecord, target: string, call: VercelCall): Promise<VariableRecord | undefined> {
-  return isSealed(record) ? alone(record.id, target, call) : record;
+async function withPlaintext(record: VariableRecord, target: string, call: VercelCall): Promise<VariableRecord | undefined> {
+  return isCiphertext(record) ? fetchDecrypted(record.id, target, call) : record;
 }
 
 /** The single-variable endpoint returns plaintext but may omit the `decrypted` flag. */
-async function alone(id: string, target: string, call: VercelCall): Promise<VariableRecord | undefined> {
+async function fetchDecrypted(id: string, target: string, call: VercelCall): Promise<VariableRecord | undefined> {
   const record = await findVariable(call, id);
   return record && (await withCustomTarget(call, target, [{ ...record, decrypted: record.decrypted ?? true }]))[0];
 }
@@ -149,26 +149,27 @@ async function alone(id: string, target: string, call: VercelCall): Promise<Vari
  * @throws LockkeeperError PROVIDER_CONFLICT if it is shared with other environments and so must not be deleted.
  */
 async function lookup(resource: Remembered, call: VercelCall): Promise<LiveResource | undefined> {
-  const place = placeOf(resource.key);
+  const place = parseVariableKey(resource.key);
   if (place === undefined) return undefined;
   const listed = resource.id === undefined ? (await listVariables(call, place.target, [place.name])).find((record) => isAt(record, place)) : undefined;
-  const record = resource.id === undefined ? listed && (await unsealed(listed, place.target, call)) : await alone(resource.id, place.target, call);
+  const record =
+    resource.id === undefined ? listed && (await withPlaintext(listed, place.target, call)) : await fetchDecrypted(resource.id, place.target, call);
   // A 404 may mean hidden rather than gone. The list throws in that case.
   if (record === undefined && resource.id !== undefined && place.target === 'production') await listVariables(call, place.target, [place.name]);
   if (record === undefined) return undefined;
-  if (isAt(record, place) && isShared(record)) throw sharedRecord(place);
+  if (isAt(record, place) && isShared(record)) throw sharedVariableError(place);
   return resourceAt(record, place);
 }
 
 /** Captures a readable value for rollback, along with its type, which a write may change. */
 function capture(key: string, { live }: Reading<LiveVariables>): Previous | undefined {
-  const record = live[placeOf(key)?.name ?? ''];
-  const secret = record && readable(record);
+  const record = live[parseVariableKey(key)?.name ?? ''];
+  const secret = record && plaintextOf(record);
   return secret === undefined ? undefined : { secret, form: { type: record?.type ?? 'encrypted' } };
 }
 
 function captureWritten(key: string, params: ResolvedParams): Previous | undefined {
-  const written = new Map(manyValues(params, 'values')).get(placeOf(key)?.name ?? '');
+  const written = new Map(manyValues(params, 'values')).get(parseVariableKey(key)?.name ?? '');
   return written?.kind === 'known' ? { secret: String(written.value) } : undefined;
 }
 

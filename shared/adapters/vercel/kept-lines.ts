@@ -1,11 +1,11 @@
 import type { AdoptedLine } from '../../engine/op.ts';
 import type { Params } from '../../plan/types.ts';
 import { everyBranch, isTarget } from './target.ts';
-import { keyOf, placeOf, type VariablePlace } from './variable.ts';
+import { keyOf, parseVariableKey, type VariableLocation } from './variable.ts';
 
 /** Builds one line per target and branch, with every value set to `keep`. The branch is explicit so that the line means the same variables on any branch. */
-export function keptLines(keys: readonly string[]): readonly AdoptedLine[] {
-  const places = keys.flatMap((key) => placeOf(key) ?? []);
+export function adoptVariables(keys: readonly string[]): readonly AdoptedLine[] {
+  const places = keys.flatMap((key) => parseVariableKey(key) ?? []);
   const groups = Map.groupBy(places, ({ target, branch }) => JSON.stringify([target, branch]));
   return [...groups.values()].flatMap((group) => {
     const [first] = group;
@@ -13,7 +13,7 @@ export function keptLines(keys: readonly string[]): readonly AdoptedLine[] {
   });
 }
 
-function lineOf({ target, branch }: VariablePlace, group: readonly VariablePlace[]): AdoptedLine {
+function lineOf({ target, branch }: VariableLocation, group: readonly VariableLocation[]): AdoptedLine {
   const values: Params = Object.fromEntries(group.map(({ name }) => [name, { keep: true }]));
   return {
     id: branch === everyBranch ? `env-${target}` : `env-${target}-${branch}`,

@@ -7,7 +7,7 @@ import { stateDigest } from '../digest.ts';
 import { invalid } from '../param.ts';
 import { startBuild } from './build.ts';
 import { commitBuilds } from './commit-builds.ts';
-import { type Deployment, deploymentFailed, isAskedFor, isCanceled, isFailed, isReady, isSkipped, outputsOf, stillBuilding } from './deployment.ts';
+import { type Deployment, deploymentFailed, isCanceled, isFailed, isReady, isSkipped, outputsOf, startedByLockkeeper, stillBuilding } from './deployment.ts';
 import { checkPromotion } from './preflight.ts';
 import { findProject, identity, type ProjectRecord, promotesAutomatically } from './project.ts';
 import { disableAutomaticPromotion, liveCommit, requestPromotion, wasPromoted } from './promotion.ts';
@@ -56,7 +56,7 @@ export const promote: Op<Release | undefined> = {
   preflight: checkPromotion,
   read: (_params, call) => read(call),
   diff: (_params, { live }, context) => [changeOf(live, context)],
-  apply: async (_params, { live }, _changes, call) => advance(live ?? (await read(call)).live, call).catch(pollAfterLostAnswer),
+  apply: async (_params, { live }, _changes, call) => advance(live ?? (await read(call)).live, call).catch(pollAfterLostResponse),
   lookup: async () => resource,
   destroy: async () => {},
 };
@@ -110,13 +110,13 @@ async function freshBuild({ builds, candidate }: Release, call: OpCall): Promise
   const variables = (await listVariables(call, target)).filter((record) => targetsOf(record).includes(target));
   const since = Math.max(0, ...variables.map(({ updatedAt, createdAt }) => updatedAt ?? createdAt ?? 0));
   if (candidate && isReady(candidate) && candidate.createdAt > since) return candidate;
-  const tried = builds.find((one) => one.createdAt > since && isAskedFor(one, call) && isFailed(one));
+  const tried = builds.find((one) => one.createdAt > since && startedByLockkeeper(one, call) && isFailed(one));
   if (tried) throw candidate && isReady(candidate) ? rebuildCanceled(tried, candidate) : deploymentFailed(tried);
   return startBuild(call, target, candidate?.sha);
 }
 
 /** The request may have taken effect. Failing would roll back the variables of code that is going live. */
-function pollAfterLostAnswer(thrown: unknown): Applied {
+function pollAfterLostResponse(thrown: unknown): Applied {
   if (!(thrown instanceof LockkeeperError) || !['PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT', 'PROVIDER_RESPONSE'].includes(thrown.code)) throw thrown;
   return { done: false, seconds: 10, why: thrown.message.replace(/\.$/, '') };
 }

@@ -6,8 +6,8 @@ import type { OpCall, Outputs, RedeployStatus, Remembered } from '../../engine/o
 import { LockkeeperError } from '../../errors/error.ts';
 import { startBuild } from './build.ts';
 import { commitBuilds } from './commit-builds.ts';
-import { type Deployment, deploymentFailed, deploymentsOfBranch, isAskedFor, isFailed, isReady, outputsOf, withBranchUrl } from './deployment.ts';
-import { isAt, placeOf } from './variable.ts';
+import { type Deployment, deploymentFailed, deploymentsOfBranch, isFailed, isReady, outputsOf, startedByLockkeeper, withBranchUrl } from './deployment.ts';
+import { isAt, parseVariableKey } from './variable.ts';
 import { findVariable, listVariables } from './variable-requests.ts';
 
 /** Checks whether a deployment includes the written values. Read-only. */
@@ -35,7 +35,7 @@ export async function redeploy(written: readonly Remembered[], target: string, c
   const since = await lastWrite(written, call);
   const { builds, current } = await commitBuilds(call, target);
   if (since === undefined || current === undefined || isFailed(current)) return false;
-  if (current.createdAt > since) return isAskedFor(current, call);
+  if (current.createdAt > since) return startedByLockkeeper(current, call);
   const canceled = startedSince(builds, since, call);
   if (canceled && isReady(current)) throw rebuildCanceled(canceled, current);
   if (!canceled) await startBuild(call, target, current.sha);
@@ -43,7 +43,7 @@ export async function redeploy(written: readonly Remembered[], target: string, c
 }
 
 const startedSince = (builds: readonly Deployment[], since: number, call: OpCall): Deployment | undefined =>
-  builds.find((one) => one.createdAt > since && isAskedFor(one, call));
+  builds.find((one) => one.createdAt > since && startedByLockkeeper(one, call));
 
 export const rebuildCanceled = (rebuild: Deployment, outdated: Deployment): LockkeeperError =>
   new LockkeeperError({
@@ -64,7 +64,7 @@ async function lastWrite(written: readonly Remembered[], call: OpCall): Promise<
 
 /** Reads by id where there is one, because the list can lag behind writes. */
 async function readWriteTime({ id, key }: Remembered, call: OpCall): Promise<number | undefined> {
-  const place = placeOf(key);
+  const place = parseVariableKey(key);
   if (place === undefined) return undefined;
   const record = id === undefined ? (await listVariables(call, place.target)).find((one) => isAt(one, place)) : await findVariable(call, id);
   return record && (record.updatedAt ?? record.createdAt ?? call.now());

@@ -7,7 +7,7 @@ export type Target = (typeof targets)[number];
 
 export const isTarget = (text: unknown): text is Target => targets.some((target) => target === text);
 
-export const usualTarget = (context: ReleaseContext): 'production' | 'preview' => (context.environment === 'production' ? 'production' : 'preview');
+export const defaultTarget = (context: ReleaseContext): 'production' | 'preview' => (context.environment === 'production' ? 'production' : 'preview');
 
 export const everyBranch = '*';
 
@@ -17,7 +17,7 @@ export const everyBranch = '*';
  */
 export function targetOf(params: Params, context: ReleaseContext): string {
   if (params['custom_environment'] !== undefined) return customTarget(params);
-  const written = params['target'] ?? usualTarget(context);
+  const written = params['target'] ?? defaultTarget(context);
   if (isTarget(written)) return written;
   throw invalid(`\`target\` must be one of ${targets.join(', ')}, and cannot be a reference or secret. For a custom environment use \`custom_environment\`.`);
 }

@@ -1,12 +1,12 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../http/absent.ts';
-import { everyPage } from '../http/pages.ts';
+import { fetchAllPages } from '../http/pages.ts';
 import { path } from '../http/path.ts';
 import { findCustomEnvironment, requireCustomEnvironment } from './custom-environment.ts';
 import { projectOf, teamQuery, type VercelCall } from './provider.ts';
 import { everyBranch } from './target.ts';
-import { isAt, targetsOf, type VariablePlace, type VariableRecord, variableRecord } from './variable.ts';
+import { isAt, targetsOf, type VariableLocation, type VariableRecord, variableRecord } from './variable.ts';
 
 const listing = z.object({
   envs: z.array(variableRecord),
@@ -26,7 +26,7 @@ const created = z.object({
 });
 
 export interface VariableWrite {
-  readonly place: VariablePlace;
+  readonly place: VariableLocation;
   readonly value: string;
   readonly sensitive: boolean;
 }
@@ -39,7 +39,7 @@ export interface VariableWrite {
  */
 export async function listVariables(call: VercelCall, target: string, wanted: readonly string[] = []): Promise<VariableRecord[]> {
   let hidden = false;
-  const records = await everyPage<VariableRecord>(
+  const records = await fetchAllPages<VariableRecord>(
     'Vercel variables',
     (record) => record.id,
     async (until) => {

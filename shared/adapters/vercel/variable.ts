@@ -24,23 +24,23 @@ export type VariableRecord = z.infer<typeof variableRecord>;
 export type LiveVariables = Readonly<Record<string, VariableRecord>>;
 
 /** Identifies a variable. `branch` is `*` for all branches. */
-export interface VariablePlace {
+export interface VariableLocation {
   readonly target: string;
   readonly branch: string;
   readonly name: string;
 }
 
-export const keyOf = ({ target, branch, name }: VariablePlace): string => `env:${target}:${branch}:${name}`;
-export const labelOf = ({ target, branch, name }: VariablePlace): string =>
+export const keyOf = ({ target, branch, name }: VariableLocation): string => `env:${target}:${branch}:${name}`;
+export const labelOf = ({ target, branch, name }: VariableLocation): string =>
   `Vercel variable ${name} (${target}${branch === everyBranch ? '' : `, branch ${branch}`})`;
 
 /** Returns undefined for a malformed key. Branches and names cannot contain colons. */
-export function placeOf(key: string): VariablePlace | undefined {
+export function parseVariableKey(key: string): VariableLocation | undefined {
   const [, target, branch, name] = /^env:([^:]+):([^:]+):([^:]+)$/.exec(key) ?? [];
   return target === undefined || branch === undefined || name === undefined ? undefined : { target, branch, name };
 }
 
-export const isAt = (record: VariableRecord, place: VariablePlace): boolean =>
+export const isAt = (record: VariableRecord, place: VariableLocation): boolean =>
   record.key === place.name && targetsOf(record).includes(place.target) && branchOf(record) === place.branch;
 
 /** True when a change of the record would change other environments too. */
@@ -49,7 +49,7 @@ export const isShared = (record: VariableRecord): boolean => targetsOf(record).l
 export const targetsOf = ({ target }: VariableRecord): readonly string[] => (typeof target === 'string' ? [target] : (target ?? []));
 export const branchOf = (record: VariableRecord): string => record.gitBranch || everyBranch;
 
-export const sharedRecord = (place: VariablePlace): LockkeeperError =>
+export const sharedVariableError = (place: VariableLocation): LockkeeperError =>
   new LockkeeperError({
     code: 'PROVIDER_CONFLICT',
     message: `Vercel variable \`${place.name}\` for ${place.target} is shared with other environments, which a change would also affect. Create a separate variable for ${place.target} in Vercel.`,
@@ -57,33 +57,33 @@ export const sharedRecord = (place: VariablePlace): LockkeeperError =>
   });
 
 /** Returns undefined if the value is encrypted in this response or has type `sensitive`. */
-export function readable(record: VariableRecord): string | undefined {
+export function plaintextOf(record: VariableRecord): string | undefined {
   return record.type === 'plain' || (record.decrypted === true && record.type === 'encrypted') ? record.value : undefined;
 }
 
 /** True if the variable must be fetched individually to get its plaintext. */
-export const isSealed = (record: VariableRecord): boolean => record.type === 'encrypted' && record.decrypted !== true;
+export const isCiphertext = (record: VariableRecord): boolean => record.type === 'encrypted' && record.decrypted !== true;
 
 /** Converts a variable to a resource. The hash covers its value or, if it is unreadable or has moved, its metadata and update time. */
-export function resourceAt(record: VariableRecord, place: VariablePlace): LiveResource {
-  const value = readable(record);
-  const there = isAt(record, place);
-  const seen = { id: record.id, changed: String(record.updatedAt ?? ''), targets: targetsOf(record).join(','), branch: branchOf(record), name: record.key };
+export function resourceAt(record: VariableRecord, place: VariableLocation): LiveResource {
+  const value = plaintextOf(record);
+  const atLocation = isAt(record, place);
+  const metadata = { id: record.id, changed: String(record.updatedAt ?? ''), targets: targetsOf(record).join(','), branch: branchOf(record), name: record.key };
   return {
     key: keyOf(place),
     id: record.id,
-    hash: value !== undefined && there ? sha256(value) : stateDigest(seen),
+    hash: value !== undefined && atLocation ? sha256(value) : stateDigest(metadata),
     label: labelOf(place),
     ...(record.createdAt === undefined ? {} : { createdAt: record.createdAt }),
     ...(record.updatedAt === undefined ? {} : { changedAt: record.updatedAt }),
-    ...(there ? {} : { moved: true }),
+    ...(atLocation ? {} : { moved: true }),
     ...(record.type === 'sensitive' ? { writeOnly: true } : {}),
   };
 }
 
 /** Converts a `keep` variable to a resource with a constant hash, so that value changes are not drift. */
-export function keptAt(record: VariableRecord, place: VariablePlace): LiveResource {
-  const { changedAt: _whenever, ...resource } = resourceAt(record, place);
+export function keptAt(record: VariableRecord, place: VariableLocation): LiveResource {
+  const { changedAt: _changedAt, ...resource } = resourceAt(record, place);
   return { ...resource, hash: keptHash, kept: true };
 }
 

@@ -8,7 +8,7 @@ import { driftDocument } from '../document.ts';
 import { driftLine, encodeDriftLine } from '../stream.ts';
 import { isList, isMap, type Json } from './json.ts';
 import { bytesOf, read, recorded, recording } from './reader.fixture.ts';
-import type { Shown } from './show.ts';
+import type { ShowPattern } from './show.ts';
 
 const folder = new URL('../../../test/recordings/', import.meta.url);
 const all = readdirSync(folder, { recursive: true, encoding: 'utf8' })
@@ -17,7 +17,7 @@ const all = readdirSync(folder, { recursive: true, encoding: 'utf8' })
 const key = fingerprintKey('a key of more than thirty-two characters');
 
 /** Every attribute of every type in the recordings, and then some. */
-const everything: readonly Shown[] = [
+const everything: readonly ShowPattern[] = [
   'terraform_data',
   'restapi_object',
   'local_file',

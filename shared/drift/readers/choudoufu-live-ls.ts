@@ -1,8 +1,8 @@
 import { createMasking } from '../masking.ts';
 import { liveAddress, livePlanEvidence, livePlanFindings } from './choudoufu-live-plan.ts';
 import type { Json } from './json.ts';
-import { flagIn, isThere, itemsIn, type Place, textOf, token, under, unreadable, whole } from './place.ts';
-import { type DriftReading, type Finding, type ReaderContext, readingOf } from './reading.ts';
+import { childNode, flagIn, hasValue, itemsIn, type JsonNode, rootNode, textOf, tokenPattern, unreadable } from './place.ts';
+import { buildReading, type DriftReading, type Finding, type ReaderContext } from './reading.ts';
 import { addressIn } from './terraform.ts';
 
 /**
@@ -12,41 +12,41 @@ import { addressIn } from './terraform.ts';
  * @throws UnreadableError
  */
 export function readLiveListing(document: Json, context: ReaderContext, plan?: Json): DriftReading {
-  const root = whole(document);
+  const root = rootNode(document);
   const findings = new Map<string, Finding>();
-  for (const finding of plan === undefined ? [] : livePlanFindings(whole(plan))) findings.set(finding.address, finding);
-  const answered = new Set(findings.keys());
+  for (const finding of plan === undefined ? [] : livePlanFindings(rootNode(plan))) findings.set(finding.address, finding);
+  const covered = new Set(findings.keys());
   for (const [row, finding] of listed(root)) {
-    if (answered.has(finding.address)) continue;
+    if (covered.has(finding.address)) continue;
     if (findings.has(finding.address)) throw unreadable(row, 'duplicate address');
     findings.set(finding.address, finding);
   }
-  const notes = isThere(under(root, 'gaps_skipped'))
+  const notes = hasValue(childNode(root, 'gaps_skipped'))
     ? ['The listing was not compared with the declared instances, so missing resources are not reported.']
     : [];
-  const evidence = livePlanEvidence(plan === undefined ? root : whole(plan), plan === undefined ? 'live-ls -json' : 'live-plan -json, live-ls -json');
-  return readingOf([...findings.values()], { engine: 'choudoufu', read: 'ownership', evidence, masking: createMasking(), notes }, context);
+  const evidence = livePlanEvidence(plan === undefined ? root : rootNode(plan), plan === undefined ? 'live-ls -json' : 'live-plan -json, live-ls -json');
+  return buildReading([...findings.values()], { engine: 'choudoufu', read: 'ownership', evidence, masking: createMasking(), notes }, context);
 }
 
-function listed(root: Place): (readonly [Place, Finding])[] {
-  const items = itemsIn(under(root, 'items'));
-  const compared = isThere(under(root, 'config_dir')) && under(root, 'config_dir').value !== '';
+function listed(root: JsonNode): (readonly [JsonNode, Finding])[] {
+  const items = itemsIn(childNode(root, 'items'));
+  const compared = hasValue(childNode(root, 'config_dir')) && childNode(root, 'config_dir').value !== '';
   if (!compared && items.length > 0)
-    throw unreadable(under(root, 'config_dir'), 'the listing was created without a configuration directory, so declared resources are unknown');
-  return [...items.flatMap(itemRow), ...itemsIn(under(root, 'gaps')).map(gapRow)];
+    throw unreadable(childNode(root, 'config_dir'), 'the listing was created without a configuration directory, so declared resources are unknown');
+  return [...items.flatMap(itemRow), ...itemsIn(childNode(root, 'gaps')).map(gapRow)];
 }
 
-function itemRow(row: Place): (readonly [Place, Finding])[] {
-  const type = textOf(under(row, 'type'), /^[A-Za-z][\w:.-]{0,255}$/, 'a resource type');
-  if (flagIn(under(row, 'declared'))) return [];
-  const held = isThere(under(row, 'held_by')) || isThere(under(row, 'controller_held'));
+function itemRow(row: JsonNode): (readonly [JsonNode, Finding])[] {
+  const type = textOf(childNode(row, 'type'), /^[A-Za-z][\w:.-]{0,255}$/, 'a resource type');
+  if (flagIn(childNode(row, 'declared'))) return [];
+  const held = hasValue(childNode(row, 'held_by')) || hasValue(childNode(row, 'controller_held'));
   const address = liveAddress(row, type, ['address'], ['id']);
   if (held) return [[row, { address, resourceType: type, status: 'runtime', ownership: { verdict: 'foreign', by: 'label' } }]];
   return [[row, { address, resourceType: type, status: 'undeclared', ownership: { verdict: 'owned', by: 'marker', markerOnObject: true } }]];
 }
 
-function gapRow(row: Place): readonly [Place, Finding] {
-  const engineCode = textOf(under(row, 'rung'), token, 'a rung');
+function gapRow(row: JsonNode): readonly [JsonNode, Finding] {
+  const engineCode = textOf(childNode(row, 'rung'), tokenPattern, 'a rung');
   const unobserved = { reason: 'cannot-read', detail: 'The listing finds resources by their ownership marker, and this resource has none.' } as const;
-  return [row, { address: addressIn(under(row, 'address')), status: 'not-observed', unobserved, evidence: { engineCode } }];
+  return [row, { address: addressIn(childNode(row, 'address')), status: 'not-observed', unobserved, evidence: { engineCode } }];
 }

@@ -1,8 +1,21 @@
 import { createMasking } from '../masking.ts';
 import type { Ownership, UnobservedReason } from '../record.ts';
 import { type Json, memberOf } from './json.ts';
-import { isThere, itemsIn, mapIn, name, type Place, textOf, textOrNone, token, under, unreadable, version, whole } from './place.ts';
-import { type DriftReading, type Finding, type ReaderContext, readingOf } from './reading.ts';
+import {
+  childNode,
+  hasValue,
+  itemsIn,
+  type JsonNode,
+  mapIn,
+  namePattern,
+  rootNode,
+  textOf,
+  textOrNone,
+  tokenPattern,
+  unreadable,
+  versionPattern,
+} from './place.ts';
+import { buildReading, type DriftReading, type Finding, type ReaderContext } from './reading.ts';
 import { addressIn } from './terraform.ts';
 
 /**
@@ -11,73 +24,73 @@ import { addressIn } from './terraform.ts';
  * @throws UnreadableError
  */
 export function readLivePlan(document: Json, context: ReaderContext): DriftReading {
-  const root = whole(document);
-  return readingOf(
+  const root = rootNode(document);
+  return buildReading(
     livePlanFindings(root),
     { engine: 'choudoufu', read: 'ownership', evidence: livePlanEvidence(root, 'live-plan -json'), masking: createMasking() },
     context,
   );
 }
 
-export function livePlanEvidence(root: Place, command: string): { tool: string; version?: string; command: string } {
-  textOrNone(under(root, 'estate'), name, 'the name of an estate');
+export function livePlanEvidence(root: JsonNode, command: string): { tool: string; version?: string; command: string } {
+  textOrNone(childNode(root, 'estate'), namePattern, 'the name of an estate');
   const release = ['choudoufu_version', 'upstream_version']
-    .map((field) => textOrNone(under(root, field), version, 'a version'))
+    .map((field) => textOrNone(childNode(root, field), versionPattern, 'a version'))
     .find((one) => one !== undefined);
   return { tool: 'choudoufu', ...(release === undefined ? {} : { version: release }), command: `choudoufu ${command}` };
 }
 
 /** Returns one finding per address. `unowned` and `adoptable` rows take precedence over `omissions`. */
-export function livePlanFindings(root: Place): Finding[] {
+export function livePlanFindings(root: JsonNode): Finding[] {
   for (const section of ['bound', 'omissions', 'unowned']) {
-    if (!Object.hasOwn(mapIn(root), section)) throw unreadable(under(root, section), 'a required section of the live plan is missing');
+    if (!Object.hasOwn(mapIn(root), section)) throw unreadable(childNode(root, section), 'a required section of the live plan is missing');
   }
   const findings = new Map<string, Finding>();
-  const unclaimed = [...itemsIn(under(root, 'unowned')).map(unownedRow), ...itemsIn(under(root, 'adoptable')).map(adoptableRow)];
+  const unclaimed = [...itemsIn(childNode(root, 'unowned')).map(unownedRow), ...itemsIn(childNode(root, 'adoptable')).map(adoptableRow)];
   for (const [place, finding] of unclaimed) addOnce(findings, place, finding);
-  for (const row of itemsIn(under(root, 'bound'))) addOnce(findings, row, boundRow(row));
+  for (const row of itemsIn(childNode(root, 'bound'))) addOnce(findings, row, boundRow(row));
   const seen = new Set<string>();
-  for (const row of itemsIn(under(root, 'omissions'))) {
-    const address = addressIn(under(row, 'addr'));
+  for (const row of itemsIn(childNode(root, 'omissions'))) {
+    const address = addressIn(childNode(row, 'addr'));
     if (seen.has(address) || findings.get(address)?.status === 'in-sync') throw unreadable(row, 'duplicate address');
     seen.add(address);
     if (!findings.has(address)) findings.set(address, omission(row, address));
   }
-  for (const row of itemsIn(under(root, 'foreign'))) addOnce(findings, row, beside(row, 'undeclared', { verdict: 'foreign', by: 'marker' }));
-  for (const row of itemsIn(under(root, 'controller_held'))) addOnce(findings, row, beside(row, 'runtime', { verdict: 'foreign', by: 'label' }));
+  for (const row of itemsIn(childNode(root, 'foreign'))) addOnce(findings, row, undeclaredFinding(row, 'undeclared', { verdict: 'foreign', by: 'marker' }));
+  for (const row of itemsIn(childNode(root, 'controller_held'))) addOnce(findings, row, undeclaredFinding(row, 'runtime', { verdict: 'foreign', by: 'label' }));
   return [...findings.values()];
 }
 
-function addOnce(findings: Map<string, Finding>, row: Place, finding: Finding): void {
+function addOnce(findings: Map<string, Finding>, row: JsonNode, finding: Finding): void {
   if (findings.has(finding.address)) throw unreadable(row, 'duplicate address');
   findings.set(finding.address, finding);
 }
 
-const typeIn = (row: Place): string => textOf(under(row, 'type'), /^[A-Za-z][\w:.-]{0,255}$/, 'a resource type');
+const typeIn = (row: JsonNode): string => textOf(childNode(row, 'type'), /^[A-Za-z][\w:.-]{0,255}$/, 'a resource type');
 
 const sources = ['marker', 'derived', 'record', 'cache'] as const;
 
-function boundRow(row: Place): Finding {
-  const by = sources.find((one) => one === under(row, 'source').value);
-  if (by === undefined) throw unreadable(under(row, 'source'), `expected one of ${sources.join(', ')}`);
+function boundRow(row: JsonNode): Finding {
+  const by = sources.find((one) => one === childNode(row, 'source').value);
+  if (by === undefined) throw unreadable(childNode(row, 'source'), `expected one of ${sources.join(', ')}`);
   const ownership: Ownership = { verdict: 'owned', by, markerOnObject: by === 'marker' };
-  return { address: addressIn(under(row, 'addr')), resourceType: typeIn(row), status: 'in-sync', ownership };
+  return { address: addressIn(childNode(row, 'addr')), resourceType: typeIn(row), status: 'in-sync', ownership };
 }
 
-function unownedRow(row: Place): readonly [Place, Finding] {
-  const holder = textOrNone(under(row, 'tofu_estate'), name, 'the name of an estate');
-  const adoptable = isThere(under(row, 'adopt_tofu_estate')) && under(row, 'adopt_tofu_estate').value !== '';
+function unownedRow(row: JsonNode): readonly [JsonNode, Finding] {
+  const holder = textOrNone(childNode(row, 'tofu_estate'), namePattern, 'the name of an estate');
+  const adoptable = hasValue(childNode(row, 'adopt_tofu_estate')) && childNode(row, 'adopt_tofu_estate').value !== '';
   const ownership: Ownership =
     holder !== undefined
       ? { verdict: 'foreign', by: 'marker', markerOnObject: true, ownedBy: holder }
       : { verdict: adoptable ? 'adoptable' : 'unknown', by: 'marker', markerOnObject: false, adopt: adoptable };
-  return [row, { address: addressIn(under(row, 'addr')), resourceType: typeIn(row), status: 'unclaimed', ownership, evidence: { engineCode: 'UNOWNED' } }];
+  return [row, { address: addressIn(childNode(row, 'addr')), resourceType: typeIn(row), status: 'unclaimed', ownership, evidence: { engineCode: 'UNOWNED' } }];
 }
 
 /** A live object that choudoufu matched by content to a declaration without an identity. */
-function adoptableRow(row: Place): readonly [Place, Finding] {
+function adoptableRow(row: JsonNode): readonly [JsonNode, Finding] {
   const ownership: Ownership = { verdict: 'adoptable', by: 'derived', markerOnObject: false, adopt: true };
-  return [row, { address: addressIn(under(row, 'addr')), resourceType: typeIn(row), status: 'unclaimed', ownership }];
+  return [row, { address: addressIn(childNode(row, 'addr')), resourceType: typeIn(row), status: 'unclaimed', ownership }];
 }
 
 /** Maps omission reasons to `not-observed` reasons. Only `ABSENT` means that the resource does not exist. */
@@ -88,8 +101,8 @@ const reasons: Readonly<Record<string, UnobservedReason>> = {
   UNOWNED: 'read-failed',
 };
 
-function omission(row: Place, address: string): Finding {
-  const engineCode = textOf(under(row, 'reason'), token, 'a reason');
+function omission(row: JsonNode, address: string): Finding {
+  const engineCode = textOf(childNode(row, 'reason'), tokenPattern, 'a reason');
   if (engineCode === 'ABSENT') return { address, status: 'pending', evidence: { engineCode } };
   const detail =
     engineCode === 'UNOWNED'
@@ -100,15 +113,15 @@ function omission(row: Place, address: string): Finding {
 
 const memberOfReasons = (code: string): UnobservedReason => (Object.hasOwn(reasons, code) ? reasons[code] : undefined) ?? 'read-failed';
 
-function beside(row: Place, status: 'undeclared' | 'runtime', ownership: Ownership): Finding {
+function undeclaredFinding(row: JsonNode, status: 'undeclared' | 'runtime', ownership: Ownership): Finding {
   const type = typeIn(row);
   return { address: liveAddress(row, type, ['addr'], ['identity', 'live_id', 'id']), resourceType: type, status, ownership };
 }
 
 /** Returns the address in a live object's marker, or else `<type>["<identity>"]`. */
-export function liveAddress(row: Place, type: string, addresses: readonly string[], identities: readonly string[]): string {
-  const marked = addresses.map((field) => under(row, field)).find((place) => isThere(place) && place.value !== '');
+export function liveAddress(row: JsonNode, type: string, addresses: readonly string[], identities: readonly string[]): string {
+  const marked = addresses.map((field) => childNode(row, field)).find((place) => hasValue(place) && place.value !== '');
   if (marked !== undefined) return addressIn(marked);
   const field = identities.find((one) => memberOf(mapIn(row), one) !== undefined) ?? identities[0] ?? '';
-  return `${type}[${JSON.stringify(textOf(under(row, field), name, 'an identity'))}]`;
+  return `${type}[${JSON.stringify(textOf(childNode(row, field), namePattern, 'an identity'))}]`;
 }

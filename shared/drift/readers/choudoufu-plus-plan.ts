@@ -2,8 +2,8 @@ import { createMasking } from '../masking.ts';
 import { livePlanEvidence, livePlanFindings } from './choudoufu-live-plan.ts';
 import { attributesOf, type Disclosure } from './disclose.ts';
 import type { Json } from './json.ts';
-import { itemsIn, type Place, textIn, under, whole } from './place.ts';
-import { type DriftReading, type Finding, type ReaderContext, readingOf } from './reading.ts';
+import { childNode, itemsIn, type JsonNode, rootNode, textIn } from './place.ts';
+import { buildReading, type DriftReading, type Finding, type ReaderContext } from './reading.ts';
 import { markChange, objectsIn } from './terraform.ts';
 import { differsIn } from './terraform-plan.ts';
 
@@ -13,26 +13,30 @@ import { differsIn } from './terraform-plan.ts';
  * @throws UnreadableError
  */
 export function readLivePlanWithPlan(livePlan: Json, plan: Json, context: ReaderContext): DriftReading {
-  const [live, planned] = [whole(livePlan), whole(plan)];
-  const rows = under(planned, 'resource_changes');
+  const [live, planned] = [rootNode(livePlan), rootNode(plan)];
+  const rows = childNode(planned, 'resource_changes');
   const masking = createMasking();
-  for (const row of itemsIn(rows)) markChange(under(row, 'change'), masking);
-  const changes = new Map(objectsIn(rows, 'deposed').map(({ address, at, type }) => [address, { change: under(at, 'change'), type }]));
+  for (const row of itemsIn(rows)) markChange(childNode(row, 'change'), masking);
+  const changes = new Map(objectsIn(rows, 'deposed').map(({ address, at, type }) => [address, { change: childNode(at, 'change'), type }]));
   const findings = livePlanFindings(live).map((finding) => {
     const row = finding.status === 'in-sync' ? changes.get(finding.address) : undefined;
-    return row !== undefined && changesIt(row.change) ? driftOf(finding, row.change, row.type, context) : finding;
+    return row !== undefined && updatesOrReplaces(row.change) ? driftOf(finding, row.change, row.type, context) : finding;
   });
-  return readingOf(findings, { engine: 'choudoufu', read: 'plan', evidence: livePlanEvidence(live, 'live-plan -json, show -json <plan>'), masking }, context);
+  return buildReading(
+    findings,
+    { engine: 'choudoufu', read: 'plan', evidence: livePlanEvidence(live, 'live-plan -json, show -json <plan>'), masking },
+    context,
+  );
 }
 
-function changesIt(change: Place): boolean {
-  const actions = itemsIn(under(change, 'actions')).map(textIn);
+function updatesOrReplaces(change: JsonNode): boolean {
+  const actions = itemsIn(childNode(change, 'actions')).map(textIn);
   return actions.includes('update') || (actions.includes('create') && actions.includes('delete'));
 }
 
 /** The plan goes from live to declared state, so `after` is the expected value. */
-function driftOf(finding: Finding, change: Place, type: string, disclosure: Disclosure): Finding {
+function driftOf(finding: Finding, change: JsonNode, type: string, disclosure: Disclosure): Finding {
   const attributes = attributesOf(differsIn(change, ['after', 'before']), type, disclosure);
-  const unseen = { reason: 'cannot-read', detail: 'The plan changes this resource but shows no changed attribute.' } as const;
-  return { ...finding, status: 'drifted', ...(attributes.length > 0 ? { attributes } : { attributesUnobserved: unseen }) };
+  const noAttributes = { reason: 'cannot-read', detail: 'The plan changes this resource but shows no changed attribute.' } as const;
+  return { ...finding, status: 'drifted', ...(attributes.length > 0 ? { attributes } : { attributesUnobserved: noAttributes }) };
 }

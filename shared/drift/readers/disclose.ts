@@ -3,17 +3,17 @@ import { fingerprint } from '../../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../../secrets/keys.ts';
 import type { Attribute, AttributeFingerprints } from '../record.ts';
 import { ExactNumber, isList, isMap, type Json } from './json.ts';
-import { type Difference, pathText } from './paths.ts';
-import { mayShow, type Shown } from './show.ts';
+import { type Difference, formatAttributePath } from './paths.ts';
+import { mayShow, type ShowPattern } from './show.ts';
 
 /** Controls which attribute values may be shown. */
 export interface Disclosure {
   /** Attributes whose values may be shown. Others show only their path, plus fingerprints if `key` is set. */
-  readonly show: readonly Shown[];
+  readonly show: readonly ShowPattern[];
   readonly key?: FingerprintKey;
 }
 
-export interface Differs extends Difference {
+export interface MarkedDifference extends Difference {
   readonly sensitive?: boolean;
 }
 
@@ -22,43 +22,43 @@ export interface Differs extends Difference {
  * with sensitive names.
  * @param type the resource type, matched against `show`.
  */
-export function attributesOf(differs: readonly Differs[], type: string | undefined, disclosure: Disclosure): Attribute[] {
+export function attributesOf(differs: readonly MarkedDifference[], type: string | undefined, disclosure: Disclosure): Attribute[] {
   const byPath = new Map<string, Attribute>();
   for (const one of differs) {
-    const path = pathText(one.way);
+    const path = formatAttributePath(one.way);
     if (!byPath.has(path)) byPath.set(path, { path, ...valuesOf(one, type, disclosure) });
   }
   return [...byPath.values()];
 }
 
-function valuesOf({ way, before, after, sensitive }: Differs, type: string | undefined, disclosure: Disclosure): Omit<Attribute, 'path'> {
+function valuesOf({ way, before, after, sensitive }: MarkedDifference, type: string | undefined, disclosure: Disclosure): Omit<Attribute, 'path'> {
   const { show, key } = disclosure;
   const fingerprints = fingerprintsOf(before, after, key);
   const rest = fingerprints === undefined ? {} : { fingerprints };
   if (sensitive === true) return { sensitive, ...rest };
   if (!mayShow(show, type, way) || tooDeep(before) || tooDeep(after)) return rest;
-  return { ...(before === undefined ? {} : { before: plain(before) }), ...(after === undefined ? {} : { after: plain(after) }) };
+  return { ...(before === undefined ? {} : { before: toPlainJson(before) }), ...(after === undefined ? {} : { after: toPlainJson(after) }) };
 }
 
 function fingerprintsOf(before: Json | undefined, after: Json | undefined, key: FingerprintKey | undefined): AttributeFingerprints | undefined {
   if (key === undefined) return undefined;
-  const mac = (value: Json | undefined): string | undefined => (value === undefined ? undefined : fingerprint(key, canonicalJson(plain(value))).mac);
+  const mac = (value: Json | undefined): string | undefined => (value === undefined ? undefined : fingerprint(key, canonicalJson(toPlainJson(value))).mac);
   const [was, is] = [mac(before), mac(after)];
   return { key: key.id, ...(was === undefined ? {} : { before: was }), ...(is === undefined ? {} : { after: is }) };
 }
 
 /** Converts each `ExactNumber` to a string of its digits. */
-export function plain(value: Json): unknown {
+export function toPlainJson(value: Json): unknown {
   if (value instanceof ExactNumber) return value.digits;
-  if (isList(value)) return value.map(plain);
-  return isMap(value) ? Object.fromEntries(Object.entries(value).map(([key, held]) => [key, plain(held)])) : value;
+  if (isList(value)) return value.map(toPlainJson);
+  return isMap(value) ? Object.fromEntries(Object.entries(value).map(([key, child]) => [key, toPlainJson(child)])) : value;
 }
 
 /** Keeps values within the nesting limit of a drift record. */
-const deepestShown = 60;
+const maxShownDepth = 60;
 
 function tooDeep(value: Json | undefined, depth = 0): boolean {
-  if (depth > deepestShown) return true;
+  if (depth > maxShownDepth) return true;
   if (isList(value)) return value.some((item) => tooDeep(item, depth + 1));
-  return isMap(value) && Object.values(value).some((held) => tooDeep(held, depth + 1));
+  return isMap(value) && Object.values(value).some((child) => tooDeep(child, depth + 1));
 }

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { driftRecord } from '../drift-record.ts';
 import { driftLine, driftSettle, driftStart, encodeDriftLine } from '../stream.ts';
 import { isList, isMap, type Json, type JsonMap } from './json.ts';
-import { deepest } from './json-text.ts';
+import { maxJsonDepth } from './json-text.ts';
 import { bytesOf, read, recorded, recording } from './reader.fixture.ts';
 import { UnreadableError } from './unreadable.ts';
 
@@ -239,8 +239,8 @@ describe('where it stops being a document', () => {
     ['a comma too many', '{"a":1,}', 'a key is missing, on line 1, column 8'],
     ['a number of another language', '{"a":01}', 'column 7'],
     ['a mark of the end of a file', '{"a":1}\0', 'something follows'],
-    ['too deep', nested(deepest + 2), `deeper than ${deepest}`],
-    ['much too deep', nested(100_000), `deeper than ${deepest}`],
+    ['too deep', nested(maxJsonDepth + 2), `deeper than ${maxJsonDepth}`],
+    ['much too deep', nested(100_000), `deeper than ${maxJsonDepth}`],
   ])('%s', (_, text, where) => {
     expect(() => read(text)).toThrow(where);
     expect(() => read(text)).not.toThrow('CANARY');

@@ -2,23 +2,23 @@ import { isUtf8 } from 'node:buffer';
 import { UnreadableError } from './unreadable.ts';
 
 /** Larger inputs are rejected before parsing. A 50 MB input needs less than 512 MB of memory. */
-const largest = 128;
-export const largestInput = largest * 1024 * 1024;
+const maxInputMiB = 128;
+export const maxInputBytes = maxInputMiB * 1024 * 1024;
 
 /**
  * Validates UTF-8 and strips a byte order mark. Returns bytes, because a string would need twice the memory.
  * @throws UnreadableError with the first invalid line.
  */
 export function inputBytes(bytes: Uint8Array): Uint8Array {
-  if (bytes.length > largestInput) throw new UnreadableError(`it is larger than ${largest} MiB`);
+  if (bytes.length > maxInputBytes) throw new UnreadableError(`it is larger than ${maxInputMiB} MiB`);
   const wide = (bytes[0] === 0xff && bytes[1] === 0xfe) || (bytes[0] === 0xfe && bytes[1] === 0xff);
   if (wide) throw new UnreadableError('it is UTF-16', {}, 'Write it as UTF-8: in PowerShell with `| Out-File -Encoding utf8 <file>`.');
-  if (!isUtf8(bytes)) throw new UnreadableError('it is not UTF-8', { line: lineOfBrokenText(bytes) });
+  if (!isUtf8(bytes)) throw new UnreadableError('it is not UTF-8', { line: firstInvalidLine(bytes) });
   return bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf ? bytes.subarray(3) : bytes;
 }
 
 /** Lines can be validated separately, because a newline byte is never part of a multi-byte character. */
-function lineOfBrokenText(bytes: Uint8Array): number {
+function firstInvalidLine(bytes: Uint8Array): number {
   let line = 1;
   for (let start = 0; ; line++) {
     const end = bytes.indexOf(0x0a, start);

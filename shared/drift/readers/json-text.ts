@@ -2,7 +2,7 @@ import { ExactNumber, type Json } from './json.ts';
 import { UnreadableError } from './unreadable.ts';
 
 /** Bounds the parser's recursion. Real tool output is far shallower. */
-export const deepest = 256;
+export const maxJsonDepth = 256;
 
 /**
  * Parses JSON from bytes validated by `inputBytes`. Unlike `JSON.parse`, it rejects duplicate keys and lone surrogates, preserves every digit
@@ -13,28 +13,28 @@ export function parseJson(bytes: Uint8Array): Json {
   const parser = { bytes: Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), at: 0, kept: new Map<number, string>() };
   const value = valueAt(parser, 0);
   skipSpace(parser);
-  if (parser.at < bytes.length) throw wrong(parser, 'unexpected text after the JSON value');
+  if (parser.at < bytes.length) throw syntaxError(parser, 'unexpected text after the JSON value');
   return value;
 }
 
-interface Parser extends Place {
+interface Parser extends Cursor {
   at: number;
   /** Recent short ASCII strings by hash, so that repeated keys and type names share memory. */
   readonly kept: Map<number, string>;
 }
 
-interface Place {
+interface Cursor {
   readonly bytes: Buffer;
   readonly at: number;
 }
 
 const [quote, backslash, colonSign, commaSign, openMap, closeMap, openList, closeList] = [0x22, 0x5c, 0x3a, 0x2c, 0x7b, 0x7d, 0x5b, 0x5d] as const;
 
-function wrong({ bytes, at }: Place, says: string): UnreadableError {
+function syntaxError({ bytes, at }: Cursor, reason: string): UnreadableError {
   const lastBreak = at === 0 ? -1 : bytes.lastIndexOf(0x0a, at - 1);
   let line = 1;
   for (let next = bytes.indexOf(0x0a); next >= 0 && next < at; next = bytes.indexOf(0x0a, next + 1)) line++;
-  return new UnreadableError(says, { line, column: bytes.toString('utf8', lastBreak + 1, at).length + 1 });
+  return new UnreadableError(reason, { line, column: bytes.toString('utf8', lastBreak + 1, at).length + 1 });
 }
 
 function skipSpace(parser: Parser): void {
@@ -46,14 +46,14 @@ function skipSpace(parser: Parser): void {
 }
 
 function valueAt(parser: Parser, depth: number): Json {
-  if (depth > deepest) throw wrong(parser, `it is nested deeper than ${deepest} levels`);
+  if (depth > maxJsonDepth) throw syntaxError(parser, `it is nested deeper than ${maxJsonDepth} levels`);
   skipSpace(parser);
   const code = parser.bytes[parser.at];
   if (code === openMap) return mapAt(parser, depth);
   if (code === openList) return listAt(parser, depth);
   if (code === quote) return stringAt(parser);
-  if (code === undefined) throw wrong(parser, 'unexpected end of JSON input');
-  for (const [word, value] of words) {
+  if (code === undefined) throw syntaxError(parser, 'unexpected end of JSON input');
+  for (const [word, value] of literals) {
     if (code === word.charCodeAt(0) && parser.bytes.toString('latin1', parser.at, parser.at + word.length) === word) {
       parser.at += word.length;
       return value;
@@ -62,7 +62,7 @@ function valueAt(parser: Parser, depth: number): Json {
   return numberAt(parser);
 }
 
-const words: readonly (readonly [string, Json])[] = [
+const literals: readonly (readonly [string, Json])[] = [
   ['true', true],
   ['false', false],
   ['null', null],
@@ -74,12 +74,12 @@ function mapAt(parser: Parser, depth: number): Json {
   if (closes(parser, closeMap)) return map;
   for (;;) {
     skipSpace(parser);
-    if (parser.bytes[parser.at] !== quote) throw wrong(parser, missing(parser, 'a key'));
+    if (parser.bytes[parser.at] !== quote) throw syntaxError(parser, missing(parser, 'a key'));
     const start = parser.at;
     const key = stringAt(parser);
-    if (Object.hasOwn(map, key)) throw wrong({ ...parser, at: start }, 'duplicate key');
+    if (Object.hasOwn(map, key)) throw syntaxError({ ...parser, at: start }, 'duplicate key');
     skipSpace(parser);
-    if (parser.bytes[parser.at] !== colonSign) throw wrong(parser, missing(parser, 'a colon'));
+    if (parser.bytes[parser.at] !== colonSign) throw syntaxError(parser, missing(parser, 'a colon'));
     parser.at++;
     const value = valueAt(parser, depth + 1);
     if (key === '__proto__') Object.defineProperty(map, key, { value, enumerable: true });
@@ -108,11 +108,11 @@ function closes(parser: Parser, end: number): boolean {
 }
 
 function comma(parser: Parser): void {
-  if (parser.bytes[parser.at] !== commaSign) throw wrong(parser, missing(parser, 'a comma or the end of the map or list'));
+  if (parser.bytes[parser.at] !== commaSign) throw syntaxError(parser, missing(parser, 'a comma or the end of the map or list'));
   parser.at++;
 }
 
-const missing = ({ bytes, at }: Place, what: string): string => (at >= bytes.length ? 'unexpected end of JSON input' : `${what} is missing`);
+const missing = ({ bytes, at }: Cursor, what: string): string => (at >= bytes.length ? 'unexpected end of JSON input' : `${what} is missing`);
 
 function stringAt(parser: Parser): string {
   const { bytes } = parser;
@@ -123,7 +123,7 @@ function stringAt(parser: Parser): string {
     if (code === quote) {
       parser.at = at + 1;
       if (all >= 0x80) return bytes.toString('utf8', start, at);
-      return at - start > longestKept ? bytes.toString('latin1', start, at) : kept(parser, start, at, hash);
+      return at - start > maxInternedLength ? bytes.toString('latin1', start, at) : intern(parser, start, at, hash);
     }
     if (code === backslash) return escapedString(parser, start);
     if (code < 0x20) throw unfinished(bytes, at);
@@ -133,13 +133,13 @@ function stringAt(parser: Parser): string {
 }
 
 const unfinished = (bytes: Buffer, at: number): UnreadableError =>
-  wrong({ bytes, at }, at >= bytes.length ? 'unterminated string' : 'control character in a string');
+  syntaxError({ bytes, at }, at >= bytes.length ? 'unterminated string' : 'control character in a string');
 
-const mostKept = 4096;
-const longestKept = 64;
+const internSlots = 4096;
+const maxInternedLength = 64;
 
-function kept({ bytes, kept: texts }: Parser, start: number, end: number, hash: number): string {
-  const slot = (hash ^ (hash >>> 12)) & (mostKept - 1);
+function intern({ bytes, kept: texts }: Parser, start: number, end: number, hash: number): string {
+  const slot = (hash ^ (hash >>> 12)) & (internSlots - 1);
   const known = texts.get(slot) ?? '';
   if (isSame(known, bytes, start, end)) return known;
   const text = bytes.toString('latin1', start, end);
@@ -153,7 +153,7 @@ function isSame(text: string, bytes: Buffer, start: number, end: number): boolea
   return true;
 }
 
-const sequence = /^\\(?:["\\/bfnrt]|u[0-9A-Fa-f]{4})/;
+const escapeSequence = /^\\(?:["\\/bfnrt]|u[0-9A-Fa-f]{4})/;
 const longestSequence = 6;
 
 /** Finds the end of a string that contains escapes, then decodes it with `JSON.parse`. */
@@ -164,13 +164,13 @@ function escapedString(parser: Parser, start: number): string {
     const code = bytes[at] ?? 0;
     if (code < 0x20) throw unfinished(bytes, at);
     if (code !== backslash) continue;
-    const found = sequence.exec(bytes.toString('latin1', at, at + longestSequence))?.[0];
-    if (found === undefined) throw wrong({ bytes, at }, 'invalid escape sequence');
+    const found = escapeSequence.exec(bytes.toString('latin1', at, at + longestSequence))?.[0];
+    if (found === undefined) throw syntaxError({ bytes, at }, 'invalid escape sequence');
     at += found.length - 1;
   }
   parser.at = at + 1;
   const text = JSON.parse(bytes.toString('utf8', start - 1, at + 1)) as string;
-  if (!text.isWellFormed()) throw wrong({ bytes, at: start - 1 }, 'lone surrogate in a string');
+  if (!text.isWellFormed()) throw syntaxError({ bytes, at: start - 1 }, 'lone surrogate in a string');
   return text;
 }
 
@@ -188,7 +188,7 @@ function numberAt(parser: Parser): Json {
   while (isNumberSign(parser.bytes[end])) end++;
   number.lastIndex = 0;
   const digits = number.exec(parser.bytes.toString('latin1', parser.at, end))?.[0];
-  if (digits === undefined) throw wrong(parser, 'expected a JSON value');
+  if (digits === undefined) throw syntaxError(parser, 'expected a JSON value');
   parser.at += digits.length;
   const value = Number(digits);
   const mantissa = digits

@@ -1,32 +1,33 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { pathText, type Way, wayOf } from './paths.ts';
-import { mayShow, shownOf, shownText } from './show.ts';
+import { type AttributePath, formatAttributePath, parseAttributePath } from './paths.ts';
+import { formatShowPattern, mayShow, parseShowPattern } from './show.ts';
 
 const key = fc.oneof(fc.string({ minLength: 1 }), fc.constantFrom('a.b', '"', '\\', '[0]', '0', '__proto__', 'constructor', 'ünï'));
-const way: fc.Arbitrary<Way> = fc.array(fc.oneof(key, fc.nat(99)), { minLength: 1, maxLength: 6 });
+const way: fc.Arbitrary<AttributePath> = fc.array(fc.oneof(key, fc.nat(99)), { minLength: 1, maxLength: 6 });
 
 describe('a path', () => {
   it('is written so that the way can be read from it, whatever its keys hold', () => {
     fc.assert(
       fc.property(way, (steps) => {
-        expect(wayOf(pathText(steps))).toEqual(steps);
+        expect(parseAttributePath(formatAttributePath(steps))).toEqual(steps);
       }),
     );
   });
 
   it.each(['', '.', 'a.', '.a', 'a..b', 'a[', 'a[x]', 'a["b]', 'a["\\x"]', 'a]'])('is none: %s', (text) => {
-    expect(wayOf(text)).toBeUndefined();
+    expect(parseAttributePath(text)).toBeUndefined();
   });
 });
 
 describe('a list of what may be shown', () => {
   it('names a type and a path in it', () => {
     for (const text of ['aws_instance#tags.Name', 'aws:s3/bucket:Bucket#versioning[0]["a.b"]', 'kubernetes:networking.k8s.io/v1:Ingress#spec']) {
-      const shown = shownOf(text);
-      expect(shown && shownText(shown)).toBe(text);
+      const shown = parseShowPattern(text);
+      expect(shown && formatShowPattern(shown)).toBe(text);
     }
-    for (const text of ['tags.Name', '#tags', 'aws_instance#', 'aws_instance#a#b', 'aws instance#a', 'aws_instance#a[']) expect(shownOf(text)).toBeUndefined();
+    for (const text of ['tags.Name', '#tags', 'aws_instance#', 'aws_instance#a#b', 'aws instance#a', 'aws_instance#a['])
+      expect(parseShowPattern(text)).toBeUndefined();
   });
 
   it('covers what lies below a path of that type, and nothing above it, beside it, or of another type', () => {

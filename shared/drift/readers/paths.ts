@@ -1,10 +1,10 @@
-import { isList, isMap, type Json, memberOf, same } from './json.ts';
+import { isList, isMap, type Json, jsonEquals, memberOf } from './json.ts';
 
 /** A path into a JSON value, as object keys and list indexes. */
-export type Way = readonly (string | number)[];
+export type AttributePath = readonly (string | number)[];
 
 /** Formats a path as `a.b`, `a["b.c"]` or `a[0]`. */
-export function pathText(way: Way): string {
+export function formatAttributePath(way: AttributePath): string {
   return way
     .map((step, index) => {
       if (typeof step === 'number') return `[${step}]`;
@@ -15,7 +15,7 @@ export function pathText(way: Way): string {
 }
 
 /** Returns undefined for an invalid path. */
-export function wayOf(path: string): Way | undefined {
+export function parseAttributePath(path: string): AttributePath | undefined {
   const way: (string | number)[] = [];
   const step = /(?:^|(?<=.)\.)([^.[\]"]+)|\[(\d{1,9})\]|\[("(?:[^"\\]|\\.)*")\]/sy;
   while (step.lastIndex < path.length) {
@@ -40,7 +40,7 @@ function keyIn(quoted: string): string | undefined {
   }
 }
 
-export function valueAt(value: Json | undefined, way: Way): Json | undefined {
+export function valueAt(value: Json | undefined, way: AttributePath): Json | undefined {
   let found = value;
   for (const step of way) {
     if (typeof step === 'number' && isList(found)) found = found[step];
@@ -52,12 +52,12 @@ export function valueAt(value: Json | undefined, way: Way): Json | undefined {
 
 /** A difference between two values, at the deepest path (`way`) where they can be compared. */
 export interface Difference {
-  readonly way: Way;
+  readonly way: AttributePath;
   readonly before: Json | undefined;
   readonly after: Json | undefined;
 }
 
-export function differences(before: Json | undefined, after: Json | undefined, way: Way = []): Difference[] {
+export function differences(before: Json | undefined, after: Json | undefined, way: AttributePath = []): Difference[] {
   if (isMap(before) && isMap(after)) {
     const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])];
     return keys.flatMap((key) => differences(memberOf(before, key), memberOf(after, key), [...way, key]));
@@ -66,5 +66,5 @@ export function differences(before: Json | undefined, after: Json | undefined, w
     const length = Math.max(before.length, after.length);
     return Array.from({ length }).flatMap((_, index) => differences(before[index], after[index], [...way, index]));
   }
-  return same(before, after) ? [] : [{ way, before, after }];
+  return jsonEquals(before, after) ? [] : [{ way, before, after }];
 }

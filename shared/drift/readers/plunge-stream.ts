@@ -4,10 +4,10 @@ import { foldDriftLines } from '../fold-stream.ts';
 import { nodeOf } from '../placement.ts';
 import type { DriftFields, DriftRecord } from '../record.ts';
 import { decodeDriftLines } from '../stream.ts';
-import { wayOf } from './paths.ts';
-import { token } from './place.ts';
+import { parseAttributePath } from './paths.ts';
+import { tokenPattern } from './place.ts';
 import type { DriftReading, ReaderContext } from './reading.ts';
-import { mayShow, type Shown } from './show.ts';
+import { mayShow, type ShowPattern } from './show.ts';
 import { UnreadableError } from './unreadable.ts';
 
 /**
@@ -16,11 +16,11 @@ import { UnreadableError } from './unreadable.ts';
  * @throws UnreadableError if the stream is malformed or inconsistent.
  */
 export function readPlungeStream(bytes: Uint8Array, context: ReaderContext): DriftReading {
-  const { records, doubts } = folded(bytes, context);
+  const { records, doubts } = foldStream(bytes, context);
   const [foreign] = records.filter(({ engine }) => engine !== 'plunge');
   if (foreign !== undefined) throw new UnreadableError('it is already a drift stream, from an engine other than plunge');
   const notes = doubts.some(({ what }) => what === 'cut') ? ['The stream is truncated. The remaining resources were not observed.'] : [];
-  return { engine: 'plunge', read: 'refresh', records: records.map((record) => ours(record, context)), notes };
+  return { engine: 'plunge', read: 'refresh', records: records.map((record) => normalizeRecord(record, context)), notes };
 }
 
 /** Reads `plunge drift --resource <urn> --stream`. Reports `not-reached` if the stream omits the URN and `read-failed` if the stream is invalid. */
@@ -36,7 +36,7 @@ export function readPlungeResource(bytes: Uint8Array, urn: string, context: Read
   }
 }
 
-function folded(bytes: Uint8Array, { observedAt }: ReaderContext): ReturnType<typeof foldDriftLines> {
+function foldStream(bytes: Uint8Array, { observedAt }: ReaderContext): ReturnType<typeof foldDriftLines> {
   try {
     const lines = [...decodeDriftLines(new TextDecoder().decode(bytes))];
     if (!lines.some(({ type }) => type === 'drift-start')) throw new UnreadableError('the stream has no `drift-start` line', { line: lines.length + 1 });
@@ -49,7 +49,7 @@ function folded(bytes: Uint8Array, { observedAt }: ReaderContext): ReturnType<ty
 }
 
 /** Copies only known fields, and only the values listed in `show`. */
-function ours(record: DriftRecord, { member, graph, show }: ReaderContext): DriftRecord {
+function normalizeRecord(record: DriftRecord, { member, graph, show }: ReaderContext): DriftRecord {
   const { address, resourceType, observedAt, read, status, unobserved, attributes, attributesUnobserved, ownership, evidence } = record;
   const fields: DriftFields = {
     member,
@@ -64,14 +64,14 @@ function ours(record: DriftRecord, { member, graph, show }: ReaderContext): Drif
     ...(attributes === undefined ? {} : { attributes: attributes.map((one) => shownOnly(one, resourceType, show)) }),
     ...(attributesUnobserved === undefined ? {} : { attributesUnobserved: { reason: attributesUnobserved.reason } }),
     ...(ownership === undefined ? {} : { ownership: { verdict: ownership.verdict, by: ownership.by } }),
-    evidence: { tool: 'plunge', ...(evidence?.engineCode !== undefined && token.test(evidence.engineCode) ? { engineCode: evidence.engineCode } : {}) },
+    evidence: { tool: 'plunge', ...(evidence?.engineCode !== undefined && tokenPattern.test(evidence.engineCode) ? { engineCode: evidence.engineCode } : {}) },
   };
   return driftRecord(fields);
 }
 
-function shownOnly(attribute: NonNullable<DriftRecord['attributes']>[number], type: string | undefined, show: readonly Shown[]): typeof attribute {
+function shownOnly(attribute: NonNullable<DriftRecord['attributes']>[number], type: string | undefined, show: readonly ShowPattern[]): typeof attribute {
   const { path, sensitive, before, after } = attribute;
-  const way = wayOf(path);
+  const way = parseAttributePath(path);
   const values =
     way !== undefined && mayShow(show, type, way) ? { ...(before === undefined ? {} : { before }), ...(after === undefined ? {} : { after }) } : {};
   return { path, ...values, ...(sensitive === true ? { sensitive } : {}) };

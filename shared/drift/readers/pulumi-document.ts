@@ -1,9 +1,21 @@
 import { createMasking } from '../masking.ts';
 import type { Disclosure } from './disclose.ts';
-import { type Json, same } from './json.ts';
-import { countIn, flagIn, isThere, itemsIn, membersIn, type Place, textOf, token, under, unreadable, whole } from './place.ts';
-import { corruptNote, differsIn, drifted, isCustom, markState, outputsOf, type PulumiResource, plainly, refreshHint, resourceAt, unread } from './pulumi.ts';
-import { type DriftReading, type Finding, type ReaderContext, readingOf } from './reading.ts';
+import { type Json, jsonEquals } from './json.ts';
+import { childNode, countIn, flagIn, hasValue, itemsIn, type JsonNode, membersIn, rootNode, textOf, tokenPattern, unreadable } from './place.ts';
+import {
+  corruptNote,
+  differsIn,
+  driftedFinding,
+  isCustom,
+  markState,
+  outputsOf,
+  type PulumiResource,
+  refreshHint,
+  resourceAt,
+  simpleFinding,
+  unobservedFinding,
+} from './pulumi.ts';
+import { buildReading, type DriftReading, type Finding, type ReaderContext } from './reading.ts';
 
 /**
  * Reads the single-document form of `pulumi refresh --preview-only --json`. Drifted resources can appear there with two equal states and show
@@ -14,22 +26,22 @@ import { type DriftReading, type Finding, type ReaderContext, readingOf } from '
  * @throws UnreadableError
  */
 export function readPulumiDocument(document: Json, context: ReaderContext): DriftReading {
-  const root = whole(document);
-  const steps = itemsIn(under(root, 'steps'));
+  const root = rootNode(document);
+  const steps = itemsIn(childNode(root, 'steps'));
   const masking = createMasking();
-  for (const step of steps) for (const side of ['oldState', 'newState']) markState(under(step, side), masking);
+  for (const step of steps) for (const side of ['oldState', 'newState']) markState(childNode(step, side), masking);
   const seen = new Set<string>();
-  const ends = steps.map((step) => endOf(step, seen, context));
-  if (ends.length > 0 && !ends.some(({ op }) => op === 'refresh')) {
-    throw unreadable(under(root, 'steps'), 'no step is a refresh, and a preview or update does not describe live resources');
+  const refreshSteps = steps.map((step) => parseStep(step, seen, context));
+  if (refreshSteps.length > 0 && !refreshSteps.some(({ op }) => op === 'refresh')) {
+    throw unreadable(childNode(root, 'steps'), 'no step is a refresh, and a preview or update does not describe live resources');
   }
-  const { findings, notes: told } = judged(ends, countsIn(root, ends), complaintsIn(root));
-  const notes = flagIn(under(root, 'maybeCorrupt')) ? [...told, corruptNote] : told;
+  const { findings, notes: stepNotes } = classifySteps(refreshSteps, countsIn(root, refreshSteps), failedUrnsIn(root));
+  const notes = flagIn(childNode(root, 'maybeCorrupt')) ? [...stepNotes, corruptNote] : stepNotes;
   const evidence = { tool: 'pulumi', command: 'pulumi refresh --preview-only --json' };
-  return readingOf(findings, { engine: 'pulumi', read: 'refresh', evidence, masking, notes }, context);
+  return buildReading(findings, { engine: 'pulumi', read: 'refresh', evidence, masking, notes }, context);
 }
 
-interface End {
+interface RefreshStep {
   readonly op: 'refresh' | 'delete';
   readonly resource: PulumiResource;
   readonly custom: boolean;
@@ -37,19 +49,19 @@ interface End {
   readonly shown: Finding | undefined;
 }
 
-function endOf(step: Place, seen: Set<string>, disclosure: Disclosure): End {
-  const op = textOf(under(step, 'op'), token, 'an operation');
-  const resource = resourceAt(under(step, 'urn'));
-  if (seen.has(resource.urn)) throw unreadable(under(step, 'urn'), 'duplicate step for one resource', refreshHint);
+function parseStep(step: JsonNode, seen: Set<string>, disclosure: Disclosure): RefreshStep {
+  const op = textOf(childNode(step, 'op'), tokenPattern, 'an operation');
+  const resource = resourceAt(childNode(step, 'urn'));
+  if (seen.has(resource.urn)) throw unreadable(childNode(step, 'urn'), 'duplicate step for one resource', refreshHint);
   seen.add(resource.urn);
-  const [old, now] = [under(step, 'oldState'), under(step, 'newState')];
+  const [old, now] = [childNode(step, 'oldState'), childNode(step, 'newState')];
   const custom = isCustom(old) || isCustom(now);
-  if (op === 'delete') return { op, resource, custom, shown: plainly(resource, 'missing', op) };
-  if (op !== 'refresh') throw unreadable(under(step, 'op'), 'expected a refresh or delete step', refreshHint);
-  if (!isThere(now)) return { op, resource, custom, shown: plainly(resource, 'missing', op) };
-  const named = [under(step, 'detailedDiff'), under(step, 'diffReasons')] as const;
-  const differs = isThere(old) && same(outputsOf(old), outputsOf(now)) && !named.some(isThere) ? [] : differsIn(old, now, named);
-  return { op, resource, custom, shown: differs.length === 0 ? undefined : drifted(resource, differs, disclosure) };
+  if (op === 'delete') return { op, resource, custom, shown: simpleFinding(resource, 'missing', op) };
+  if (op !== 'refresh') throw unreadable(childNode(step, 'op'), 'expected a refresh or delete step', refreshHint);
+  if (!hasValue(now)) return { op, resource, custom, shown: simpleFinding(resource, 'missing', op) };
+  const named = [childNode(step, 'detailedDiff'), childNode(step, 'diffReasons')] as const;
+  const differs = hasValue(old) && jsonEquals(outputsOf(old), outputsOf(now)) && !named.some(hasValue) ? [] : differsIn(old, now, named);
+  return { op, resource, custom, shown: differs.length === 0 ? undefined : driftedFinding(resource, differs, disclosure) };
 }
 
 interface Counts {
@@ -58,9 +70,9 @@ interface Counts {
   readonly all: number;
 }
 
-function countsIn(root: Place, ends: readonly End[]): Counts {
-  const summary = under(root, 'changeSummary');
-  if (!isThere(summary) && ends.length > 0) throw unreadable(summary, 'the refresh summary is missing');
+function countsIn(root: JsonNode, refreshSteps: readonly RefreshStep[]): Counts {
+  const summary = childNode(root, 'changeSummary');
+  if (!hasValue(summary) && refreshSteps.length > 0) throw unreadable(summary, 'the refresh summary is missing');
   const counts = new Map(membersIn(summary).map(([op, count]) => [op, countIn(count)]));
   for (const op of counts.keys())
     if (!['same', 'update', 'delete', 'refresh'].includes(op)) throw unreadable(summary, 'a refresh summary may only count same, update and delete');
@@ -68,25 +80,25 @@ function countsIn(root: Place, ends: readonly End[]): Counts {
 }
 
 /** Returns the URNs that have an error. Error messages are ignored because they may contain secrets. */
-function complaintsIn(root: Place): Set<unknown> {
-  const errors = itemsIn(under(root, 'diagnostics')).filter((one) => under(one, 'severity').value === 'error');
-  return new Set(errors.map((one) => under(one, 'urn').value));
+function failedUrnsIn(root: JsonNode): Set<unknown> {
+  const errors = itemsIn(childNode(root, 'diagnostics')).filter((one) => childNode(one, 'severity').value === 'error');
+  return new Set(errors.map((one) => childNode(one, 'urn').value));
 }
 
 const hidden = 'The summary counts more changes than the document identifies. Use the event stream to see which resources changed.';
 const uncounted = 'The refresh ended early, and the document does not show which resources were read.';
 
-function judged(ends: readonly End[], counts: Counts, complaints: ReadonlySet<unknown>): { findings: Finding[]; notes: string[] } {
-  const failed = ends.filter(({ resource, shown }) => shown === undefined && complaints.has(resource.urn));
-  const of = (status: string): number => ends.filter(({ shown }) => shown?.status === status).length;
+function classifySteps(refreshSteps: readonly RefreshStep[], counts: Counts, failedUrns: ReadonlySet<unknown>): { findings: Finding[]; notes: string[] } {
+  const failed = refreshSteps.filter(({ resource, shown }) => shown === undefined && failedUrns.has(resource.urn));
+  const of = (status: string): number => refreshSteps.filter(({ shown }) => shown?.status === status).length;
   const moreChanged = counts.update > of('drifted') || counts.delete > of('missing');
-  const fewerRead = counts.all < ends.length - failed.length;
-  const findings = ends.map((end): Finding => {
+  const fewerRead = counts.all < refreshSteps.length - failed.length;
+  const findings = refreshSteps.map((end): Finding => {
     if (end.shown !== undefined) return end.shown;
-    if (failed.includes(end)) return unread(end.resource, 'read-failed', 'Pulumi could not read this resource.');
+    if (failed.includes(end)) return unobservedFinding(end.resource, 'read-failed', 'Pulumi could not read this resource.');
     // Components and the root stack exist only in the state, so they cannot drift.
-    if (fewerRead && end.custom) return unread(end.resource, 'read-failed', uncounted);
-    return moreChanged && end.custom ? unread(end.resource, 'cannot-read', hidden) : plainly(end.resource, 'in-sync', end.op);
+    if (fewerRead && end.custom) return unobservedFinding(end.resource, 'read-failed', uncounted);
+    return moreChanged && end.custom ? unobservedFinding(end.resource, 'cannot-read', hidden) : simpleFinding(end.resource, 'in-sync', end.op);
   });
   return {
     findings,

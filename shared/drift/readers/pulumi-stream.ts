@@ -1,11 +1,22 @@
 import { createMasking, type Masking } from '../masking.ts';
 import type { Disclosure } from './disclose.ts';
 import { type InputLine, inputLines } from './input.ts';
-import { isMap, same } from './json.ts';
+import { isMap, jsonEquals } from './json.ts';
 import { parseJson } from './json-text.ts';
-import { countIn, flagIn, isThere, membersIn, type Place, textOf, textOrNone, token, under, unreadable, whole } from './place.ts';
-import { corruptNote, differsIn, drifted, markState, outputsOf, type PulumiResource, plainly, refreshHint, resourceAt, unread } from './pulumi.ts';
-import { type DriftReading, type Finding, type ReaderContext, readingOf } from './reading.ts';
+import { childNode, countIn, flagIn, hasValue, type JsonNode, membersIn, rootNode, textOf, textOrNone, tokenPattern, unreadable } from './place.ts';
+import {
+  corruptNote,
+  differsIn,
+  driftedFinding,
+  markState,
+  outputsOf,
+  type PulumiResource,
+  refreshHint,
+  resourceAt,
+  simpleFinding,
+  unobservedFinding,
+} from './pulumi.ts';
+import { buildReading, type DriftReading, type Finding, type ReaderContext } from './reading.ts';
 import { UnreadableError } from './unreadable.ts';
 
 /**
@@ -23,15 +34,15 @@ export function readPulumiStream(bytes: Uint8Array, context: ReaderContext): Dri
   // Parse one event at a time to bound memory use.
   for (const line of inputLines(bytes)) {
     last = line.line;
-    onLine(last, () => take(stream, eventOn(line), masking, context));
+    onLine(last, () => handleEvent(stream, parseEvent(line), masking, context));
   }
   const { counts, failed, corrupt, line } = summaryIn(stream, last);
-  const told = (status: string): number => [...stream.ended.values()].filter((finding) => finding.status === status).length;
-  if ((counts.get('update') ?? 0) > told('drifted') || (counts.get('delete') ?? 0) > told('missing'))
+  const countOf = (status: string): number => [...stream.ended.values()].filter((finding) => finding.status === status).length;
+  if ((counts.get('update') ?? 0) > countOf('drifted') || (counts.get('delete') ?? 0) > countOf('missing'))
     throw new UnreadableError('the summary counts more changes than the events contain', { line });
   const notes = [...(failed ? ['The refresh failed. The remaining resources were not observed.'] : []), ...(corrupt ? [corruptNote] : [])];
   const evidence = { tool: 'pulumi', command: 'pulumi refresh --preview-only --json' };
-  return readingOf([...stream.ended.values(), ...unended(stream)], { engine: 'pulumi', read: 'refresh', evidence, masking, notes }, context);
+  return buildReading([...stream.ended.values(), ...unfinishedFindings(stream)], { engine: 'pulumi', read: 'refresh', evidence, masking, notes }, context);
 }
 
 interface Summary {
@@ -53,21 +64,21 @@ interface Stream {
 interface Event {
   readonly line: number;
   readonly kind: string;
-  readonly body: Place;
+  readonly body: JsonNode;
   /** RFC 3339. */
   readonly at: string | undefined;
 }
 
 /** Each event has one `*Event` key. Unknown kinds can be skipped, because the summary counts reveal any missed change. */
-function eventOn({ line, bytes }: InputLine): Event {
-  const root = whole(parseJson(bytes));
+function parseEvent({ line, bytes }: InputLine): Event {
+  const root = rootNode(parseJson(bytes));
   if (!isMap(root.value)) throw unreadable(root, 'expected an event');
   const found = Object.keys(root.value).filter((key) => key.endsWith('Event'));
   const [kind = ''] = found;
   if (found.length !== 1) throw unreadable(root, 'expected exactly one event type');
-  const seconds = under(root, 'timestamp').value;
+  const seconds = childNode(root, 'timestamp').value;
   const at = typeof seconds === 'number' && seconds > 0 && seconds < 32_503_680_000 ? new Date(Math.floor(seconds) * 1000).toISOString() : undefined;
-  return { line, kind, body: under(root, kind), at };
+  return { line, kind, body: childNode(root, kind), at };
 }
 
 /** Adds the line number to parse errors thrown by `read`. */
@@ -79,29 +90,29 @@ function onLine<T>(line: number, read: () => T): T {
   }
 }
 
-function take(stream: Stream, { line, kind, body, at }: Event, masking: Masking, disclosure: Disclosure): void {
+function handleEvent(stream: Stream, { line, kind, body, at }: Event, masking: Masking, disclosure: Disclosure): void {
   if (kind === 'summaryEvent') {
     if (stream.summary !== undefined) throw unreadable(body, 'duplicate summary');
     stream.summary = { ...summaryOf(body), line };
   } else if (kind === 'diagnosticEvent') {
-    const urn = under(body, 'urn').value;
-    if (under(body, 'severity').value === 'error' && typeof urn === 'string') stream.complained.add(urn);
-  } else if (kind === 'resourcePreEvent') begin(stream, under(body, 'metadata'));
-  else if (kind === 'resOpFailedEvent') stream.complained.add(resourceAt(under(under(body, 'metadata'), 'urn')).urn);
-  else if (kind === 'resOutputsEvent') end(stream, under(body, 'metadata'), at, masking, disclosure);
+    const urn = childNode(body, 'urn').value;
+    if (childNode(body, 'severity').value === 'error' && typeof urn === 'string') stream.complained.add(urn);
+  } else if (kind === 'resourcePreEvent') begin(stream, childNode(body, 'metadata'));
+  else if (kind === 'resOpFailedEvent') stream.complained.add(resourceAt(childNode(childNode(body, 'metadata'), 'urn')).urn);
+  else if (kind === 'resOutputsEvent') end(stream, childNode(body, 'metadata'), at, masking, disclosure);
 }
 
-function begin({ begun }: Stream, metadata: Place): void {
-  const resource = resourceAt(under(metadata, 'urn'));
-  if (under(metadata, 'op').value !== 'refresh') throw unreadable(under(metadata, 'op'), 'expected a refresh operation', refreshHint);
+function begin({ begun }: Stream, metadata: JsonNode): void {
+  const resource = resourceAt(childNode(metadata, 'urn'));
+  if (childNode(metadata, 'op').value !== 'refresh') throw unreadable(childNode(metadata, 'op'), 'expected a refresh operation', refreshHint);
   begun.set(resource.urn, resource);
 }
 
-function end({ begun, ended }: Stream, metadata: Place, at: string | undefined, masking: Masking, disclosure: Disclosure): void {
-  const resource = resourceAt(under(metadata, 'urn'));
-  if (!begun.has(resource.urn)) throw unreadable(under(metadata, 'urn'), 'end event without a start event for this resource');
-  if (ended.has(resource.urn)) throw unreadable(under(metadata, 'urn'), 'duplicate end event for this resource');
-  for (const side of ['old', 'new']) markState(under(metadata, side), masking);
+function end({ begun, ended }: Stream, metadata: JsonNode, at: string | undefined, masking: Masking, disclosure: Disclosure): void {
+  const resource = resourceAt(childNode(metadata, 'urn'));
+  if (!begun.has(resource.urn)) throw unreadable(childNode(metadata, 'urn'), 'end event without a start event for this resource');
+  if (ended.has(resource.urn)) throw unreadable(childNode(metadata, 'urn'), 'duplicate end event for this resource');
+  for (const side of ['old', 'new']) markState(childNode(metadata, side), masking);
   ended.set(resource.urn, { ...endOf(resource, metadata, disclosure), ...(at === undefined ? {} : { observedAt: at }) });
 }
 
@@ -110,35 +121,35 @@ function summaryIn({ summary }: Stream, last: number): Summary {
   return summary;
 }
 
-function unended({ begun, ended, complained }: Stream): Finding[] {
+function unfinishedFindings({ begun, ended, complained }: Stream): Finding[] {
   return [...begun.values()]
     .filter(({ urn }) => !ended.has(urn))
     .map((resource) =>
       complained.has(resource.urn)
-        ? unread(resource, 'read-failed', 'Pulumi could not read this resource.')
-        : unread(resource, 'not-reached', 'The refresh ended before reading this resource.'),
+        ? unobservedFinding(resource, 'read-failed', 'Pulumi could not read this resource.')
+        : unobservedFinding(resource, 'not-reached', 'The refresh ended before reading this resource.'),
     );
 }
 
 /** Reads a resource's end event. Older Pulumi versions always report `refresh`, so the two states are compared instead. */
-function endOf(resource: PulumiResource, metadata: Place, disclosure: Disclosure): Finding {
-  const op = textOf(under(metadata, 'op'), token, 'an operation');
-  const [old, now] = [under(metadata, 'old'), under(metadata, 'new')];
-  const differs = () => differsIn(old, now, [under(metadata, 'detailedDiff'), under(metadata, 'diffs')]);
-  if (op === 'same') return plainly(resource, 'in-sync', op);
-  if (op === 'delete') return plainly(resource, 'missing', op);
-  if (op === 'update') return drifted(resource, differs(), disclosure);
-  if (op !== 'refresh') throw unreadable(under(metadata, 'op'), 'expected same, update or delete');
-  if (!isThere(now)) return plainly(resource, 'missing', op);
-  return same(outputsOf(old), outputsOf(now)) ? plainly(resource, 'in-sync', op) : drifted(resource, differs(), disclosure);
+function endOf(resource: PulumiResource, metadata: JsonNode, disclosure: Disclosure): Finding {
+  const op = textOf(childNode(metadata, 'op'), tokenPattern, 'an operation');
+  const [old, now] = [childNode(metadata, 'old'), childNode(metadata, 'new')];
+  const differs = () => differsIn(old, now, [childNode(metadata, 'detailedDiff'), childNode(metadata, 'diffs')]);
+  if (op === 'same') return simpleFinding(resource, 'in-sync', op);
+  if (op === 'delete') return simpleFinding(resource, 'missing', op);
+  if (op === 'update') return driftedFinding(resource, differs(), disclosure);
+  if (op !== 'refresh') throw unreadable(childNode(metadata, 'op'), 'expected same, update or delete');
+  if (!hasValue(now)) return simpleFinding(resource, 'missing', op);
+  return jsonEquals(outputsOf(old), outputsOf(now)) ? simpleFinding(resource, 'in-sync', op) : driftedFinding(resource, differs(), disclosure);
 }
 
-function summaryOf(body: Place): Omit<Summary, 'line'> {
-  if (!isThere(body)) throw unreadable(body, 'expected a summary');
+function summaryOf(body: JsonNode): Omit<Summary, 'line'> {
+  if (!hasValue(body)) throw unreadable(body, 'expected a summary');
   const counts = new Map<string, number>();
-  for (const [op, count] of membersIn(under(body, 'resourceChanges'))) counts.set(op, countIn(count));
+  for (const [op, count] of membersIn(childNode(body, 'resourceChanges'))) counts.set(op, countIn(count));
   for (const op of counts.keys())
     if (!['same', 'update', 'delete', 'refresh'].includes(op))
-      throw unreadable(under(body, 'resourceChanges'), 'a refresh summary may only count same, update and delete');
-  return { counts, corrupt: flagIn(under(body, 'maybeCorrupt')), failed: textOrNone(under(body, 'result'), token, 'a result') === 'failed' };
+      throw unreadable(childNode(body, 'resourceChanges'), 'a refresh summary may only count same, update and delete');
+  return { counts, corrupt: flagIn(childNode(body, 'maybeCorrupt')), failed: textOrNone(childNode(body, 'result'), tokenPattern, 'a result') === 'failed' };
 }

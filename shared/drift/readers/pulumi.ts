@@ -2,10 +2,10 @@
 
 import type { Masking } from '../masking.ts';
 import { urnParts } from '../urn.ts';
-import { attributesOf, type Differs, type Disclosure } from './disclose.ts';
+import { attributesOf, type Disclosure, type MarkedDifference } from './disclose.ts';
 import { isList, isMap, type Json, type JsonMap, memberOf } from './json.ts';
-import { differences, valueAt, type Way, wayOf } from './paths.ts';
-import { inside, isThere, itemsIn, mapIn, type Place, textIn, unreadable } from './place.ts';
+import { type AttributePath, differences, parseAttributePath, valueAt } from './paths.ts';
+import { hasValue, itemsIn, type JsonNode, mapIn, optionalChild, textIn, unreadable } from './place.ts';
 import type { Finding } from './reading.ts';
 
 export const refreshHint = 'Pass the output of `pulumi refresh --preview-only --json`, run with PULUMI_ENABLE_STREAMING_JSON_PREVIEW=true.';
@@ -17,10 +17,10 @@ export interface PulumiResource {
   readonly type: string;
 }
 
-export function resourceAt(place: Place): PulumiResource {
-  const urn = textIn(place);
+export function resourceAt(node: JsonNode): PulumiResource {
+  const urn = textIn(node);
   const parts = urnParts(urn);
-  if (parts === undefined || urn.length > 8192 || /\p{Cc}/u.test(urn)) throw unreadable(place, 'expected a resource URN');
+  if (parts === undefined || urn.length > 8192 || /\p{Cc}/u.test(urn)) throw unreadable(node, 'expected a resource URN');
   return { urn, type: parts.type };
 }
 
@@ -32,7 +32,7 @@ const secretSignature = '1b47061264138c4ac30d75fd1eb44270';
 export const isSecret = (value: Json | undefined): boolean =>
   value === '[secret]' || (isMap(value) && (memberOf(value, wrapKey) === secretSignature || memberOf(value, 'ciphertext') === '[secret]'));
 
-function secretBetween(value: Json | undefined, way: Way): boolean {
+function isSecretAt(value: Json | undefined, way: AttributePath): boolean {
   let found = value;
   for (const step of way) {
     if (isSecret(found)) return true;
@@ -48,7 +48,7 @@ export function holdsSecret(value: Json | undefined): boolean {
 }
 
 /** Registers the plaintext secrets in a state written with `--show-secrets`. */
-export function markState(state: Place, masking: Pick<Masking, 'mark'>): void {
+export function markState(state: JsonNode, masking: Pick<Masking, 'mark'>): void {
   const walk = (value: Json | undefined): void => {
     if (isList(value)) value.forEach(walk);
     else if (isMap(value)) {
@@ -60,46 +60,46 @@ export function markState(state: Place, masking: Pick<Masking, 'mark'>): void {
 }
 
 /** Only custom resources can drift. Components and the root stack exist only in the state. */
-export const isCustom = (state: Place): boolean => isThere(state) && memberOf(mapIn(state), 'custom') === true;
+export const isCustom = (state: JsonNode): boolean => hasValue(state) && memberOf(mapIn(state), 'custom') === true;
 
 /**
  * Returns differences at the paths Pulumi reports, or else compares the outputs of both states. The result can be empty despite drift, because
  * secrets look equal.
  * @param named Pulumi's `detailedDiff` (keyed by path) and `diffs` (property names); either may be null.
  */
-export function differsIn(old: Place, now: Place, named: readonly [Place, Place]): Differs[] {
+export function differsIn(old: JsonNode, now: JsonNode, named: readonly [JsonNode, JsonNode]): MarkedDifference[] {
   const [before, after] = [outputsOf(old), outputsOf(now)];
-  const ways = namedWays(named);
+  const ways = reportedPaths(named);
   const found = ways.length > 0 ? ways.map((way) => ({ way, before: valueAt(before, way), after: valueAt(after, way) })) : differences(before, after);
-  return found.map((one) => (secretBetween(before, one.way) || secretBetween(after, one.way) ? { ...one, sensitive: true } : one));
+  return found.map((one) => (isSecretAt(before, one.way) || isSecretAt(after, one.way) ? { ...one, sensitive: true } : one));
 }
 
-export function outputsOf(state: Place): JsonMap {
-  const outputs = inside(state, 'outputs');
-  return isThere(outputs) ? mapIn(outputs) : {};
+export function outputsOf(state: JsonNode): JsonMap {
+  const outputs = optionalChild(state, 'outputs');
+  return hasValue(outputs) ? mapIn(outputs) : {};
 }
 
-function namedWays([detailed, names]: readonly [Place, Place]): Way[] {
-  const paths = isThere(detailed) ? Object.keys(mapIn(detailed)) : [];
+function reportedPaths([detailed, names]: readonly [JsonNode, JsonNode]): AttributePath[] {
+  const paths = hasValue(detailed) ? Object.keys(mapIn(detailed)) : [];
   const texts = paths.length > 0 ? paths : itemsIn(names).map(textIn);
-  return [...new Set(texts)].map((text) => wayOf(text) ?? [text]);
+  return [...new Set(texts)].map((text) => parseAttributePath(text) ?? [text]);
 }
 
-export function drifted({ urn, type }: PulumiResource, differs: readonly Differs[], disclosure: Disclosure): Finding {
+export function driftedFinding({ urn, type }: PulumiResource, differs: readonly MarkedDifference[], disclosure: Disclosure): Finding {
   const attributes = attributesOf(differs, type, disclosure);
-  const unseen = { reason: 'cannot-read', detail: 'Pulumi reports drift but shows no changed value. A secret probably changed.' } as const;
-  const what = attributes.length > 0 ? { attributes } : { attributesUnobserved: unseen };
+  const noAttributes = { reason: 'cannot-read', detail: 'Pulumi reports drift but shows no changed value. A secret probably changed.' } as const;
+  const what = attributes.length > 0 ? { attributes } : { attributesUnobserved: noAttributes };
   return { address: urn, resourceType: type, status: 'drifted', ...what, evidence: { engineCode: 'update' } };
 }
 
-export const plainly = ({ urn, type }: PulumiResource, status: 'in-sync' | 'missing', engineCode: string): Finding => ({
+export const simpleFinding = ({ urn, type }: PulumiResource, status: 'in-sync' | 'missing', engineCode: string): Finding => ({
   address: urn,
   resourceType: type,
   status,
   evidence: { engineCode },
 });
 
-export const unread = ({ urn, type }: PulumiResource, reason: 'read-failed' | 'not-reached' | 'cannot-read', detail: string): Finding => ({
+export const unobservedFinding = ({ urn, type }: PulumiResource, reason: 'read-failed' | 'not-reached' | 'cannot-read', detail: string): Finding => ({
   address: urn,
   resourceType: type,
   status: 'not-observed',

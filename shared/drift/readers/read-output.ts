@@ -9,7 +9,7 @@ import { readPlungeStream } from './plunge-stream.ts';
 import { readPulumiDocument } from './pulumi-document.ts';
 import { readPulumiStream } from './pulumi-stream.ts';
 import type { DriftReading, ReaderContext } from './reading.ts';
-import { type DocumentKind, type Input, type InputKind, recognised } from './recognise.ts';
+import { type DocumentKind, detectInput, type Input, type InputKind } from './recognise.ts';
 import { readTerraformPlan } from './terraform-plan.ts';
 import { readTerraformState } from './terraform-state.ts';
 import { UnreadableError } from './unreadable.ts';
@@ -35,21 +35,21 @@ export interface ReadOutput {
  * @throws UnreadableError
  */
 export function readToolOutput({ bytes, beside, engine }: ToolOutput, context: ReaderContext): ReadOutput {
-  const input = recognised(bytes);
-  const second = beside === undefined ? undefined : recognised(beside);
-  const reading = second === undefined ? alone(input, engine, context) : together(input, second, context);
+  const input = detectInput(bytes);
+  const second = beside === undefined ? undefined : detectInput(beside);
+  const reading = second === undefined ? readSingle(input, engine, context) : readPair(input, second, context);
   if (engine !== undefined && engine !== reading.engine) throw new UnreadableError(`it is ${input.kind}, not ${engine} output`);
   return { kind: input.kind, reading };
 }
 
-function alone(input: Input, engine: Engine | undefined, context: ReaderContext): DriftReading {
+function readSingle(input: Input, engine: Engine | undefined, context: ReaderContext): DriftReading {
   if ('stream' in input) return input.kind === 'a Pulumi event stream' ? readPulumiStream(input.stream, context) : readPlungeStream(input.stream, context);
-  return ofDocument[input.kind](input.document, context, engine === undefined ? {} : { engine });
+  return documentReaders[input.kind](input.document, context, engine === undefined ? {} : { engine });
 }
 
 type DocumentReader = (document: Json, context: ReaderContext, options: { readonly engine?: Engine }) => DriftReading;
 
-const ofDocument: Readonly<Record<DocumentKind, DocumentReader>> = {
+const documentReaders: Readonly<Record<DocumentKind, DocumentReader>> = {
   'a Terraform or OpenTofu plan': readTerraformPlan,
   'a Terraform or OpenTofu state': readTerraformState,
   'a Pulumi refresh': (document, context) => readPulumiDocument(document, context),
@@ -60,7 +60,7 @@ const ofDocument: Readonly<Record<DocumentKind, DocumentReader>> = {
 };
 
 /** Reads a supported pair of documents, in either order. */
-function together(one: Input, other: Input, context: ReaderContext): DriftReading {
+function readPair(one: Input, other: Input, context: ReaderContext): DriftReading {
   const documents = new Map<InputKind, Json>();
   for (const input of [one, other]) if ('document' in input) documents.set(input.kind, input.document);
   const [live, listing, plan] = [documents.get('a choudoufu live plan'), documents.get('a choudoufu listing'), documents.get('a Terraform or OpenTofu plan')];

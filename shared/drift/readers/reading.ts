@@ -3,14 +3,14 @@ import { driftRecord } from '../drift-record.ts';
 import type { Masking } from '../masking.ts';
 import { type MemberGraph, nodeOf } from '../placement.ts';
 import type { DriftFields, DriftRecord, Engine, Evidence, Read } from '../record.ts';
-import type { Shown } from './show.ts';
+import type { ShowPattern } from './show.ts';
 
 export interface ReaderContext {
   readonly member: string;
   /** Fallback timestamp (RFC 3339) if the document has none. */
   readonly observedAt: string;
   /** The attributes whose values may be shown. */
-  readonly show: readonly Shown[];
+  readonly show: readonly ShowPattern[];
   /** Key for fingerprinting hidden values. Without it, only their paths are reported. */
   readonly key?: FingerprintKey;
   readonly graph: MemberGraph;
@@ -38,10 +38,10 @@ export interface Source {
 }
 
 /** Turns findings into records: adds the shared fields and graph nodes, and masks sensitive values. */
-export function readingOf(findings: readonly Finding[], source: Source, context: ReaderContext): DriftReading {
+export function buildReading(findings: readonly Finding[], source: Source, context: ReaderContext): DriftReading {
   const { engine, read, evidence, masking, notes = [] } = source;
   const records = findings.map(({ evidence: own, observedAt = context.observedAt, ...finding }) => {
-    const place = nodeOf({ member: context.member, address: placed(finding.address) }, context.graph);
+    const place = nodeOf({ member: context.member, address: withoutDeposedKey(finding.address) }, context.graph);
     return driftRecord(masking.mask({ member: context.member, engine, read, observedAt, ...place, ...finding, evidence: { ...evidence, ...own } }));
   });
   return { engine, read, records, notes };
@@ -49,7 +49,7 @@ export function readingOf(findings: readonly Finding[], source: Source, context:
 
 /** A deposed object belongs to the same graph node as its resource. */
 const deposedForm = /^(.*) \(deposed [0-9a-f]{1,32}\)$/s;
-const placed = (address: string): string => deposedForm.exec(address)?.[1] ?? address;
+const withoutDeposedKey = (address: string): string => deposedForm.exec(address)?.[1] ?? address;
 
 /** The address of a deposed object, which an unfinished replacement leaves behind. A resource can have several. */
 export const deposedAddress = (address: string, key: string): string => `${address} (deposed ${key})`;

@@ -19,14 +19,14 @@ export type DocumentKind =
 export type InputKind = StreamKind | DocumentKind;
 
 /** Detects the kind of input from its top-level keys. @throws UnreadableError for unsupported input, with a hint for common mistakes. */
-export function recognised(bytes: Uint8Array): Input {
-  if (!bytes.some(isSolid)) throw instead('it is empty', 'The tool probably failed. Check its error output.');
+export function detectInput(bytes: Uint8Array): Input {
+  if (!bytes.some(isNonBlank)) throw wrongInput('it is empty', 'The tool probably failed. Check its error output.');
   const first = firstOfSeveral(bytes);
   if (first !== undefined) return { kind: streamKind(first), stream: bytes };
   const document = parseJson(bytes);
   if (!isMap(document)) throw new UnreadableError('expected a JSON object', { pointer: '' });
   // A single event is a truncated stream, which its reader will report.
-  if (isLine(document)) return { kind: streamKind(document), stream: bytes };
+  if (isStreamEvent(document)) return { kind: streamKind(document), stream: bytes };
   return { kind: documentKind(document), document };
 }
 
@@ -36,14 +36,14 @@ function firstOfSeveral(bytes: Uint8Array): JsonMap | undefined {
   const one = lines.next();
   if (one.done === true || lines.next().done === true) return undefined;
   const head = one.value.bytes;
-  if (head.find(isSolid) !== 0x7b || head.findLast(isSolid) !== 0x7d) return undefined;
+  if (head.find(isNonBlank) !== 0x7b || head.findLast(isNonBlank) !== 0x7d) return undefined;
   const map = parseJson(head);
   return isMap(map) ? map : undefined;
 }
 
-const isSolid = (byte: number): boolean => byte > 0x20;
+const isNonBlank = (byte: number): boolean => byte > 0x20;
 
-const isLine = (map: JsonMap): boolean =>
+const isStreamEvent = (map: JsonMap): boolean =>
   (Object.hasOwn(map, 'sequence') && Object.keys(map).some((key) => key.endsWith('Event'))) ||
   /^drift-/.test(String(map['type'])) ||
   Object.hasOwn(map, '@level');
@@ -53,7 +53,7 @@ function streamKind(first: JsonMap): StreamKind {
   const type = first['type'];
   if (typeof type === 'string' && type.startsWith('drift-')) return 'a plunge stream';
   if (Object.hasOwn(first, '@level'))
-    throw instead('it is the log of a plan or an apply', 'Save the plan with `-out=plan.bin`, then pass the output of `show -json plan.bin`.');
+    throw wrongInput('it is the log of a plan or an apply', 'Save the plan with `-out=plan.bin`, then pass the output of `show -json plan.bin`.');
   throw new UnreadableError('unknown stream format', { line: 1 });
 }
 
@@ -74,11 +74,11 @@ const planKeys = ['planned_values', 'resource_changes', 'resource_drift', 'prior
 function documentKind(map: JsonMap): DocumentKind {
   const kind = kinds.find(([, is]) => is(map))?.[0];
   if (kind !== undefined) return kind;
-  if (has(map, 'version', 'lineage')) throw instead('it is a raw state file', 'Pass the output of `show -json` instead.');
-  if (has(map, 'resourcePlans')) throw instead('it is a saved Pulumi plan, which does not describe live resources', refreshHint);
-  if (has(map, 'version', 'deployment')) throw instead('it is a Pulumi stack export, which does not describe live resources', refreshHint);
-  if (has(map, 'drift', 'records')) throw instead('it is a drift document already', 'A drift document needs no conversion.');
+  if (has(map, 'version', 'lineage')) throw wrongInput('it is a raw state file', 'Pass the output of `show -json` instead.');
+  if (has(map, 'resourcePlans')) throw wrongInput('it is a saved Pulumi plan, which does not describe live resources', refreshHint);
+  if (has(map, 'version', 'deployment')) throw wrongInput('it is a Pulumi stack export, which does not describe live resources', refreshHint);
+  if (has(map, 'drift', 'records')) throw wrongInput('it is a drift document already', 'A drift document needs no conversion.');
   throw new UnreadableError('unknown JSON document format', { pointer: '' });
 }
 
-const instead = (what: string, hint: string): UnreadableError => new UnreadableError(what, {}, hint);
+const wrongInput = (what: string, hint: string): UnreadableError => new UnreadableError(what, {}, hint);

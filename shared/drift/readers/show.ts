@@ -1,33 +1,33 @@
-import { pathText, type Way, wayOf } from './paths.ts';
+import { type AttributePath, formatAttributePath, parseAttributePath } from './paths.ts';
 
 /** Attributes whose values may be shown: a resource type and a path, including everything below the path. `*` matches any characters. */
-export interface Shown {
+export interface ShowPattern {
   readonly type: string;
-  readonly way: Way;
+  readonly way: AttributePath;
   /** Steps of `way` in which `*` is a wildcard. In a quoted key, as in `routes["/*"]`, it is not. */
   readonly wildcards?: readonly string[];
 }
 
 /** Parses `aws_instance#tags.Name`, `aws_*#ingress[*].cidr_blocks` or `*`. Undefined for anything else. */
-export function shownOf(text: string): Shown | undefined {
+export function parseShowPattern(text: string): ShowPattern | undefined {
   const [type = '', path, ...more] = (text === '*' ? '*#*' : text).split('#');
   if (path === undefined || more.length > 0 || !/^[^\s\p{Cc}]+$/u.test(type)) return undefined;
-  const way = wayOf(path.replace(/"(?:[^"\\]|\\.)*"|\[\*\]/g, (part) => (part === '[*]' ? '.*' : part)));
+  const way = parseAttributePath(path.replace(/"(?:[^"\\]|\\.)*"|\[\*\]/g, (part) => (part === '[*]' ? '.*' : part)));
   if (way === undefined) return undefined;
   const wildcards = way.map(String).filter((step) => step.includes('*') && !path.includes(JSON.stringify(step)));
   return { type, way, ...(wildcards.length === 0 ? {} : { wildcards }) };
 }
 
-export const shownText = ({ type, way }: Shown): string => `${type}#${pathText(way)}`;
+export const formatShowPattern = ({ type, way }: ShowPattern): string => `${type}#${formatAttributePath(way)}`;
 
 /** Whether an entry applies to resources of this type. */
-export const coversType = (entry: Shown, type: string | undefined): boolean => type !== undefined && matches(entry.type, type);
+export const coversType = (entry: ShowPattern, type: string | undefined): boolean => type !== undefined && matches(entry.type, type);
 
 /** Whether `list` allows showing the value at this path, directly or through an ancestor. */
-export const mayShow = (list: readonly Shown[], type: string | undefined, way: Way): boolean =>
+export const mayShow = (list: readonly ShowPattern[], type: string | undefined, way: AttributePath): boolean =>
   list.some((entry) => coversType(entry, type) && coversPath(entry, way));
 
-const coversPath = ({ way: listed, wildcards = [] }: Shown, way: Way): boolean =>
+const coversPath = ({ way: listed, wildcards = [] }: ShowPattern, way: AttributePath): boolean =>
   listed.length <= way.length &&
   listed.map(String).every((step, index) => (wildcards.includes(step) ? matches(step, String(way[index])) : step === String(way[index])));
 

@@ -1,4 +1,4 @@
-import { placeOf } from '../address.ts';
+import { graphPositionOf } from '../address.ts';
 import type { MemberGraph } from '../placement.ts';
 import { isMap, type Json, memberOf } from './json.ts';
 
@@ -23,7 +23,7 @@ export function declaredBlocks(document: Json): ReadonlySet<string> {
 
 /** Whether the address belongs to one of these blocks. */
 export function isDeclared(blocks: ReadonlySet<string>, address: string): boolean {
-  const place = placeOf(address);
+  const place = graphPositionOf(address);
   return place !== undefined && blocks.has(place.instanceOf ?? place.node);
 }
 

@@ -1,14 +1,14 @@
 /** Parsing shared by the plan and state output of `terraform show -json` and `tofu show -json` (JSON Output Format 1.x). */
-import { placeOf } from '../address.ts';
+import { graphPositionOf } from '../address.ts';
 import type { Masking } from '../masking.ts';
 import type { Engine, Evidence } from '../record.ts';
 import { isMap, memberOf } from './json.ts';
-import { markBy } from './marks.ts';
-import { isThere, itemsIn, membersIn, type Place, textIn, textOf, textOrNone, token, under, unreadable, version } from './place.ts';
+import { markSensitive } from './marks.ts';
+import { childNode, hasValue, itemsIn, type JsonNode, membersIn, textIn, textOf, textOrNone, tokenPattern, unreadable, versionPattern } from './place.ts';
 import { deposedAddress } from './reading.ts';
 
 /** Uses the caller's engine or infers it from provider registries. Defaults to Terraform, because built-in providers name no registry. */
-export function engineOf(root: Place, given: Engine | undefined, providers: Iterable<string>): Engine {
+export function engineOf(root: JsonNode, given: Engine | undefined, providers: Iterable<string>): Engine {
   if (given === 'terraform' || given === 'tofu' || given === 'choudoufu') return given;
   if (given !== undefined) throw unreadable(root, `it is Terraform or OpenTofu output, not ${given} output`);
   for (const provider of providers) if (provider.startsWith('registry.opentofu.org/')) return 'tofu';
@@ -18,16 +18,16 @@ export function engineOf(root: Place, given: Engine | undefined, providers: Iter
 const newerHint = 'The tool is newer than this version of Lockkeeper supports. Update Lockkeeper.';
 
 /** Validates the format version and returns the tool's name and version. */
-export function evidenceOf(root: Place, engine: Engine, command: string): Evidence {
-  const format = textIn(under(root, 'format_version'));
-  if (!/^(?:0\.[12]|1\.\d{1,4})$/.test(format)) throw unreadable(under(root, 'format_version'), 'expected format version 0.1, 0.2 or 1.x', newerHint);
-  const tool = textOrNone(under(root, 'terraform_version'), version, 'a version');
+export function evidenceOf(root: JsonNode, engine: Engine, command: string): Evidence {
+  const format = textIn(childNode(root, 'format_version'));
+  if (!/^(?:0\.[12]|1\.\d{1,4})$/.test(format)) throw unreadable(childNode(root, 'format_version'), 'expected format version 0.1, 0.2 or 1.x', newerHint);
+  const tool = textOrNone(childNode(root, 'terraform_version'), versionPattern, 'a version');
   return { tool: engine, ...(tool === undefined ? {} : { version: tool }), command: `${engine} ${command}` };
 }
 
 /** A managed resource instance. Data sources and ephemeral resources are not deployed, so they get no records. */
 export interface TerraformObject {
-  readonly at: Place;
+  readonly at: JsonNode;
   /** Includes the deposed key, if any. */
   readonly address: string;
   readonly type: string;
@@ -39,40 +39,40 @@ const typeForm = /^[A-Za-z_][A-Za-z0-9_-]{0,255}$/;
 const keyForm = /^[0-9a-f]{1,32}$/;
 
 /** @param deposed name of the field that holds the deposed key in this document type. */
-export function objectAt(at: Place, deposed: 'deposed' | 'deposed_key'): TerraformObject | undefined {
-  const mode = textOf(under(at, 'mode'), token, 'a mode');
+export function objectAt(at: JsonNode, deposed: 'deposed' | 'deposed_key'): TerraformObject | undefined {
+  const mode = textOf(childNode(at, 'mode'), tokenPattern, 'a mode');
   if (mode === 'data' || mode === 'ephemeral') return undefined;
-  if (mode !== 'managed') throw unreadable(under(at, 'mode'), 'expected managed, data or ephemeral');
-  const current = addressIn(under(at, 'address'));
-  const type = textOf(under(at, 'type'), typeForm, 'a resource type');
-  const key = textOrNone(under(at, deposed), keyForm, 'the key of a deposed object');
+  if (mode !== 'managed') throw unreadable(childNode(at, 'mode'), 'expected managed, data or ephemeral');
+  const current = addressIn(childNode(at, 'address'));
+  const type = textOf(childNode(at, 'type'), typeForm, 'a resource type');
+  const key = textOrNone(childNode(at, deposed), keyForm, 'the key of a deposed object');
   return { at, address: key === undefined ? current : deposedAddress(current, key), type, current };
 }
 
-export function addressIn(place: Place): string {
-  const address = textIn(place);
-  if (address.length > 4096 || placeOf(address) === undefined || /[\p{Cc}]/u.test(address)) throw unreadable(place, 'expected a resource address');
+export function addressIn(node: JsonNode): string {
+  const address = textIn(node);
+  if (address.length > 4096 || graphPositionOf(address) === undefined || /[\p{Cc}]/u.test(address)) throw unreadable(node, 'expected a resource address');
   return address;
 }
 
 /** Parses a list of resources and rejects duplicate addresses. */
-export function objectsIn(list: Place, deposed: 'deposed' | 'deposed_key'): TerraformObject[] {
-  return eachOnce(itemsIn(list).flatMap((at) => objectAt(at, deposed) ?? []));
+export function objectsIn(list: JsonNode, deposed: 'deposed' | 'deposed_key'): TerraformObject[] {
+  return requireUnique(itemsIn(list).flatMap((at) => objectAt(at, deposed) ?? []));
 }
 
 /** Returns the managed resources of all modules in a state. */
-export function objectsOfState(values: Place): TerraformObject[] {
+export function objectsOfState(values: JsonNode): TerraformObject[] {
   const found: TerraformObject[] = [];
-  const walk = (module: Place): void => {
-    found.push(...itemsIn(under(module, 'resources')).flatMap((at) => objectAt(at, 'deposed_key') ?? []));
-    for (const child of itemsIn(under(module, 'child_modules'))) walk(child);
+  const walk = (module: JsonNode): void => {
+    found.push(...itemsIn(childNode(module, 'resources')).flatMap((at) => objectAt(at, 'deposed_key') ?? []));
+    for (const child of itemsIn(childNode(module, 'child_modules'))) walk(child);
   };
-  const root = under(values, 'root_module');
-  if (isThere(root)) walk(root);
-  return eachOnce(found);
+  const root = childNode(values, 'root_module');
+  if (hasValue(root)) walk(root);
+  return requireUnique(found);
 }
 
-function eachOnce(objects: TerraformObject[]): TerraformObject[] {
+function requireUnique(objects: TerraformObject[]): TerraformObject[] {
   const seen = new Set<string>();
   for (const { address, at } of objects) {
     if (seen.has(address)) throw unreadable(at, 'duplicate address');
@@ -82,41 +82,41 @@ function eachOnce(objects: TerraformObject[]): TerraformObject[] {
 }
 
 /** Registers the sensitive values of a state's resources and outputs. */
-export function markState(values: Place, masking: Pick<Masking, 'mark'>): void {
-  for (const { at } of objectsOfState(values)) markBy(masking, under(at, 'values').value, under(at, 'sensitive_values').value);
-  markOutputs(under(values, 'outputs'), masking);
+export function markState(values: JsonNode, masking: Pick<Masking, 'mark'>): void {
+  for (const { at } of objectsOfState(values)) markSensitive(masking, childNode(at, 'values').value, childNode(at, 'sensitive_values').value);
+  markOutputs(childNode(values, 'outputs'), masking);
 }
 
-export function markOutputs(outputs: Place, masking: Pick<Masking, 'mark'>): void {
-  for (const [, output] of membersIn(outputs)) if (under(output, 'sensitive').value === true) masking.mark(under(output, 'value').value);
+export function markOutputs(outputs: JsonNode, masking: Pick<Masking, 'mark'>): void {
+  for (const [, output] of membersIn(outputs)) if (childNode(output, 'sensitive').value === true) masking.mark(childNode(output, 'value').value);
 }
 
 /** Registers the sensitive `before` and `after` values of a change. */
-export function markChange(change: Place, masking: Pick<Masking, 'mark'>): void {
-  if (!isThere(change)) return;
-  for (const side of ['before', 'after']) markBy(masking, under(change, side).value, under(change, `${side}_sensitive`).value);
+export function markChange(change: JsonNode, masking: Pick<Masking, 'mark'>): void {
+  if (!hasValue(change)) return;
+  for (const side of ['before', 'after']) markSensitive(masking, childNode(change, side).value, childNode(change, `${side}_sensitive`).value);
 }
 
 /** Registers the values and defaults of sensitive variables. */
-export function markVariables(root: Place, masking: Pick<Masking, 'mark'>): void {
-  const module = under(root, 'configuration').value;
+export function markVariables(root: JsonNode, masking: Pick<Masking, 'mark'>): void {
+  const module = childNode(root, 'configuration').value;
   const declared = isMap(module) ? memberOf(module, 'root_module') : undefined;
   const variables = isMap(declared) ? memberOf(declared, 'variables') : undefined;
   if (!isMap(variables)) return;
-  for (const [name, variable] of membersIn(under(root, 'variables'))) {
+  for (const [name, variable] of membersIn(childNode(root, 'variables'))) {
     const declaration = memberOf(variables, name);
     if (isMap(declaration) && memberOf(declaration, 'sensitive') === true) {
-      masking.mark(under(variable, 'value').value);
+      masking.mark(childNode(variable, 'value').value);
       masking.mark(memberOf(declaration, 'default'));
     }
   }
 }
 
 /** Yields each row's provider name, for engine detection. */
-export function* providersIn(lists: readonly Place[]): Generator<string> {
+export function* providersIn(lists: readonly JsonNode[]): Generator<string> {
   for (const list of lists) {
     for (const row of itemsIn(list)) {
-      const provider = under(row, 'provider_name').value;
+      const provider = childNode(row, 'provider_name').value;
       if (typeof provider === 'string') yield provider;
     }
   }

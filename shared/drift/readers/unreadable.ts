@@ -16,7 +16,7 @@ export class UnreadableError extends LockkeeperError {
   constructor(says: string, at: InputPosition = {}, hint?: string) {
     super({
       code: 'DRIFT_INPUT_INVALID',
-      message: `The input cannot be read: ${says}${placeText(at)}.`,
+      message: `The input cannot be read: ${says}${formatPosition(at)}.`,
       ...(hint === undefined ? {} : { hint }),
       details: { ...at },
     });
@@ -30,7 +30,7 @@ export class UnreadableError extends LockkeeperError {
   }
 }
 
-function placeText({ pointer, line, column }: InputPosition): string {
+function formatPosition({ pointer, line, column }: InputPosition): string {
   const onLine = line === undefined ? '' : `, on line ${line}`;
   const inColumn = column === undefined ? '' : `, column ${column}`;
   return `${pointer === undefined ? '' : `, at ${pointer === '' ? 'the top level' : pointer}`}${onLine}${inColumn}`;

@@ -4,7 +4,7 @@
  */
 import { gzipSync } from 'node:zlib';
 import { z } from 'zod';
-import { largestSourceBytes, sourceTooLarge } from '../../stacks/source-size.ts';
+import { maxSourceBytes, sourceTooLarge } from '../../stacks/source-size.ts';
 import { maxEntries, packedFiles, readTar, type TarFile } from '../tar-file.ts';
 import { submodulesIn } from './gitmodules.ts';
 
@@ -29,17 +29,20 @@ const manifest = z.object({
 });
 
 /** Total size of the files that are held in memory to be packed. */
-export const maxCheckoutBytes = 7 * largestSourceBytes;
+export const maxCheckoutBytes = 7 * maxSourceBytes;
 
 export const onlyGap = (gap: Gap): Checkout => ({ files: [], gaps: [gap] });
 export const submoduleGap = (path: string, why: string): Gap => ({ path, folder: true, reason: `a git submodule ${why}` });
 export const nameGap = (path: string): Gap => ({ path, reason: 'a name that is too long, not UTF-8, or different from another only in case. Rename it.' });
 export const sizeGap = (path: string): Gap => ({
   path,
-  reason: `left out because the repository is larger than ${largestSourceBytes / 1024 / 1024} MB, packed. Move large files out of the repository.`,
+  reason: `left out because the repository is larger than ${maxSourceBytes / 1024 / 1024} MB, packed. Move large files out of the repository.`,
 });
 
-export const merged = (parts: readonly Checkout[]): Checkout => ({ files: parts.flatMap(({ files }) => files), gaps: parts.flatMap(({ gaps }) => gaps) });
+export const mergeCheckouts = (parts: readonly Checkout[]): Checkout => ({
+  files: parts.flatMap(({ files }) => files),
+  gaps: parts.flatMap(({ gaps }) => gaps),
+});
 
 /** A submodule's checkout, with paths from the top of its parent. */
 export function mountedAt(folder: string, { files, gaps }: Checkout): Checkout {
@@ -48,7 +51,7 @@ export function mountedAt(folder: string, { files, gaps }: Checkout): Checkout {
 }
 
 /** Packs a checkout. Above the size limit its largest files become gaps. @throws LockkeeperError SOURCE_TOO_LARGE */
-export function packCheckout({ files, gaps, commit }: Checkout, limit = largestSourceBytes): Uint8Array {
+export function packCheckout({ files, gaps, commit }: Checkout, limit = maxSourceBytes): Uint8Array {
   if (files.length > maxEntries) throw sourceTooLarge();
   const packed = packedFiles(files, 'source', files.length === 0 ? undefined : JSON.stringify({ commit, gaps }));
   if (packed.length <= limit) return packed;

@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Checkout, merged, mountedAt, nameGap, onlyGap, submoduleGap } from '../checkout/checkout.ts';
+import { type Checkout, mergeCheckouts, mountedAt, nameGap, onlyGap, submoduleGap } from '../checkout/checkout.ts';
 import { submodulesIn } from '../checkout/gitmodules.ts';
 import { type Git, gitIn } from './git.ts';
 import { type IndexEntry, indexEntries, isSubmodule, records } from './index-entries.ts';
@@ -29,14 +29,14 @@ export async function commitFiles(clone: Clone, commit: string, budget: Budget, 
     await mkdir(tree);
     const environment = { GIT_DIR: clone.gitDir, GIT_WORK_TREE: tree, GIT_INDEX_FILE: join(scratch, 'index'), GIT_TERMINAL_PROMPT: '0' };
     const git = (paths: readonly string[] = []): Git => gitIn(tree, { environment, settings, input: paths.map((path) => `${path}\0`).join('') });
-    await git().ask('read-tree', '--no-recurse-submodules', commit);
+    await git().run('read-tree', '--no-recurse-submodules', commit);
     const entries = (await indexEntries(git())).filter(({ path }) => only?.has(path) ?? true);
     const paths = entries.filter((entry) => !isSubmodule(entry)).map(({ path }) => path);
     const parts: Checkout[] = [];
     for (const [filter, group] of await byFilter(git(paths), paths)) parts.push(await checkOut(git(group), tree, filter, group, budget));
-    const declared = submodulesIn(merged(parts).files);
+    const declared = submodulesIn(mergeCheckouts(parts).files);
     for (const entry of entries.filter(isSubmodule)) parts.push(await submoduleFiles(clone, entry, declared.get(entry.path)?.name, budget));
-    return merged(parts);
+    return mergeCheckouts(parts);
   } finally {
     await rm(scratch, { recursive: true, force: true });
   }

@@ -14,17 +14,17 @@ export async function defaultTip(git: Git, branch: string): Promise<string | und
   const shared = remote === undefined ? undefined : await tipOf(git, `refs/remotes/${remote}/${branch}`);
   const tip = shared ?? (await tipOf(git, `refs/heads/${branch}`));
   if (tip !== undefined) return tip;
-  if (remotes.length > 0) throw unread(branch, fetching(remote ?? '<remote>', branch));
+  if (remotes.length > 0) throw missingBranchError(branch, fetchHint(remote ?? '<remote>', branch));
   if ((await git.line('symbolic-ref', '--quiet', 'HEAD')) === undefined)
-    throw unread(branch, `check out a branch, or create one with \`git branch ${branch} <commit>\``);
+    throw missingBranchError(branch, `check out a branch, or create one with \`git branch ${branch} <commit>\``);
   return tipOf(git, 'HEAD');
 }
 
 /** Returns undefined if the ref does not exist or has no commits. */
 export const tipOf = (git: Git, ref: string): Promise<string | undefined> => git.line('rev-parse', '--verify', '--quiet', ref);
 
-const unread = (branch: string, remedy: string): Error =>
+const missingBranchError = (branch: string, remedy: string): Error =>
   gitFailed(`The default branch ${branch} is not in this checkout, so its lockkeeper.yaml cannot be read: ${remedy}`);
 
-const fetching = (remote: string, branch: string): string =>
+const fetchHint = (remote: string, branch: string): string =>
   `run \`git fetch ${remote} ${branch}:refs/remotes/${remote}/${branch}\`. In GitHub Actions, check out with \`fetch-depth: 0\``;

@@ -5,16 +5,16 @@ import { LockkeeperError } from '../../errors/error.ts';
 import { withoutCredentials } from '../../redact/credentials.ts';
 
 /** `yes` is true for exit code 0 and false for 1. Other exit codes throw. */
-export interface GitAnswer {
+export interface GitResult {
   readonly yes: boolean;
   readonly bytes: Buffer;
 }
 
 /** Runs git in one directory. @throws LockkeeperError GIT_FAILED if git is missing, fails or times out (10 s, or 30 s for `runLarge`). */
 export interface Git {
-  ask(...args: string[]): Promise<GitAnswer>;
+  run(...args: string[]): Promise<GitResult>;
   /** Like `run`, with a custom output limit and error. */
-  askLong(most: number, otherwise: () => Error, ...args: string[]): Promise<GitAnswer>;
+  runLarge(maxBytes: number, tooLarge: () => Error, ...args: string[]): Promise<GitResult>;
   /** Returns trimmed stdout, or undefined for exit code 1. */
   line(...args: string[]): Promise<string | undefined>;
   /** Whether the directory is inside a repository, even a corrupt one. */
@@ -23,7 +23,7 @@ export interface Git {
 
 const TIMEOUT_MS = 10_000;
 /** Matches the limit on files read from GitHub. */
-const LARGEST_BYTES = 16 * 1024 * 1024;
+const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
 
 /** What every command gets: variables (undefined removes one), `-c` arguments, and standard input. */
 export interface GitOptions {
@@ -33,24 +33,24 @@ export interface GitOptions {
 }
 
 export function gitIn(folder: string, { environment, settings = [], input }: GitOptions = {}): Git {
-  const askWith = (maxBuffer: number, timeout: number, tooLong: (() => Error) | undefined, args: readonly string[]): Promise<GitAnswer> =>
-    new Promise((answer, fail) => {
+  const runWith = (maxBuffer: number, timeout: number, tooLong: (() => Error) | undefined, args: readonly string[]): Promise<GitResult> =>
+    new Promise((succeed, fail) => {
       const options = { timeout, maxBuffer, encoding: 'buffer', env: { ...withoutCredentials(process.env), ...environment } } as const;
-      const child = execFile('git', ['-C', folder, ...settings, ...args], options, (error, bytes, said) => {
-        if (error === null) return answer({ yes: true, bytes });
-        if (error.code === 1) return answer({ yes: false, bytes });
+      const child = execFile('git', ['-C', folder, ...settings, ...args], options, (error, bytes, stderr) => {
+        if (error === null) return succeed({ yes: true, bytes });
+        if (error.code === 1) return succeed({ yes: false, bytes });
         if (tooLong && error.code === 'ERR_CHILD_PROCESS_STDIO_MAXBUFFER') return fail(tooLong());
-        fail(gitFailed(`git ${args.find((arg) => !arg.startsWith('-')) ?? ''} ${error.killed ? 'timed out' : whyOf(error.code, said)}`, error));
+        fail(gitFailed(`git ${args.find((arg) => !arg.startsWith('-')) ?? ''} ${error.killed ? 'timed out' : describeFailure(error.code, stderr)}`, error));
       });
       // If git ends before it has read everything, its exit status says why.
       child.stdin?.on('error', () => undefined).end(input);
     });
-  const ask = (...args: string[]): Promise<GitAnswer> => askWith(LARGEST_BYTES, TIMEOUT_MS, undefined, args);
+  const run = (...args: string[]): Promise<GitResult> => runWith(MAX_OUTPUT_BYTES, TIMEOUT_MS, undefined, args);
   return {
-    ask,
-    askLong: (most, otherwise, ...args) => askWith(most, 3 * TIMEOUT_MS, otherwise, args),
+    run,
+    runLarge: (maxBytes, tooLarge, ...args) => runWith(maxBytes, 3 * TIMEOUT_MS, tooLarge, args),
     async line(...args) {
-      const { yes, bytes } = await ask(...args);
+      const { yes, bytes } = await run(...args);
       return yes ? bytes.toString('utf8').trim() : undefined;
     },
     inRepository: () => foldersUp(resolve(folder)).some((each) => existsSync(join(each, '.git'))),
@@ -59,9 +59,9 @@ export function gitIn(folder: string, { environment, settings = [], input }: Git
 
 export const gitFailed = (message: string, cause?: unknown): LockkeeperError => new LockkeeperError({ code: 'GIT_FAILED', message: `${message}.` }, { cause });
 
-function whyOf(code: unknown, said: Buffer): string {
+function describeFailure(code: unknown, stderr: Buffer): string {
   if (code === 'ENOENT') return 'failed: git is not installed';
-  const [first = ''] = said.toString('utf8').trim().split('\n');
+  const [first = ''] = stderr.toString('utf8').trim().split('\n');
   return `failed: ${first.replace(/^fatal: /, '').replace(/\.$/, '') || String(code)}`;
 }
 

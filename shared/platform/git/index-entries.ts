@@ -1,4 +1,4 @@
-import { largestSourceBytes, sourceTooLarge } from '../../stacks/source-size.ts';
+import { maxSourceBytes, sourceTooLarge } from '../../stacks/source-size.ts';
 import type { Git } from './git.ts';
 
 export interface IndexEntry {
@@ -12,7 +12,7 @@ export interface IndexEntry {
 
 /** The NUL-separated records that a git command prints. */
 export async function records(git: Git, ...args: string[]): Promise<string[]> {
-  const { bytes } = await git.askLong(largestSourceBytes, sourceTooLarge, ...args);
+  const { bytes } = await git.runLarge(maxSourceBytes, sourceTooLarge, ...args);
   return bytes.toString('utf8').split('\0').slice(0, -1);
 }
 

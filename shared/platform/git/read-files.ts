@@ -1,6 +1,6 @@
 import { lstatSync, readFileSync, readlinkSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
-import { type Checkout, merged, nameGap, onlyGap, sizeGap } from '../checkout/checkout.ts';
+import { type Checkout, mergeCheckouts, nameGap, onlyGap, sizeGap } from '../checkout/checkout.ts';
 
 /** How many more bytes may be read, shared by a repository and its submodules. */
 export interface Budget {
@@ -11,7 +11,7 @@ export interface Budget {
 export function readFiles(folder: string, paths: readonly string[], budget: Budget): Checkout {
   const found = paths.map((path) => ({ path, stats: statsOf(join(folder, path)) }));
   const sizeOf = ({ stats }: (typeof found)[number]): number => (typeof stats === 'string' ? 0 : stats.size);
-  return merged(found.sort((a, b) => sizeOf(a) - sizeOf(b)).flatMap(({ path, stats }) => readOne(folder, path, stats, budget) ?? []));
+  return mergeCheckouts(found.sort((a, b) => sizeOf(a) - sizeOf(b)).flatMap(({ path, stats }) => readOne(folder, path, stats, budget) ?? []));
 }
 
 function readOne(folder: string, path: string, stats: Stats | string, budget: Budget): Checkout | undefined {

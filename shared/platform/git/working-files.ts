@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Checkout, merged, mountedAt, onlyGap, submoduleGap } from '../checkout/checkout.ts';
+import { type Checkout, mergeCheckouts, mountedAt, onlyGap, submoduleGap } from '../checkout/checkout.ts';
 import { submodulesIn } from '../checkout/gitmodules.ts';
 import type { TarFile } from '../tar-file.ts';
 import { type Clone, commitFiles, submoduleFiles } from './commit-files.ts';
@@ -32,12 +32,12 @@ export async function workingFiles(folder: string, budget: Budget): Promise<Chec
   const parts: Checkout[] = [{ files: await withIndexModes(git, index, files.filter(isOwn)), gaps: gaps.filter(isOwn) }];
   const sparse = index.filter((entry) => entry.skipped && !isSubmodule(entry) && statsOf(join(folder, entry.path)) === 'ENOENT');
   if (sparse.length > 0) parts.push(await commitFiles(clone, 'HEAD', budget, new Set(sparse.map(({ path }) => path))));
-  const declared = submodulesIn(merged(parts).files);
+  const declared = submodulesIn(mergeCheckouts(parts).files);
   for (const entry of index.filter(isSubmodule))
     if (isOwn({ path: `${entry.path}/` })) parts.push(await workingSubmodule(clone, entry, declared.get(entry.path)?.name, budget));
   for (const path of added.filter((one) => one.endsWith('/')))
     parts.push(onlyGap({ path: path.slice(0, -1), folder: true, reason: 'another git repository that is not a submodule. Add it with `git submodule add`.' }));
-  return merged(parts);
+  return mergeCheckouts(parts);
 }
 
 async function workingSubmodule(parent: Clone, entry: IndexEntry, name: string | undefined, budget: Budget): Promise<Checkout> {

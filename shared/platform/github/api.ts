@@ -2,8 +2,8 @@ import type { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { GithubIdentity } from './identity.ts';
-import { parsed } from './parsed.ts';
-import type { GithubAnswer, GithubCall, GithubSend } from './send.ts';
+import { parseGithubResponse } from './parsed.ts';
+import type { GithubCall, GithubResponse, GithubSend } from './send.ts';
 
 /** A request relative to a repository, such as `GET /pulls/{number}`. `GET ` reads the repository itself. `/orgs/…` and `/graphql` are absolute. */
 export interface RepositoryCall {
@@ -18,8 +18,8 @@ export interface RepositoryCall {
 
 /** An authenticated GitHub client for one repository. Throws the same errors as `githubSend`. */
 export interface RepositoryApi {
-  send(call: RepositoryCall): Promise<GithubAnswer>;
-  ask<T>(call: RepositoryCall, shape: z.ZodType<T>): Promise<T>;
+  send(call: RepositoryCall): Promise<GithubResponse>;
+  request<T>(call: RepositoryCall, shape: z.ZodType<T>): Promise<T>;
   /** Yields the items of a paginated list, up to 100 pages of 100. */
   list<P, T>(call: RepositoryCall, shape: z.ZodType<P>, items: (page: P) => readonly T[]): AsyncGenerator<T>;
 }
@@ -29,11 +29,11 @@ const LAST_PAGE = 100;
 export function repositoryApi(repository: Repository, send: GithubSend, identity: GithubIdentity): RepositoryApi {
   const { owner, name: repo } = repository;
 
-  const sendAs = async ({ route, parameters, accept, repeatable, manualRedirect }: RepositoryCall, renew: boolean): Promise<GithubAnswer> => {
+  const sendAs = async ({ route, parameters, accept, repeatable, manualRedirect }: RepositoryCall, renew: boolean): Promise<GithubResponse> => {
     const [method, path] = route.split(' ', 2);
-    const below: `/${string}` = path?.startsWith('/orgs/') || path === '/graphql' ? (path as '/orgs/') : `/repos/{owner}/{repo}${path}`;
+    const fullPath: `/${string}` = path?.startsWith('/orgs/') || path === '/graphql' ? (path as '/orgs/') : `/repos/{owner}/{repo}${path}`;
     const call: GithubCall = {
-      route: `${method as 'GET'} ${below}`,
+      route: `${method as 'GET'} ${fullPath}`,
       parameters: path === '/graphql' ? { ...parameters } : { owner, repo, ...parameters },
       authorization: await identity.authorization(repository, renew),
       idempotent: method !== 'POST' || repeatable === true,
@@ -44,7 +44,7 @@ export function repositoryApi(repository: Repository, send: GithubSend, identity
   };
 
   /** Retries once with a new token after a 401, in case the cached one was revoked. The rejected request had no effect. */
-  const sendCall = async (call: RepositoryCall): Promise<GithubAnswer> => {
+  const sendCall = async (call: RepositoryCall): Promise<GithubResponse> => {
     try {
       return await sendAs(call, false);
     } catch (thrown) {
@@ -53,16 +53,16 @@ export function repositoryApi(repository: Repository, send: GithubSend, identity
     }
   };
 
-  const ask = async <T>(call: RepositoryCall, shape: z.ZodType<T>): Promise<T> => parsed(await sendCall(call), shape, call.route);
+  const request = async <T>(call: RepositoryCall, shape: z.ZodType<T>): Promise<T> => parseGithubResponse(await sendCall(call), shape, call.route);
 
   return {
     send: sendCall,
-    ask,
+    request,
     async *list(call, shape, items) {
       for (let page = 1; page <= LAST_PAGE; page += 1) {
-        const answer = await sendCall({ ...call, parameters: { ...call.parameters, per_page: 100, page } });
-        yield* items(parsed(answer, shape, call.route));
-        if (answer.next === undefined) return;
+        const response = await sendCall({ ...call, parameters: { ...call.parameters, per_page: 100, page } });
+        yield* items(parseGithubResponse(response, shape, call.route));
+        if (response.next === undefined) return;
       }
     },
   };

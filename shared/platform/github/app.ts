@@ -5,15 +5,15 @@ import { appDeliveries } from './deliveries.ts';
 import type { GithubSend } from './send.ts';
 
 /** https://docs.github.com/rest/apps/apps#get-the-authenticated-app */
-const appAnswer = z.object({ slug: z.string(), permissions: z.record(z.string(), z.string()), events: z.array(z.string()) });
+const appResponse = z.object({ slug: z.string(), permissions: z.record(z.string(), z.string()), events: z.array(z.string()) });
 /** The secret is masked or absent. https://docs.github.com/rest/apps/webhooks#get-a-webhook-configuration-for-an-app */
-const hookAnswer = z.object({
+const hookResponse = z.object({
   url: z.string().optional(),
   content_type: z.string().optional(),
   secret: z.string().optional(),
   insecure_ssl: z.coerce.string(),
 });
-const installationsAnswer = z.array(
+const installationsResponse = z.array(
   z.object({
     account: z.object({ login: z.string(), type: z.string().optional() }).nullable(),
     permissions: z.record(z.string(), z.string()),
@@ -22,9 +22,9 @@ const installationsAnswer = z.array(
   }),
 );
 
-export type AppDescription = z.infer<typeof appAnswer>;
-export type HookDescription = z.infer<typeof hookAnswer>;
-export type Installation = z.infer<typeof installationsAnswer>[number];
+export type AppDescription = z.infer<typeof appResponse>;
+export type HookDescription = z.infer<typeof hookResponse>;
+export type Installation = z.infer<typeof installationsResponse>[number];
 
 /** Reads the GitHub App's own configuration. Throws the same errors as `asApp`. */
 export interface GithubApp {
@@ -37,15 +37,15 @@ export interface GithubApp {
 }
 
 export function githubApp(key: AppKey, send: GithubSend): GithubApp {
-  const ask = asApp(key, send);
+  const request = asApp(key, send);
   return {
-    describe: () => ask('GET /app', {}, appAnswer),
-    hook: () => ask('GET /app/hook/config', {}, hookAnswer),
+    describe: () => request('GET /app', {}, appResponse),
+    hook: () => request('GET /app/hook/config', {}, hookResponse),
     async deliveriesSince(moment) {
       const found: Delivery[] = [];
       for await (const one of appDeliveries(key, send).since(moment)) found.push(one);
       return found;
     },
-    installations: () => ask('GET /app/installations', { per_page: 100 }, installationsAnswer),
+    installations: () => request('GET /app/installations', { per_page: 100 }, installationsResponse),
   };
 }

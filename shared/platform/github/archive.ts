@@ -3,7 +3,7 @@ import { LockkeeperError } from '../../errors/error.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { sourceTooLarge } from '../../stacks/source-size.ts';
-import { type Checkout, merged, mountedAt, onlyGap, packCheckout, submoduleGap } from '../checkout/checkout.ts';
+import { type Checkout, mergeCheckouts, mountedAt, onlyGap, packCheckout, submoduleGap } from '../checkout/checkout.ts';
 import { submodulesIn } from '../checkout/gitmodules.ts';
 import { maxEntries, maxUnpackedBytes, readTar, type TarFile, TarTooLargeError } from '../tar-file.ts';
 import { type RepositoryApi, repositoryApi } from './api.ts';
@@ -20,7 +20,7 @@ export interface GithubAccess {
   readonly clock: Pick<Clock, 'now'>;
 }
 
-interface Fetching extends GithubAccess {
+interface FetchContext extends GithubAccess {
   readonly of: (repository: Repository) => RepositoryApi;
   readonly budget: Budget & { submodules: number };
 }
@@ -38,7 +38,7 @@ export async function archiveOf(access: GithubAccess, repository: Repository, co
   return packCheckout({ ...(await checkoutOf({ ...access, budget, of: (other) => repositoryApi(other, send, own) }, repository, commit)), commit });
 }
 
-async function checkoutOf(fetching: Fetching, repository: Repository, commit: string): Promise<Checkout> {
+async function checkoutOf(fetching: FetchContext, repository: Repository, commit: string): Promise<Checkout> {
   const { of, send, budget } = fetching;
   const { blob: blobs = [], commit: submodules = [] } = Object.groupBy(await treeOf(of(repository), commit), ({ type }) => type);
   const archived = unpacked(await tarballOf(of, send, repository, commit), budget);
@@ -46,7 +46,7 @@ async function checkoutOf(fetching: Fetching, repository: Repository, commit: st
   const declared = submodulesIn(own.files);
   const parts = [own];
   for (const entry of submodules) parts.push(await submoduleOf(fetching, repository, entry, declared.get(entry.path)?.url));
-  return merged(parts);
+  return mergeCheckouts(parts);
 }
 
 function unpacked(tarball: Uint8Array, budget: Budget): TarFile[] {
@@ -64,7 +64,7 @@ function unpacked(tarball: Uint8Array, budget: Budget): TarFile[] {
   return files;
 }
 
-async function submoduleOf(fetching: Fetching, parent: Repository, { path, sha }: TreeEntry, url: string | undefined): Promise<Checkout> {
+async function submoduleOf(fetching: FetchContext, parent: Repository, { path, sha }: TreeEntry, url: string | undefined): Promise<Checkout> {
   const { budget, baseUrl } = fetching;
   const gap = (why: string): Checkout => onlyGap(submoduleGap(path, why));
   const instead = 'Commit the files that the stack needs, or use a remote module source.';

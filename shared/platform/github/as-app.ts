@@ -1,8 +1,8 @@
 import { createAppAuth } from '@octokit/auth-app';
 import type { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
-import { parsed } from './parsed.ts';
-import type { GithubAnswer, GithubCall, GithubSend } from './send.ts';
+import { parseGithubResponse } from './parsed.ts';
+import type { GithubCall, GithubResponse, GithubSend } from './send.ts';
 
 /** A GitHub App's id (or client id) and PEM private key. */
 export interface AppKey {
@@ -11,7 +11,7 @@ export interface AppKey {
 }
 
 /** Sends a request authenticated as the App rather than an installation. */
-export type SendAsApp = (route: GithubCall['route'], parameters: Readonly<Record<string, unknown>>) => Promise<GithubAnswer>;
+export type SendAsApp = (route: GithubCall['route'], parameters: Readonly<Record<string, unknown>>) => Promise<GithubResponse>;
 /** Like SendAsApp, but parses the response. */
 export type AsApp = <T>(route: GithubCall['route'], parameters: Readonly<Record<string, unknown>>, shape: z.ZodType<T>) => Promise<T>;
 
@@ -33,5 +33,5 @@ export function sendAsApp({ appId, privateKey }: AppKey, send: GithubSend): Send
 /** Throws the same errors as `sendAsApp`. */
 export function asApp(key: AppKey, send: GithubSend): AsApp {
   const sendCall = sendAsApp(key, send);
-  return async (route, parameters, shape) => parsed(await sendCall(route, parameters), shape, route);
+  return async (route, parameters, shape) => parseGithubResponse(await sendCall(route, parameters), shape, route);
 }

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { orAbsent } from '../../adapters/http/absent.ts';
 import type { CheckRun, Repository } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
-import { orFound } from './or-found.ts';
+import { createOrFind } from './or-found.ts';
 
 const written = z.object({ id: z.int(), status: z.string(), conclusion: z.string().nullish() });
 const listed = written.extend({ name: z.string(), external_id: z.string().nullish() });
@@ -21,15 +21,15 @@ export async function upsertCheck(api: RepositoryApi, check: CheckRun, known?: n
   const id = Math.max(newest?.id ?? 0, known ?? 0);
   const reopens = id === newest?.id && newest.status === 'completed' && check.status !== 'completed';
   if (id > 0 && !reopens) {
-    const updated = await orAbsent(api.ask({ route: 'PATCH /check-runs/{id}', parameters: { id, ...content } }, written));
+    const updated = await orAbsent(api.request({ route: 'PATCH /check-runs/{id}', parameters: { id, ...content } }, written));
     if (updated?.status === check.status && (updated.conclusion ?? undefined) === content['conclusion']) return id;
   }
-  const create = api.ask({ route: 'POST /check-runs', parameters: { head_sha: check.commit, ...content } }, written);
+  const create = api.request({ route: 'POST /check-runs', parameters: { head_sha: check.commit, ...content } }, written);
   const findCreated = async (): Promise<number | undefined> => {
     const found = await newestCheck(api, check);
     return found && found.id > id ? found.id : undefined;
   };
-  return (await orFound(create, findCreated)).id;
+  return (await createOrFind(create, findCreated)).id;
 }
 
 async function newestCheck(api: RepositoryApi, { commit, name, externalId }: CheckRun, known?: number): Promise<z.infer<typeof listed> | undefined> {

@@ -6,7 +6,7 @@ import { type ManualClock, manualClock } from '../../../test/ports/manual-clock.
 import { demo } from '../../../test/sim/seed.ts';
 import { type Sim, startSim } from '../../../test/sim/sim.ts';
 import type { LockkeeperError } from '../../errors/error.ts';
-import type { CheckRun, CodeHost, HostSurfaces, Repository } from '../../ports/code-host.ts';
+import type { CheckRun, CodeHost, HostChannels, Repository } from '../../ports/code-host.ts';
 import { loadPolicy } from '../../run/load-policy.ts';
 import { githubCodeHost } from './code-host.ts';
 
@@ -38,7 +38,7 @@ afterEach(() => {
 const hostWith = (more: Partial<Parameters<typeof githubCodeHost>[0]> = {}) =>
   githubCodeHost({ baseUrl: sim.urls.github, clock, credentials: { appId: 1_204_512, privateKey }, ...more });
 
-function surfaces(of: CodeHost = host): HostSurfaces {
+function surfaces(of: CodeHost = host): HostChannels {
   if (!of.surfaces) throw new Error('GitHub has surfaces');
   return of.surfaces;
 }

@@ -46,10 +46,10 @@ export function githubCodeHost(options: GithubCodeHostOptions): CodeHost {
     isPerson: (repository, login) => isPerson(of(repository), login),
     inTeam: (repository, team, login) => inTeam(of(repository), team, login),
     authorsOf: (repository, commit) => authorsOf(of(repository), commit, repository.defaultBranch),
-    issues: githubIssues({ of, wrote: (repository, author) => identity.wrote(repository, author), apiUrl: options.baseUrl }),
+    issues: githubIssues({ of, wrote: (repository, author) => identity.isOwnAuthor(repository, author), apiUrl: options.baseUrl }),
     surfaces: {
       upsertComment: (repository, pullRequest, marker, body, known) =>
-        upsertComment(of(repository), (author) => identity.wrote(repository, author), { pullRequest, marker, body }, known),
+        upsertComment(of(repository), (author) => identity.isOwnAuthor(repository, author), { pullRequest, marker, body }, known),
       upsertCheck: (repository, check, known) => upsertCheck(of(repository), check, known),
       checkUrl: (repository, id) => checkUrl(options.baseUrl, repository, id),
       repositoryUrl: (repository) => repositoryUrl(options.baseUrl, repository),

@@ -1,5 +1,5 @@
 import { LockkeeperError } from '../../errors/error.ts';
-import type { FileAnswer } from '../../ports/code-host.ts';
+import type { FileContent } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
 
 /**
@@ -7,11 +7,11 @@ import type { RepositoryApi } from './api.ts';
  * https://docs.github.com/en/rest/repos/contents#get-repository-content
  * @returns `not-a-file` for a directory, submodule or broken link; undefined if the path does not exist.
  */
-export async function fileAt(api: RepositoryApi, path: string, commit: string): Promise<FileAnswer> {
+export async function fileAt(api: RepositoryApi, path: string, commit: string): Promise<FileContent> {
   const encoded = path.split('/').map(encodeURIComponent).join('/');
   try {
-    const answer = await api.send({ route: `GET /contents/${encoded}`, parameters: { ref: commit }, accept: 'application/vnd.github.raw+json' });
-    return answer.contentType.startsWith('application/json') ? 'not-a-file' : answer.bytes;
+    const response = await api.send({ route: `GET /contents/${encoded}`, parameters: { ref: commit }, accept: 'application/vnd.github.raw+json' });
+    return response.contentType.startsWith('application/json') ? 'not-a-file' : response.bytes;
   } catch (thrown) {
     if (thrown instanceof LockkeeperError && thrown.code === 'PROVIDER_NOT_FOUND' && !/no commit found/i.test(thrown.problem.message)) return undefined;
     throw thrown;

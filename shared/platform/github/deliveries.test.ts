@@ -48,7 +48,7 @@ describe('deliveries of the App’s webhook', () => {
 
   it('are asked for again by id, as the app itself', async () => {
     const [newest] = await all(deliveriesOf().since(0));
-    await deliveriesOf().again(String(newest?.id));
+    await deliveriesOf().redeliver(String(newest?.id));
     expect(sim.requests({ provider: 'github' }).at(-1)).toMatchObject({ method: 'POST', path: `/app/hook/deliveries/${newest?.id}/attempts` });
   });
 

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import type { Delivery, HostDeliveries } from '../../ports/code-host.ts';
 import { type AppKey, sendAsApp } from './as-app.ts';
-import { parsed } from './parsed.ts';
-import type { GithubAnswer, GithubSend } from './send.ts';
+import { parseGithubResponse } from './parsed.ts';
+import type { GithubResponse, GithubSend } from './send.ts';
 
 /** https://docs.github.com/en/rest/apps/webhooks#list-deliveries-for-an-app-webhook */
 const page = z.array(
@@ -21,21 +21,21 @@ export function appDeliveries(key: AppKey, send: GithubSend): HostDeliveries {
     async *since(moment) {
       for (let cursor: string | undefined; ; ) {
         const route = 'GET /app/hook/deliveries';
-        const answer = await call(route, { per_page: 100, ...(cursor === undefined ? {} : { cursor }) });
-        const deliveries = parsed(withWideIds(answer), page, route).map(deliveryOf);
+        const response = await call(route, { per_page: 100, ...(cursor === undefined ? {} : { cursor }) });
+        const deliveries = parseGithubResponse(withWideIds(response), page, route).map(deliveryOf);
         yield* deliveries.filter(({ at }) => at >= moment);
-        cursor = answer.next === undefined ? undefined : (URL.parse(answer.next)?.searchParams.get('cursor') ?? undefined);
+        cursor = response.next === undefined ? undefined : (URL.parse(response.next)?.searchParams.get('cursor') ?? undefined);
         if (cursor === undefined || deliveries.some(({ at }) => at < moment)) return;
       }
     },
-    again: async (id) => void (await call('POST /app/hook/deliveries/{delivery}/attempts', { delivery: id })),
+    redeliver: async (id) => void (await call('POST /app/hook/deliveries/{delivery}/attempts', { delivery: id })),
   };
 }
 
 /** Quotes 64-bit ids, which JSON.parse would round. */
-function withWideIds(answer: GithubAnswer): GithubAnswer {
-  const text = Buffer.from(answer.bytes).toString('utf8');
-  return { ...answer, bytes: Buffer.from(text.replace(/("id"\s*:\s*)(\d{16,})/g, '$1"$2"')) };
+function withWideIds(response: GithubResponse): GithubResponse {
+  const text = Buffer.from(response.bytes).toString('utf8');
+  return { ...response, bytes: Buffer.from(text.replace(/("id"\s*:\s*)(\d{16,})/g, '$1"$2"')) };
 }
 
 const deliveryOf = ({ id, guid, delivered_at, status_code }: z.infer<typeof page>[number]): Delivery => ({

@@ -1,5 +1,5 @@
 import type { Code } from '../../errors/codes.ts';
-import { AnswerTooLarge } from './read-bytes.ts';
+import { ResponseTooLarge } from './read-bytes.ts';
 
 export interface FailedCall {
   readonly failed: 'timed-out' | 'unreadable' | 'broken' | 'limited' | 'refused';
@@ -12,24 +12,28 @@ export interface FailedCall {
 }
 
 /** GitHub recommends waiting at least a minute if it gives no retry time. */
-const SECONDS_WITHOUT_A_TIME = 60;
+const DEFAULT_RATE_LIMIT_SECONDS = 60;
 
 /** Classifies an Octokit error. `now` is in epoch ms. */
 export function failedCall(cause: unknown, timedOut: boolean, now: number): FailedCall {
   if (timedOut) return { failed: 'timed-out', step: {}, cause };
-  if (cause instanceof AnswerTooLarge) return { failed: 'unreadable', step: {}, cause };
+  if (cause instanceof ResponseTooLarge) return { failed: 'unreadable', step: {}, cause };
   const response = responseOf(cause);
   if (response === undefined) return { failed: 'broken', step: {}, cause };
   const { status, headers } = response;
   const text = typeof response.data === 'string' ? response.data : JSON.stringify(response.data ?? '');
-  const wait = limitOf(status, headers, text, now);
+  const wait = rateLimitDelay(status, headers, text, now);
   if (wait !== undefined) return { failed: 'limited', status, text, step: { status: 429, retryAfter: wait }, cause };
   const retryAfter = headers['retry-after'];
   return { failed: 'refused', status, text, step: { status, ...(retryAfter === undefined ? {} : { retryAfter }) }, cause };
 }
 
 /** Returns the error code and message fragment. `at` is the retry time, if any. */
-export function refusalOf({ failed, status = 0 }: FailedCall, timeoutMs: number, at: number | undefined): { readonly code: Code; readonly said: string } {
+export function describeFailedCall(
+  { failed, status = 0 }: FailedCall,
+  timeoutMs: number,
+  at: number | undefined,
+): { readonly code: Code; readonly said: string } {
   if (at !== undefined) return { code: 'PROVIDER_AGAIN', said: `asked Lockkeeper to retry at ${new Date(at).toISOString()}` };
   if (failed === 'timed-out') return { code: 'PROVIDER_TIMEOUT', said: `did not respond within ${timeoutMs} ms` };
   if (failed === 'unreadable') return { code: 'CODE_HOST', said: 'returned a response that is too large' };
@@ -49,13 +53,13 @@ function codeOf(status: number): Code {
  * Returns a `Retry-After` value if the response is a rate limit. A 403 counts only with the documented headers or message.
  * https://docs.github.com/en/rest/using-the-rest-api/rate-limits-for-the-rest-api
  */
-function limitOf(status: number, headers: Headers, text: string, now: number): string | undefined {
+function rateLimitDelay(status: number, headers: Headers, text: string, now: number): string | undefined {
   if (status !== 403 && status !== 429) return undefined;
   const exhausted = headers['x-ratelimit-remaining'] === '0';
   if (headers['retry-after'] !== undefined) return headers['retry-after'];
   if (status === 403 && !exhausted && !/secondary rate limit|abuse detection/i.test(text)) return undefined;
   const reset = Number(headers['x-ratelimit-reset']);
-  const seconds = exhausted && reset > 0 ? Math.max(0, Math.ceil(reset - now / 1000)) : SECONDS_WITHOUT_A_TIME;
+  const seconds = exhausted && reset > 0 ? Math.max(0, Math.ceil(reset - now / 1000)) : DEFAULT_RATE_LIMIT_SECONDS;
   return String(seconds);
 }
 

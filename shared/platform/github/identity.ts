@@ -3,7 +3,7 @@ import { LockkeeperError } from '../../errors/error.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { type AppKey, asApp } from './as-app.ts';
-import { parsed } from './parsed.ts';
+import { parseGithubResponse } from './parsed.ts';
 import type { GithubSend } from './send.ts';
 
 export type GithubCredentials = AppKey | { readonly token: string };
@@ -13,7 +13,7 @@ export interface GithubIdentity {
   /** Returns the Authorization header. `renew` bypasses the token cache. */
   authorization(repository: Repository, renew?: boolean): Promise<string>;
   /** Whether the author is Lockkeeper's own account. */
-  wrote(repository: Repository, author: Author | null): Promise<boolean>;
+  isOwnAuthor(repository: Repository, author: Author | null): Promise<boolean>;
 }
 
 export interface Author {
@@ -21,14 +21,14 @@ export interface Author {
   readonly type: string;
 }
 
-const installationAnswer = z.object({ id: z.int(), app_slug: z.string().min(1) });
-const tokenAnswer = z.object({ token: z.string().min(1), expires_at: z.string().refine((text) => !Number.isNaN(Date.parse(text))) });
-const userAnswer = z.object({ login: z.string().min(1) });
+const installationResponse = z.object({ id: z.int(), app_slug: z.string().min(1) });
+const tokenResponse = z.object({ token: z.string().min(1), expires_at: z.string().refine((text) => !Number.isNaN(Date.parse(text))) });
+const userResponse = z.object({ login: z.string().min(1) });
 
 /** Tokens are renewed this long before they expire. */
 const MARGIN_MS = 60_000;
 
-interface Installed {
+interface CachedInstallation {
   readonly installation: number;
   readonly slug: string;
   token: { readonly text: string; readonly until: number } | undefined;
@@ -40,15 +40,15 @@ export function githubIdentity(credentials: GithubCredentials, send: GithubSend,
 
 /** Authenticates as an App installation, caching the installation and token per repository. */
 function appIdentity(key: AppKey, send: GithubSend, clock: Pick<Clock, 'now'>): GithubIdentity {
-  const ask = asApp(key, send);
-  const kept = new Map<string, Installed>();
+  const request = asApp(key, send);
+  const cache = new Map<string, CachedInstallation>();
 
-  const lookUp = async ({ id, owner, name: repo }: Repository): Promise<Installed> => {
-    const known = kept.get(id);
+  const lookUp = async ({ id, owner, name: repo }: Repository): Promise<CachedInstallation> => {
+    const known = cache.get(id);
     if (known) return known;
-    const { id: installation, app_slug: slug } = await ask('GET /repos/{owner}/{repo}/installation', { owner, repo }, installationAnswer);
-    const found: Installed = { installation, slug, token: undefined };
-    kept.set(id, found);
+    const { id: installation, app_slug: slug } = await request('GET /repos/{owner}/{repo}/installation', { owner, repo }, installationResponse);
+    const found: CachedInstallation = { installation, slug, token: undefined };
+    cache.set(id, found);
     return found;
   };
 
@@ -56,25 +56,25 @@ function appIdentity(key: AppKey, send: GithubSend, clock: Pick<Clock, 'now'>): 
     const installed = await lookUp(repository);
     const { token } = installed;
     if (token && !renew && clock.now() < token.until) return token.text;
-    const fresh = await ask('POST /app/installations/{installation}/access_tokens', { installation: installed.installation }, tokenAnswer);
+    const fresh = await request('POST /app/installations/{installation}/access_tokens', { installation: installed.installation }, tokenResponse);
     installed.token = { text: fresh.token, until: Date.parse(fresh.expires_at) - MARGIN_MS };
     return fresh.token;
   };
 
   /** Clears the cache on 404, because reinstalling the App changes its installation id. */
-  const orNotInstalled = async <T>(repository: Repository, asked: Promise<T>): Promise<T> => {
+  const orNotInstalled = async <T>(repository: Repository, pending: Promise<T>): Promise<T> => {
     try {
-      return await asked;
+      return await pending;
     } catch (thrown) {
       if (!isNotFound(thrown)) throw thrown;
-      kept.delete(repository.id);
+      cache.delete(repository.id);
       throw notInstalled(repository, thrown);
     }
   };
 
   return {
     authorization: async (repository, renew = false) => `token ${await orNotInstalled(repository, tokenOf(repository, renew))}`,
-    wrote: async (repository, author) => author?.login === `${(await orNotInstalled(repository, lookUp(repository))).slug}[bot]`,
+    isOwnAuthor: async (repository, author) => author?.login === `${(await orNotInstalled(repository, lookUp(repository))).slug}[bot]`,
   };
 }
 
@@ -85,7 +85,7 @@ function tokenIdentity(token: string, send: GithubSend): GithubIdentity {
   const login = async (): Promise<string | undefined> => {
     try {
       const call = { route: 'GET /user', authorization, idempotent: true } as const;
-      return parsed(await send(call), userAnswer, call.route).login;
+      return parseGithubResponse(await send(call), userResponse, call.route).login;
     } catch (thrown) {
       if (isNotFound(thrown) || (thrown instanceof LockkeeperError && thrown.code === 'PROVIDER_AUTH')) return undefined;
       self = undefined;
@@ -94,7 +94,7 @@ function tokenIdentity(token: string, send: GithubSend): GithubIdentity {
   };
   return {
     authorization: async () => authorization,
-    async wrote(_repository, author) {
+    async isOwnAuthor(_repository, author) {
       self ??= login();
       const known = await self;
       return known === undefined ? author?.type === 'Bot' : author?.login === known;

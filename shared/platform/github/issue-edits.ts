@@ -25,7 +25,7 @@ const editNode = z.object({
   diff: z.string().nullish(),
   editor: z.object({ __typename: z.string(), login: z.string() }).nullish(),
 });
-const answer = z.object({
+const editsResponse = z.object({
   data: z
     .object({
       repository: z
@@ -45,9 +45,9 @@ const answer = z.object({
 });
 
 /** GitHub keeps at most 100 revisions. */
-const mostPages = 5;
+const maxPages = 5;
 
-export interface Asked {
+export interface IssueEditsQuery {
   readonly repository: Repository;
   readonly number: number;
   readonly apiUrl: string;
@@ -55,17 +55,17 @@ export interface Asked {
 }
 
 /** Lists edits newest first, including the first one older than `since`. @throws LockkeeperError CODE_HOST on a GraphQL error. */
-export async function issueEdits(api: RepositoryApi, { repository, number, apiUrl, wrote }: Asked, since?: string): Promise<IssueEdit[]> {
+export async function issueEdits(api: RepositoryApi, { repository, number, apiUrl, wrote }: IssueEditsQuery, since?: string): Promise<IssueEdit[]> {
   const found: IssueEdit[] = [];
   let after: string | null = null;
-  for (let page = 0; page < mostPages; page += 1) {
+  for (let page = 0; page < maxPages; page += 1) {
     const variables = { owner: repository.owner, name: repository.name, number, after };
-    const told: z.infer<typeof answer> = await api.ask(
+    const response: z.infer<typeof editsResponse> = await api.request(
       { route: 'POST /graphql', parameters: { baseUrl: graphqlBase(apiUrl), query, variables }, repeatable: true },
-      answer,
+      editsResponse,
     );
-    if (told.errors !== undefined && !told.errors.every(({ type }) => type === 'NOT_FOUND')) throw unanswered(number, told.errors[0]?.message);
-    const edits = told.data?.repository?.issue?.userContentEdits;
+    if (response.errors !== undefined && !response.errors.every(({ type }) => type === 'NOT_FOUND')) throw historyError(number, response.errors[0]?.message);
+    const edits = response.data?.repository?.issue?.userContentEdits;
     for (const node of edits?.nodes ?? []) {
       if (!node) continue;
       found.push(await editOf(node, wrote));
@@ -77,7 +77,7 @@ export async function issueEdits(api: RepositoryApi, { repository, number, apiUr
   return found;
 }
 
-async function editOf({ editedAt, diff, editor }: z.infer<typeof editNode>, wrote: Asked['wrote']): Promise<IssueEdit> {
+async function editOf({ editedAt, diff, editor }: z.infer<typeof editNode>, wrote: IssueEditsQuery['wrote']): Promise<IssueEdit> {
   const body = diff === null || diff === undefined ? null : withLineFeeds(diff);
   if (!editor) return { at: editedAt, by: null, body };
   const author = authorOf(editor);
@@ -93,5 +93,5 @@ function authorOf({ __typename, login }: { readonly __typename: string; readonly
 /** Enterprise Server serves GraphQL under `/api`, not `/api/v3`. */
 const graphqlBase = (apiUrl: string): string => apiUrl.replace(/\/api\/v3\/?$/, '/api').replace(/\/+$/, '');
 
-const unanswered = (number: number, message = 'no reason given'): LockkeeperError =>
+const historyError = (number: number, message = 'no reason given'): LockkeeperError =>
   new LockkeeperError({ code: 'CODE_HOST', message: `Cannot read the edit history of issue #${number} from GitHub: ${message}` });

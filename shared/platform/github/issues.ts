@@ -6,10 +6,10 @@ import type { HostIssues, Issue, Repository } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
 import type { Author } from './identity.ts';
 import { issueEdits } from './issue-edits.ts';
-import { orFound } from './or-found.ts';
+import { createOrFind } from './or-found.ts';
 
 /** Issue lists include pull requests, marked by `pull_request`. https://docs.github.com/en/rest/issues/issues#get-an-issue */
-const issueAnswer = z.object({
+const issueResponse = z.object({
   number: z.int(),
   state: z.enum(['open', 'closed']),
   title: z.string(),
@@ -19,7 +19,7 @@ const issueAnswer = z.object({
   user: z.object({ login: z.string(), type: z.string() }).nullable(),
   pull_request: z.unknown().optional(),
 });
-type IssueAnswer = z.infer<typeof issueAnswer>;
+type IssueResponse = z.infer<typeof issueResponse>;
 
 export interface IssuesOptions {
   readonly of: (repository: Repository) => RepositoryApi;
@@ -29,10 +29,10 @@ export interface IssuesOptions {
 }
 
 export function githubIssues({ of, wrote, apiUrl }: IssuesOptions): HostIssues {
-  const ours = async (repository: Repository, label: string, marker: RegExp): Promise<Issue[]> => {
+  const findOwnIssues = async (repository: Repository, label: string, marker: RegExp): Promise<Issue[]> => {
     const parameters = { labels: label, state: 'all', sort: 'created', direction: 'asc' };
     const found: Issue[] = [];
-    for await (const one of of(repository).list({ route: 'GET /issues', parameters }, z.array(issueAnswer), (page) => page)) {
+    for await (const one of of(repository).list({ route: 'GET /issues', parameters }, z.array(issueResponse), (page) => page)) {
       const [first = ''] = withLineFeeds(one.body ?? '').split('\n', 1);
       if (one.pull_request === undefined && marker.test(first) && (await wrote(repository, one.user))) found.push(issueOf(one));
     }
@@ -40,35 +40,37 @@ export function githubIssues({ of, wrote, apiUrl }: IssuesOptions): HostIssues {
   };
 
   return {
-    find: (repository, label, marker) => orOff(repository, ours(repository, label, marker)),
+    find: (repository, label, marker) => requireIssuesEnabled(repository, findOwnIssues(repository, label, marker)),
     async create(repository, { title, body, label, marker }) {
-      const create = of(repository).ask({ route: 'POST /issues', parameters: { title, body, labels: [label] } }, issueAnswer);
-      const made = create.then(({ number }) => ({ id: number }));
-      const { id } = await orOff(
+      const create = of(repository).request({ route: 'POST /issues', parameters: { title, body, labels: [label] } }, issueResponse);
+      const created = create.then(({ number }) => ({ id: number }));
+      const { id } = await requireIssuesEnabled(
         repository,
-        orFound(made, async () => (await ours(repository, label, marker)).find(({ open }) => open)?.number),
+        createOrFind(created, async () => (await findOwnIssues(repository, label, marker)).find(({ open }) => open)?.number),
       );
       const issue = await create.catch(() => undefined);
       return issue ? issueOf(issue) : { number: id, open: true, title, body, updatedAt: '' };
     },
     async read(repository, number) {
-      const found = await orAbsent(orOff(repository, of(repository).ask({ route: 'GET /issues/{number}', parameters: { number } }, issueAnswer)));
-      return found && isHere(found, repository, number) ? issueOf(found) : undefined;
+      const found = await orAbsent(
+        requireIssuesEnabled(repository, of(repository).request({ route: 'GET /issues/{number}', parameters: { number } }, issueResponse)),
+      );
+      return found && isSameIssue(found, repository, number) ? issueOf(found) : undefined;
     },
     async write(repository, number, { open, ...change }) {
       const state = open === undefined ? {} : { state: open ? 'open' : 'closed' };
-      const written = of(repository).ask({ route: 'PATCH /issues/{number}', parameters: { number, ...change, ...state } }, issueAnswer);
-      return (await orAbsent(orOff(repository, written))) !== undefined;
+      const written = of(repository).request({ route: 'PATCH /issues/{number}', parameters: { number, ...change, ...state } }, issueResponse);
+      return (await orAbsent(requireIssuesEnabled(repository, written))) !== undefined;
     },
     edits: (repository, number, since) => issueEdits(of(repository), { repository, number, apiUrl, wrote: (author) => wrote(repository, author) }, since),
   };
 }
 
 /** GitHub redirects a transferred issue to its new repository. */
-const isHere = ({ number, repository_url }: IssueAnswer, { owner, name }: Repository, asked: number): boolean =>
-  number === asked && repository_url.toLowerCase().endsWith(`/repos/${owner}/${name}`.toLowerCase());
+const isSameIssue = ({ number, repository_url }: IssueResponse, { owner, name }: Repository, requested: number): boolean =>
+  number === requested && repository_url.toLowerCase().endsWith(`/repos/${owner}/${name}`.toLowerCase());
 
-const issueOf = ({ number, state, title, body, updated_at }: IssueAnswer): Issue => ({
+const issueOf = ({ number, state, title, body, updated_at }: IssueResponse): Issue => ({
   number,
   open: state === 'open',
   title,
@@ -77,9 +79,9 @@ const issueOf = ({ number, state, title, body, updated_at }: IssueAnswer): Issue
 });
 
 /** Throws ISSUES_OFF if issues are disabled (410) or the App lacks permission (403). A deleted issue also returns 410, so the message is checked. */
-async function orOff<T>({ owner, name }: Repository, answer: Promise<T>): Promise<T> {
+async function requireIssuesEnabled<T>({ owner, name }: Repository, response: Promise<T>): Promise<T> {
   try {
-    return await answer;
+    return await response;
   } catch (thrown) {
     if (!(thrown instanceof LockkeeperError)) throw thrown;
     const { status } = (thrown.problem.details ?? {}) as { status?: number };

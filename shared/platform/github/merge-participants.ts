@@ -5,7 +5,7 @@ import { pullRequestMergedAs } from './pull-requests.ts';
 /** Null or empty for a deleted account. */
 const account = z.object({ login: z.string().optional() }).nullish();
 const instant = z.iso.datetime({ offset: true }).transform(Date.parse);
-const pullAnswer = z.object({ user: account, merged_by: account, merged_at: instant });
+const pullResponse = z.object({ user: account, merged_by: account, merged_at: instant });
 const timelinePage = z.array(z.object({ event: z.string().optional(), actor: account }));
 const closedPage = z.array(z.object({ number: z.int(), updated_at: instant, merged_at: instant.nullish() }));
 
@@ -37,7 +37,7 @@ export async function mergeParticipants(api: RepositoryApi, commit: string, bran
 
 /** GitHub does not document whether `merged_by` is the queue's bot or the person who queued, so the timeline is read too. */
 async function readMerge(api: RepositoryApi, number: number): Promise<Merge> {
-  const pull = await api.ask({ route: 'GET /pulls/{number}', parameters: { number } }, pullAnswer);
+  const pull = await api.request({ route: 'GET /pulls/{number}', parameters: { number } }, pullResponse);
   const queuedBy: z.infer<typeof account>[] = [];
   for await (const { event, actor } of api.list({ route: 'GET /issues/{number}/timeline', parameters: { number } }, timelinePage, (page) => page)) {
     if (event === 'added_to_merge_queue') queuedBy.push(actor);

@@ -1,11 +1,11 @@
 import type { z } from 'zod';
-import { parseAnswer } from '../../adapters/http/answer.ts';
+import { parseResponse } from '../../adapters/http/answer.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import type { GithubAnswer } from './send.ts';
+import type { GithubResponse } from './send.ts';
 
 /** @throws LockkeeperError CODE_HOST if the response does not match the schema. */
-export function parsed<T>(answer: GithubAnswer, shape: z.ZodType<T>, route: string): T {
-  const read = parseAnswer(Buffer.from(answer.bytes).toString('utf8'), shape);
+export function parseGithubResponse<T>(response: GithubResponse, shape: z.ZodType<T>, route: string): T {
+  const read = parseResponse(Buffer.from(response.bytes).toString('utf8'), shape);
   if (read.ok) return read.value;
   throw new LockkeeperError({
     code: 'CODE_HOST',

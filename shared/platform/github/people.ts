@@ -11,23 +11,23 @@ const permission = z.enum(['admin', 'maintain', 'write', 'triage', 'read', 'none
  * Only `role_name` distinguishes `maintain` and `triage`. For a custom role, `permission` gives the base level.
  * https://docs.github.com/en/rest/collaborators/collaborators#get-repository-permissions-for-a-user
  */
-const permissionAnswer = z.object({ permission, role_name: z.string(), user: z.object({ type: z.string() }).nullish() });
+const permissionResponse = z.object({ permission, role_name: z.string(), user: z.object({ type: z.string() }).nullish() });
 
 /** Returns undefined for an unknown account. */
 const account = (api: RepositoryApi, login: string) =>
-  orAbsent(api.ask({ route: 'GET /collaborators/{username}/permission', parameters: { username: login } }, permissionAnswer));
+  orAbsent(api.request({ route: 'GET /collaborators/{username}/permission', parameters: { username: login } }, permissionResponse));
 
 /** False for bots and organizations. */
 export const isPerson = async (api: RepositoryApi, login: string): Promise<boolean> => (await account(api, login))?.user?.type === 'User';
 
 export async function permissionOf(api: RepositoryApi, login: string): Promise<Permission> {
-  const answer = await account(api, login);
-  if (answer === undefined) return 'none';
-  const role = permission.safeParse(answer.role_name);
-  return role.success ? role.data : answer.permission;
+  const response = await account(api, login);
+  if (response === undefined) return 'none';
+  const role = permission.safeParse(response.role_name);
+  return role.success ? role.data : response.permission;
 }
 
-const membershipAnswer = z.object({ state: z.string() });
+const membershipResponse = z.object({ state: z.string() });
 
 /**
  * Child team members count; pending invitations do not. Returns false for an unknown team, and `hidden` if the App cannot read members.
@@ -37,8 +37,8 @@ export async function inTeam(api: RepositoryApi, team: string, login: string): P
   const [org, slug] = team.split('/');
   const parameters = { org, team_slug: slug, username: login };
   try {
-    const answer = await orAbsent(api.ask({ route: 'GET /orgs/{org}/teams/{team_slug}/memberships/{username}', parameters }, membershipAnswer));
-    return answer?.state === 'active';
+    const response = await orAbsent(api.request({ route: 'GET /orgs/{org}/teams/{team_slug}/memberships/{username}', parameters }, membershipResponse));
+    return response?.state === 'active';
   } catch (thrown) {
     if (thrown instanceof LockkeeperError && thrown.code === 'PROVIDER_AUTH' && thrown.problem.details?.['status'] === 403) return 'hidden';
     throw thrown;
@@ -46,16 +46,16 @@ export async function inTeam(api: RepositoryApi, team: string, login: string): P
 }
 
 /** Null or empty if the commit's email address matches no account. */
-const byline = z.object({ login: z.string().min(1).optional() }).nullable();
-const commitAnswer = z.object({ author: byline, committer: byline });
+const commitUser = z.object({ login: z.string().min(1).optional() }).nullable();
+const commitResponse = z.object({ author: commitUser, committer: commitUser });
 
 /** The account that GitHub uses for commits made in its web UI. */
-const forEverybody = 'web-flow';
+const webCommitter = 'web-flow';
 
 export async function authorsOf(api: RepositoryApi, commit: string, defaultBranch: string): Promise<readonly string[]> {
-  const { author, committer } = await api.ask({ route: 'GET /commits/{commit}', parameters: { commit, per_page: 1 } }, commitAnswer);
+  const { author, committer } = await api.request({ route: 'GET /commits/{commit}', parameters: { commit, per_page: 1 } }, commitResponse);
   const logins = [author?.login, committer?.login, ...(await mergeParticipants(api, commit, defaultBranch))].filter(
-    (login) => login !== undefined && login !== forEverybody,
+    (login) => login !== undefined && login !== webCommitter,
   );
   return [...new Set(logins as string[])];
 }

@@ -7,7 +7,7 @@ import type { RepositoryApi } from './api.ts';
 const repositoryId = z.object({ id: z.int() });
 
 /** https://docs.github.com/en/rest/pulls/pulls#get-a-pull-request; `head.repo` is null when the fork was deleted. */
-const pullAnswer = z.object({
+const pullResponse = z.object({
   number: z.int().min(1),
   state: z.enum(['open', 'closed']),
   head: z.object({ sha: z.string().min(1), ref: z.string().min(1), repo: repositoryId.nullable() }),
@@ -19,11 +19,11 @@ const pullAnswer = z.object({
 });
 
 export async function pullRequestAt(api: RepositoryApi, number: number): Promise<PullRequest | undefined> {
-  const answer = await orAbsent(api.ask({ route: 'GET /pulls/{number}', parameters: { number } }, pullAnswer));
-  return answer && pullRequestOf(answer);
+  const pull = await orAbsent(api.request({ route: 'GET /pulls/{number}', parameters: { number } }, pullResponse));
+  return pull && pullRequestOf(pull);
 }
 
-const listedAnswer = pullAnswer.extend({
+const listedPull = pullResponse.extend({
   updated_at: z.string().refine((text) => !Number.isNaN(Date.parse(text))),
 });
 
@@ -31,18 +31,18 @@ const listedAnswer = pullAnswer.extend({
 export async function openPullRequests(api: RepositoryApi, { id }: Repository, since: number): Promise<OpenPullRequest[]> {
   const found: OpenPullRequest[] = [];
   const parameters = { state: 'open', sort: 'updated', direction: 'desc' };
-  for await (const answer of api.list({ route: 'GET /pulls', parameters }, z.array(listedAnswer), (page) => page)) {
-    const updatedAt = Date.parse(answer.updated_at);
+  for await (const pull of api.list({ route: 'GET /pulls', parameters }, z.array(listedPull), (page) => page)) {
+    const updatedAt = Date.parse(pull.updated_at);
     if (updatedAt < since) break;
-    if (String(answer.base.repo.id) === id) found.push({ ...pullRequestOf(answer), author: answer.user?.login ?? 'ghost', updatedAt });
+    if (String(pull.base.repo.id) === id) found.push({ ...pullRequestOf(pull), author: pull.user?.login ?? 'ghost', updatedAt });
   }
   return found;
 }
 
 /** Open pull requests whose head is the commit. */
 export async function pullRequestsWithHead(api: RepositoryApi, commit: string): Promise<PullRequest[]> {
-  const brought = await pullRequestsBringing(api, commit);
-  return brought.filter(({ state, head }) => state === 'open' && head.sha === commit).map(pullRequestOf);
+  const pulls = await pullRequestsContaining(api, commit);
+  return pulls.filter(({ state, head }) => state === 'open' && head.sha === commit).map(pullRequestOf);
 }
 
 /**
@@ -50,23 +50,23 @@ export async function pullRequestsWithHead(api: RepositoryApi, commit: string): 
  * recent merge.
  */
 export async function pullRequestMergedAs(api: RepositoryApi, commit: string, branch: string): Promise<number | undefined> {
-  const merged = (await pullRequestsBringing(api, commit)).filter(({ merged_at, base }) => merged_at && base.ref === branch);
+  const merged = (await pullRequestsContaining(api, commit)).filter(({ merged_at, base }) => merged_at && base.ref === branch);
   const exact = merged.find(({ merge_commit_sha }) => merge_commit_sha === commit);
   return (exact ?? merged.toSorted((a, b) => String(a.merged_at).localeCompare(String(b.merged_at))).at(-1))?.number;
 }
 
-async function pullRequestsBringing(api: RepositoryApi, commit: string): Promise<z.infer<typeof pullAnswer>[]> {
-  const found: z.infer<typeof pullAnswer>[] = [];
+async function pullRequestsContaining(api: RepositoryApi, commit: string): Promise<z.infer<typeof pullResponse>[]> {
+  const found: z.infer<typeof pullResponse>[] = [];
   try {
-    const listed = api.list({ route: 'GET /commits/{commit}/pulls', parameters: { commit } }, z.array(pullAnswer), (page) => page);
-    for await (const answer of listed) found.push(answer);
+    const listed = api.list({ route: 'GET /commits/{commit}/pulls', parameters: { commit } }, z.array(pullResponse), (page) => page);
+    for await (const pull of listed) found.push(pull);
   } catch (thrown) {
     if (!isUnknownCommit(thrown)) throw thrown;
   }
   return found;
 }
 
-function pullRequestOf({ number, state, head, base, user }: z.infer<typeof pullAnswer>): PullRequest {
+function pullRequestOf({ number, state, head, base, user }: z.infer<typeof pullResponse>): PullRequest {
   return {
     number,
     open: state === 'open',

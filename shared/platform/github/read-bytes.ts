@@ -1,18 +1,18 @@
 /** Well above the 4 MiB plan file limit and any list page. */
-export const LONGEST_ANSWER_BYTES = 16 * 1024 * 1024;
+export const MAX_RESPONSE_BYTES = 16 * 1024 * 1024;
 
-export class AnswerTooLarge extends Error {
+export class ResponseTooLarge extends Error {
   override readonly name = 'AnswerTooLarge';
 }
 
 /** Reads a response body. @throws ResponseTooLarge above `maxBytes`, or the network error. */
-export async function readBytes(body: unknown, most = LONGEST_ANSWER_BYTES): Promise<Uint8Array> {
+export async function readBytes(body: unknown, maxBytes = MAX_RESPONSE_BYTES): Promise<Uint8Array> {
   if (!(body instanceof ReadableStream)) return new Uint8Array();
   const chunks: Uint8Array[] = [];
   let length = 0;
   for await (const chunk of body as ReadableStream<Uint8Array>) {
     length += chunk.byteLength;
-    if (length > most) throw new AnswerTooLarge();
+    if (length > maxBytes) throw new ResponseTooLarge();
     chunks.push(chunk);
   }
   return Buffer.concat(chunks, length);

@@ -4,7 +4,7 @@ import type { Repository } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
 
 /** https://docs.github.com/en/rest/repos/repos#get-a-repository */
-const repositoryAnswer = z.object({
+const repositoryResponse = z.object({
   id: z.int(),
   name: z.string().min(1),
   owner: z.object({ login: z.string().min(1) }),
@@ -12,6 +12,6 @@ const repositoryAnswer = z.object({
 });
 
 export async function repositoryAt(api: RepositoryApi): Promise<Repository | undefined> {
-  const answer = await orAbsent(api.ask({ route: 'GET ' }, repositoryAnswer));
-  return answer && { id: String(answer.id), owner: answer.owner.login, name: answer.name, defaultBranch: answer.default_branch };
+  const response = await orAbsent(api.request({ route: 'GET ' }, repositoryResponse));
+  return response && { id: String(response.id), owner: response.owner.login, name: response.name, defaultBranch: response.default_branch };
 }

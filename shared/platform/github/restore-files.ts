@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { type Attributes, attributesIn, checkedOut, isAttributesFile, isConverted } from '../checkout/attributes.ts';
-import { type Checkout, merged, nameGap, onlyGap } from '../checkout/checkout.ts';
+import { type Checkout, mergeCheckouts, nameGap, onlyGap } from '../checkout/checkout.ts';
 import type { TarFile } from '../tar-file.ts';
 import type { RepositoryApi } from './api.ts';
 import { blobOf, type TreeEntry } from './tree.ts';
@@ -36,7 +36,7 @@ export async function restoreFiles(api: RepositoryApi, blobs: readonly TreeEntry
   const { wanted, skipped } = byPriority(missing, blobs);
   while (wanted.length > 0)
     parts.push(...(await Promise.all(wanted.splice(0, concurrency).map((entry) => fromBlob(api, entry, attributesOf(entry.path), budget)))));
-  return merged([...parts, ...skipped.map(notExported)]);
+  return mergeCheckouts([...parts, ...skipped.map(notExported)]);
 }
 
 /** Undefined if the blob is needed. `git archive` applies `eol`, `ident` and encodings as a checkout does. */

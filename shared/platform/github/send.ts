@@ -3,8 +3,8 @@ import { errorText } from '../../adapters/http/error-text.ts';
 import { nextStep, type RetryPolicy } from '../../adapters/http/retry.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Clock } from '../../ports/clock.ts';
-import { type FailedCall, failedCall, refusalOf } from './failed-call.ts';
-import { AnswerTooLarge, readBytes } from './read-bytes.ts';
+import { describeFailedCall, type FailedCall, failedCall } from './failed-call.ts';
+import { ResponseTooLarge, readBytes } from './read-bytes.ts';
 
 /** A GitHub request in Octokit's format. Parameters not used in the route go into the query or body. */
 export interface GithubCall {
@@ -26,7 +26,7 @@ export interface GithubCall {
   readonly idempotent: boolean;
 }
 
-export interface GithubAnswer {
+export interface GithubResponse {
   readonly bytes: Uint8Array;
   readonly contentType: string;
   /** URL of the next page, if any. */
@@ -35,7 +35,7 @@ export interface GithubAnswer {
   readonly location?: string;
 }
 
-export type GithubSend = (call: GithubCall) => Promise<GithubAnswer>;
+export type GithubSend = (call: GithubCall) => Promise<GithubResponse>;
 
 export interface GithubTransport {
   /** `https://api.github.com`, or the address of an Enterprise Server or a fake. */
@@ -55,7 +55,7 @@ const retries: RetryPolicy = { retries: 3, baseMs: 250, random: () => 1 };
 
 /** Octokit errors include the request, so the cause is dropped if the URL is secret. */
 const causeOf = ({ displayName }: GithubCall, { cause }: FailedCall): ErrorOptions =>
-  displayName === undefined || cause instanceof AnswerTooLarge ? { cause } : {};
+  displayName === undefined || cause instanceof ResponseTooLarge ? { cause } : {};
 
 /** Creates a client without logging or credentials. Each call supplies its own authorization. */
 function octokitOf({ baseUrl, fetch: send = fetch }: GithubTransport): Octokit {
@@ -74,7 +74,7 @@ export function githubSend(transport: GithubTransport): GithubSend {
   const timeoutMs = transport.timeoutMs ?? DEFAULT_TIMEOUT_MS;
   const redact = transport.redact ?? ((text) => text);
 
-  const attempt = async (call: GithubCall): Promise<GithubAnswer | FailedCall> => {
+  const attempt = async (call: GithubCall): Promise<GithubResponse | FailedCall> => {
     const deadline = (transport.deadline ?? AbortSignal.timeout)(call.timeoutMs ?? timeoutMs);
     try {
       const { data, headers } = await octokit.request(call.route, {
@@ -99,7 +99,7 @@ export function githubSend(transport: GithubTransport): GithubSend {
   };
 
   const failure = (call: GithubCall, failed: FailedCall, at?: number): LockkeeperError => {
-    const { code, said } = refusalOf(failed, call.timeoutMs ?? timeoutMs, at);
+    const { code, said } = describeFailedCall(failed, call.timeoutMs ?? timeoutMs, at);
     const text = failed.text === undefined ? '' : `: ${errorText(failed.text, redact)}`;
     const route = call.displayName ?? call.route;
     const details = {
@@ -113,12 +113,12 @@ export function githubSend(transport: GithubTransport): GithubSend {
 
   return async (call) => {
     for (let count = 0; ; count += 1) {
-      const answer = await attempt(call);
-      if (!('failed' in answer)) return answer;
-      if (answer.failed === 'timed-out' || answer.failed === 'unreadable') throw failure(call, answer);
-      const next = nextStep({ ...answer.step, idempotent: call.idempotent, attempt: count }, retries, transport.clock.now());
-      if (next.step === 'again') throw failure(call, answer, next.at);
-      if (next.step === 'give-up') throw failure(call, answer);
+      const response = await attempt(call);
+      if (!('failed' in response)) return response;
+      if (response.failed === 'timed-out' || response.failed === 'unreadable') throw failure(call, response);
+      const next = nextStep({ ...response.step, idempotent: call.idempotent, attempt: count }, retries, transport.clock.now());
+      if (next.step === 'again') throw failure(call, response, next.at);
+      if (next.step === 'give-up') throw failure(call, response);
       await transport.clock.sleep(next.ms);
     }
   };

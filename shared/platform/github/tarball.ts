@@ -1,8 +1,8 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import { largestSourceBytes, sourceTooLarge } from '../../stacks/source-size.ts';
+import { maxSourceBytes, sourceTooLarge } from '../../stacks/source-size.ts';
 import type { RepositoryApi } from './api.ts';
-import { AnswerTooLarge } from './read-bytes.ts';
+import { ResponseTooLarge } from './read-bytes.ts';
 import { repositoryAt } from './repository.ts';
 import type { GithubSend } from './send.ts';
 
@@ -15,24 +15,24 @@ const DOWNLOAD_MS = 25_000;
  */
 export async function tarballOf(of: (repository: Repository) => RepositoryApi, send: GithubSend, repository: Repository, commit: string): Promise<Uint8Array> {
   const { owner, name } = repository;
-  const first = await leadsTo(of(repository), commit);
+  const first = await downloadUrl(of(repository), commit);
   // A renamed repository redirects to the API instead of the download.
   const renamed = first && /\/repositories\/\d+\//.test(first.pathname) ? await repositoryAt(of(repository)) : undefined;
-  const to = renamed ? await leadsTo(of(renamed), commit) : first;
+  const to = renamed ? await downloadUrl(of(renamed), commit) : first;
   if (to?.protocol !== 'https:' && !isLoopback(to))
     throw new LockkeeperError({ code: 'CODE_HOST', message: `GitHub did not return a valid download URL for ${owner}/${name}.` });
   try {
     const displayName = `the files of ${owner}/${name}`;
     return (
-      await send({ route: `GET ${literal(to as URL)}`, displayName, accept: '*/*', idempotent: true, maxBytes: largestSourceBytes, timeoutMs: DOWNLOAD_MS })
+      await send({ route: `GET ${escapeBraces(to as URL)}`, displayName, accept: '*/*', idempotent: true, maxBytes: maxSourceBytes, timeoutMs: DOWNLOAD_MS })
     ).bytes;
   } catch (thrown) {
-    if (thrown instanceof LockkeeperError && thrown.cause instanceof AnswerTooLarge) throw sourceTooLarge();
+    if (thrown instanceof LockkeeperError && thrown.cause instanceof ResponseTooLarge) throw sourceTooLarge();
     throw thrown;
   }
 }
 
-async function leadsTo(api: RepositoryApi, commit: string): Promise<URL | undefined> {
+async function downloadUrl(api: RepositoryApi, commit: string): Promise<URL | undefined> {
   const { location } = await api.send({ route: 'GET /tarball/{commit}', parameters: { commit }, manualRedirect: true });
   return location === undefined || !URL.canParse(location) ? undefined : new URL(location);
 }
@@ -41,4 +41,4 @@ async function leadsTo(api: RepositoryApi, commit: string): Promise<URL | undefi
 const isLoopback = (to: URL | undefined): boolean => to?.protocol === 'http:' && ['localhost', '127.0.0.1', '[::1]'].includes(to.hostname);
 
 /** Octokit would treat braces as a URL template. */
-const literal = (to: URL): `http${string}` => to.href.replaceAll('{', '%7B').replaceAll('}', '%7D') as `http${string}`;
+const escapeBraces = (to: URL): `http${string}` => to.href.replaceAll('{', '%7B').replaceAll('}', '%7D') as `http${string}`;

@@ -5,16 +5,16 @@ import type { RepositoryApi } from './api.ts';
 
 /** https://docs.github.com/en/rest/git/trees#get-a-tree */
 const entry = z.object({ path: z.string(), mode: z.string(), type: z.enum(['blob', 'tree', 'commit']), sha: z.string(), size: z.number().default(0) });
-const treeAnswer = z.object({ tree: z.array(entry), truncated: z.boolean() });
+const treeResponse = z.object({ tree: z.array(entry), truncated: z.boolean() });
 
 export type TreeEntry = z.infer<typeof entry>;
 
 /** Every file, link and submodule of a commit or tree. A listing that GitHub truncates is read folder by folder. */
 export async function treeOf(api: RepositoryApi, sha: string): Promise<TreeEntry[]> {
   const route = 'GET /git/trees/{sha}';
-  const whole = await api.ask({ route, parameters: { sha, recursive: 1 } }, treeAnswer);
+  const whole = await api.request({ route, parameters: { sha, recursive: 1 } }, treeResponse);
   if (!whole.truncated) return whole.tree.filter(({ type }) => type !== 'tree');
-  const top = await api.ask({ route, parameters: { sha } }, treeAnswer);
+  const top = await api.request({ route, parameters: { sha } }, treeResponse);
   if (top.truncated) throw sourceTooLarge();
   const found = top.tree.filter(({ type }) => type !== 'tree');
   for (const folder of top.tree.filter(({ type }) => type === 'tree')) {
@@ -26,6 +26,9 @@ export async function treeOf(api: RepositoryApi, sha: string): Promise<TreeEntry
 
 /** https://docs.github.com/en/rest/git/blobs#get-a-blob */
 export async function blobOf(api: RepositoryApi, sha: string): Promise<Uint8Array> {
-  const { content } = await api.ask({ route: 'GET /git/blobs/{sha}', parameters: { sha } }, z.object({ content: z.string(), encoding: z.literal('base64') }));
+  const { content } = await api.request(
+    { route: 'GET /git/blobs/{sha}', parameters: { sha } },
+    z.object({ content: z.string(), encoding: z.literal('base64') }),
+  );
   return Buffer.from(content, 'base64');
 }

@@ -59,23 +59,23 @@ export function slackApi(transport: SlackTransport): SlackApi {
   });
   return async ({ method, as, parameters, repeatable, answer }) => {
     const body = { body: parameters, encoding: as, ...(as === 'json' ? { contentType: 'application/json; charset=utf-8' } : {}) };
-    const said = await http.send({ method: 'POST', path: `/${method}`, ...body, idempotent: repeatable, answer: envelope });
-    if (!said.ok) throw refused(method, said.error ?? 'no reason', clock.now());
-    const read = answer.safeParse(said);
+    const response = await http.send({ method: 'POST', path: `/${method}`, ...body, idempotent: repeatable, answer: envelope });
+    if (!response.ok) throw slackError(method, response.error ?? 'no reason', clock.now());
+    const read = answer.safeParse(response);
     if (read.success) return read.data;
     throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `slack: ${method} returned an invalid response.`, details: { host: 'slack', method } });
   };
 }
 
-function refused(method: string, word: string, now: number): LockkeeperError {
-  const error = /^[a-z0-9_]{1,60}$/.test(word) ? word : 'an unknown reason';
+function slackError(method: string, reason: string, now: number): LockkeeperError {
+  const error = /^[a-z0-9_]{1,60}$/.test(reason) ? reason : 'an unknown reason';
   const code = codeOf(error);
   // Only 429 responses include a retry time, so use a fixed delay.
   const at = code === 'PROVIDER_AGAIN' ? { at: now + 15 * longestWaitMs } : {};
   return new LockkeeperError({ code, message: `slack: ${method} was refused: ${error}.`, details: { host: 'slack', method, error, ...at } });
 }
 
-const lacking: ReadonlySet<string> = new Set([
+const notFoundErrors: ReadonlySet<string> = new Set([
   'channel_not_found',
   'not_in_channel',
   'is_archived',
@@ -84,7 +84,7 @@ const lacking: ReadonlySet<string> = new Set([
   'user_not_found',
   'user_not_in_channel',
 ]);
-const noRight: ReadonlySet<string> = new Set([
+const authErrors: ReadonlySet<string> = new Set([
   'invalid_auth',
   'not_authed',
   'account_inactive',
@@ -97,11 +97,11 @@ const noRight: ReadonlySet<string> = new Set([
   'ekm_access_denied',
   'access_denied',
 ]);
-const passing: ReadonlySet<string> = new Set(['internal_error', 'fatal_error', 'service_unavailable', 'request_timeout', 'team_added_to_org']);
+const transientErrors: ReadonlySet<string> = new Set(['internal_error', 'fatal_error', 'service_unavailable', 'request_timeout', 'team_added_to_org']);
 
 function codeOf(error: string): Code {
   if (error === 'ratelimited' || error === 'rate_limited') return 'PROVIDER_AGAIN';
-  if (lacking.has(error)) return 'PROVIDER_NOT_FOUND';
-  if (noRight.has(error)) return 'PROVIDER_AUTH';
-  return passing.has(error) ? 'PROVIDER_TRANSIENT' : 'PROVIDER_INVALID';
+  if (notFoundErrors.has(error)) return 'PROVIDER_NOT_FOUND';
+  if (authErrors.has(error)) return 'PROVIDER_AUTH';
+  return transientErrors.has(error) ? 'PROVIDER_TRANSIENT' : 'PROVIDER_INVALID';
 }

@@ -131,7 +131,7 @@ test('sends its token to Slack alone, in the header, and reads with forms', asyn
     },
   });
   await chat.find(channel, 'card', { since: 0, until: 1 });
-  await chat.whisper(channel, 'U0000ROBIN', 'psst');
+  await chat.postEphemeral(channel, 'U0000ROBIN', 'psst');
   expect(seen.map(({ url }) => url)).toEqual(['https://slack.example/api/conversations.history', 'https://slack.example/api/chat.postEphemeral']);
   expect(seen.map(({ init }) => new Headers(init.headers).get('content-type'))).toEqual([
     'application/x-www-form-urlencoded',

@@ -1,6 +1,6 @@
-import { isList, isMap, type Json, same } from '../../drift/readers/json.ts';
+import { isList, isMap, type Json, jsonEquals } from '../../drift/readers/json.ts';
 import { isMarked, markAt } from '../../drift/readers/marks.ts';
-import { pathText, valueAt, type Way } from '../../drift/readers/paths.ts';
+import { type AttributePath, formatAttributePath, valueAt } from '../../drift/readers/paths.ts';
 
 /** A resource before and after a change, unmasked. Marks are trees of `true` in the shape of the value, as in Terraform's JSON plan. */
 export interface ResourceValues {
@@ -14,7 +14,7 @@ export interface ResourceValues {
 
 /** One leaf of a resource, unmasked. Null counts as absent. */
 export interface AttributeDiff {
-  readonly way: Way;
+  readonly way: AttributePath;
   readonly before: Json | undefined;
   readonly after: Json | undefined;
   readonly changed: boolean;
@@ -28,7 +28,7 @@ export interface AttributeDiff {
 export type Mask = (text: string) => string;
 
 /** Flattens a resource to its leaves. A sensitive map or list stays one leaf, because its keys and its length are sensitive too. */
-export function attributeDiffs(values: ResourceValues, way: Way = []): AttributeDiff[] {
+export function attributeDiffs(values: ResourceValues, way: AttributePath = []): AttributeDiff[] {
   const [before, after] = [values.before, values.after].map((side) => valueAt(side, way) ?? undefined);
   const pending = markAt(values.unknown, way);
   const unknown = pending === true;
@@ -38,11 +38,11 @@ export function attributeDiffs(values: ResourceValues, way: Way = []): Attribute
   if (steps.length > 0 || way.length === 0) return steps.sort((a, b) => (a < b ? -1 : 1)).flatMap((step) => attributeDiffs(values, [...way, step]));
   if (sides.length === 0 && !unknown) return [];
   const sensitive = values.sensitive.some((marks) => isMarked(marks, way));
-  const rotated = sensitive && (values.changedSecrets ?? []).some((path) => overlaps(path, pathText(way)));
-  return [{ way, before, after, changed: unknown || rotated || !same(before, after), unknown, sensitive }];
+  const rotated = sensitive && (values.changedSecrets ?? []).some((path) => overlaps(path, formatAttributePath(way)));
+  return [{ way, before, after, changed: unknown || rotated || !jsonEquals(before, after), unknown, sensitive }];
 }
 
-const stepsOf = (value: Json | undefined): Way => (isList(value) ? [...value.keys()] : isMap(value) ? Object.keys(value) : []);
+const stepsOf = (value: Json | undefined): AttributePath => (isList(value) ? [...value.keys()] : isMap(value) ? Object.keys(value) : []);
 
 /** Masks each key and leaf separately: a secret too short to search for is still recognised as a whole value. */
 export function maskValue(value: Json, mask: Mask): Json {

@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { createMasking } from '../../drift/masking.ts';
 import { parseJson } from '../../drift/readers/json-text.ts';
-import { whole } from '../../drift/readers/place.ts';
-import { shownOf } from '../../drift/readers/show.ts';
+import { rootNode } from '../../drift/readers/place.ts';
+import { parseShowPattern } from '../../drift/readers/show.ts';
 import { markPlan } from '../../drift/readers/terraform-plan.ts';
 import { stackChanges } from '../../engine/stack-effects.ts';
-import { largestLine } from '../../ledger/ledger-line.ts';
+import { maxLineBytes } from '../../ledger/ledger-line.ts';
 import { sideText } from '../../surfaces/side.ts';
 import { forcesText } from '../../surfaces/words.ts';
 import { valuesOfSteps } from '../pulumi/change.ts';
@@ -24,8 +24,8 @@ function read(bytes: Uint8Array, show: readonly string[]) {
   const json = parseJson(bytes);
   const masking = createMasking();
   masking.mark('CANARY-of-the-job');
-  markPlan(whole(json), masking);
-  const changes = changesOfPlan(json, { key: telling.key, show: show.flatMap((text) => shownOf(text) ?? []), mask: masking.maskText });
+  markPlan(rootNode(json), masking);
+  const changes = changesOfPlan(json, { key: telling.key, show: show.flatMap((text) => parseShowPattern(text) ?? []), mask: masking.maskText });
   return { changes, rows: rowsOf(changes), diff: fullDiff(changes, valuesOfPlan(json), masking.maskText) };
 }
 
@@ -84,7 +84,7 @@ describe('values on public channels', () => {
     const shown = [{ path: 'body', after: 'x'.repeat(5000) }];
     const created = Array.from({ length: 500 }, (_, n): StackChange => ({ address: `a.n${n}`, type: 'a', actions: ['create'], paths: [], shown }));
     const stored = JSON.stringify(stackChanges('net', { changes: [...created, ...planned(opened, '*').changes] }));
-    expect(stored.length).toBeLessThan(largestLine / 2);
+    expect(stored.length).toBeLessThan(maxLineBytes / 2);
     expect(stored).toContain('0.0.0.0/0');
   });
 });

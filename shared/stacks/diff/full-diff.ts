@@ -1,6 +1,6 @@
 import { ExactNumber, type Json } from '../../drift/readers/json.ts';
-import { pathText } from '../../drift/readers/paths.ts';
-import { jsonInside } from '../../drift/sensitive-key.ts';
+import { formatAttributePath } from '../../drift/readers/paths.ts';
+import { parseEmbeddedJson } from '../../drift/sensitive-key.ts';
 import type { StackAction, StackChange } from '../tool-work.ts';
 import { type AttributeDiff, attributeDiffs, type Mask, maskValue, overlaps, type ResourceValues } from './attributes.ts';
 
@@ -38,11 +38,11 @@ function attributeRows({ actions, paths, replacePaths = [] }: StackChange, value
   const printed = leaves.filter((leaf) => actions.includes('import') || context.has(blockOf(leaf)));
   const note = (path: string): string => (replacePaths.some((one) => overlaps(one, path)) ? ' # forces replacement' : '');
   const rows = printed.flatMap((leaf) => {
-    const path = pathText(leaf.way);
+    const path = formatAttributePath(leaf.way);
     const [first, ...rest] = valueRows(leaf, mask);
     return [`${symbolOf(leaf)} ${mask(path)} = ${first}${leaf.changed ? note(path) : ''}`, ...rest];
   });
-  const changed = printed.filter((leaf) => leaf.changed).map(({ way }) => pathText(way));
+  const changed = printed.filter((leaf) => leaf.changed).map(({ way }) => formatAttributePath(way));
   const unexplained = paths
     .filter((path) => !changed.some((one) => overlaps(one, path)))
     .map((path) => `~ ${mask(path)} = (the tool reports a change, but no value)${note(path)}`);
@@ -53,7 +53,7 @@ function attributeRows({ actions, paths, replacePaths = [] }: StackChange, value
 }
 
 /** The outermost list item that holds a leaf, or else the leaf itself. */
-const blockOf = ({ way }: AttributeDiff): string => pathText(way.slice(0, way.findIndex((step) => typeof step === 'number') + 1 || undefined));
+const blockOf = ({ way }: AttributeDiff): string => formatAttributePath(way.slice(0, way.findIndex((step) => typeof step === 'number') + 1 || undefined));
 
 function symbolOf({ changed, before, after, unknown }: AttributeDiff): string {
   if (!changed) return ' ';
@@ -75,7 +75,7 @@ const literal = (value: Json = null): string => (value instanceof ExactNumber ? 
 /** The lines of a string. Compact JSON, such as an IAM policy, is indented where that loses nothing. */
 function linesOf(value: Json | undefined): string[] | undefined {
   if (typeof value !== 'string') return value === undefined ? [] : undefined;
-  const parsed = jsonInside(value);
+  const parsed = parseEmbeddedJson(value);
   return (JSON.stringify(parsed) === value ? JSON.stringify(parsed, undefined, 2) : value).split('\n');
 }
 

@@ -1,8 +1,8 @@
-import { plain } from '../../drift/readers/disclose.ts';
-import { type Json, same } from '../../drift/readers/json.ts';
-import { pathText, valueAt } from '../../drift/readers/paths.ts';
-import { mayShow, type Shown } from '../../drift/readers/show.ts';
-import { holdsSensitive, isSensitiveKey, isSensitivePath, jsonInside } from '../../drift/sensitive-key.ts';
+import { toPlainJson } from '../../drift/readers/disclose.ts';
+import { type Json, jsonEquals } from '../../drift/readers/json.ts';
+import { formatAttributePath, valueAt } from '../../drift/readers/paths.ts';
+import { mayShow, type ShowPattern } from '../../drift/readers/show.ts';
+import { holdsSensitive, isSensitiveKey, isSensitivePath, parseEmbeddedJson } from '../../drift/sensitive-key.ts';
 import type { StackChange } from '../tool-work.ts';
 import { type AttributeDiff, attributeDiffs, isWithin, type Mask, maskValue, type ResourceValues } from './attributes.ts';
 
@@ -10,12 +10,12 @@ import { type AttributeDiff, attributeDiffs, isWithin, type Mask, maskValue, typ
 export function publicValues(
   { type, paths }: Pick<StackChange, 'type' | 'paths'>,
   values: ResourceValues,
-  show: readonly Shown[],
+  show: readonly ShowPattern[],
   mask: Mask,
 ): Pick<StackChange, 'shown' | 'withheld'> {
   const leaves = attributeDiffs(values)
     .filter(({ changed }) => changed)
-    .map((leaf) => ({ ...leaf, path: pathText(leaf.way), listed: mayShow(show, type, leaf.way) }));
+    .map((leaf) => ({ ...leaf, path: formatAttributePath(leaf.way), listed: mayShow(show, type, leaf.way) }));
   // If the policy shows only part of a new block, list the other attribute names too, or the block would look complete.
   const expanded = paths.filter((parent) => leaves.some(({ path, listed }) => listed && isWithin(path, parent)));
   const named = leaves
@@ -32,8 +32,8 @@ export function publicValues(
     .filter(({ listed, sensitive }) => listed && !sensitive)
     .map(({ path, before, after, unknown }) => ({
       path,
-      ...(before === undefined ? {} : { before: plain(before) }),
-      ...(after === undefined || unknown ? {} : { after: plain(after) }),
+      ...(before === undefined ? {} : { before: toPlainJson(before) }),
+      ...(after === undefined || unknown ? {} : { after: toPlainJson(after) }),
     }));
   const withheld = named
     .filter(({ listed, sensitive, unknown }) => !listed || sensitive || unknown)
@@ -49,13 +49,15 @@ function looksSecret({ way, before, after }: AttributeDiff, values: ResourceValu
   const names =
     way.at(-1) === 'value' ? [values.before, values.after].flatMap((side) => ['name', 'key'].map((key) => valueAt(side, [...way.slice(0, -1), key]))) : [];
   const holdsSecret = (value: Json | undefined): boolean =>
-    value !== undefined && (holdsSensitive(value) || holdsSecretPair(value) || !same(value, maskValue(value, mask)));
-  return isSensitivePath(pathText(way)) || names.some((name) => typeof name === 'string' && isSensitiveKey(name)) || [before, after].some(holdsSecret);
+    value !== undefined && (holdsSensitive(value) || holdsSecretPair(value) || !jsonEquals(value, maskValue(value, mask)));
+  return (
+    isSensitivePath(formatAttributePath(way)) || names.some((name) => typeof name === 'string' && isSensitiveKey(name)) || [before, after].some(holdsSecret)
+  );
 }
 
 /** Finds a secret name/value pair nested in a value, such as the JSON text of a container definition. */
 function holdsSecretPair(value: unknown): boolean {
-  if (typeof value === 'string') return holdsSecretPair(jsonInside(value));
+  if (typeof value === 'string') return holdsSecretPair(parseEmbeddedJson(value));
   if (typeof value !== 'object' || value === null) return false;
   return Object.entries(value).some(
     ([key, item]) => ('value' in value && (key === 'name' || key === 'key') && typeof item === 'string' && isSensitiveKey(item)) || holdsSecretPair(item),

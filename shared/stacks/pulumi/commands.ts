@@ -3,14 +3,14 @@
 export const versionArgs: readonly string[] = ['version'];
 
 /** Disables prompts and color, and names the stack so that the currently selected one is never used. */
-const quiet = (stack: string): string[] => ['--non-interactive', '--color', 'never', '--stack', stack];
+const commonArgs = (stack: string): string[] => ['--non-interactive', '--color', 'never', '--stack', stack];
 
 /** Compares live resources with the state without taking a lock. Use with {@link streamingEnvironment}. */
 export const refreshArgs = (stack: string, target?: string): string[] => [
   'refresh',
   '--preview-only',
   '--json',
-  ...quiet(stack),
+  ...commonArgs(stack),
   ...(target === undefined ? [] : ['--target', target]),
 ];
 
@@ -21,7 +21,7 @@ export const installArgs: readonly string[] = ['install', '--non-interactive', '
 export const configSetArgs = (stack: string, name: string, secret: boolean): string[] => [
   'config',
   'set',
-  ...quiet(stack),
+  ...commonArgs(stack),
   secret ? '--secret' : '--plaintext',
   '--',
   name,
@@ -38,7 +38,7 @@ export interface PulumiPreviewCall {
 export const previewArgs = (stack: string, { savePlan, refresh }: PulumiPreviewCall): string[] => [
   'preview',
   '--json',
-  ...quiet(stack),
+  ...commonArgs(stack),
   ...(savePlan === undefined ? [] : ['--save-plan', savePlan]),
   ...(refresh ? ['--refresh'] : []),
 ];
@@ -56,21 +56,21 @@ export const upArgs = (stack: string, { plan, refresh, skipPreview }: UpCall): s
   'up',
   '--yes',
   '--json',
-  ...quiet(stack),
+  ...commonArgs(stack),
   ...(plan === undefined ? [] : ['--plan', plan]),
   ...(refresh ? ['--refresh'] : []),
   ...(skipPreview ? ['--skip-preview'] : []),
 ];
 
-export const destroyPreviewArgs = (stack: string): string[] => ['destroy', '--preview-only', '--json', ...quiet(stack)];
+export const destroyPreviewArgs = (stack: string): string[] => ['destroy', '--preview-only', '--json', ...commonArgs(stack)];
 
-export const destroyArgs = (stack: string): string[] => ['destroy', '--yes', '--skip-preview', '--json', ...quiet(stack)];
+export const destroyArgs = (stack: string): string[] => ['destroy', '--yes', '--skip-preview', '--json', ...commonArgs(stack)];
 
 export const outputArgs = (stack: string, { secrets }: { readonly secrets: boolean }): string[] => [
   'stack',
   'output',
   '--json',
-  ...quiet(stack),
+  ...commonArgs(stack),
   ...(secrets ? ['--show-secrets'] : []),
 ];
 
@@ -78,13 +78,13 @@ export const outputArgs = (stack: string, { secrets }: { readonly secrets: boole
 export const exportArgs = (stack: string, { secrets }: { readonly secrets: boolean }): string[] => [
   'stack',
   'export',
-  ...quiet(stack),
+  ...commonArgs(stack),
   ...(secrets ? ['--show-secrets'] : []),
 ];
 
-export const undisturbed: Readonly<Record<string, string>> = { PULUMI_SKIP_UPDATE_CHECK: 'true' };
+export const pulumiEnvironment: Readonly<Record<string, string>> = { PULUMI_SKIP_UPDATE_CHECK: 'true' };
 
 /** Makes a preview's `--json` emit events. The default single document does not identify drifted resources. */
-export const streaming: Readonly<Record<string, string>> = { PULUMI_ENABLE_STREAMING_JSON_PREVIEW: 'true', PULUMI_SKIP_UPDATE_CHECK: 'true' };
+export const streamingEnvironment: Readonly<Record<string, string>> = { PULUMI_ENABLE_STREAMING_JSON_PREVIEW: 'true', PULUMI_SKIP_UPDATE_CHECK: 'true' };
 
-export const noSuchStack = 6;
+export const noSuchStackExitCode = 6;

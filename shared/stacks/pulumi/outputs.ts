@@ -1,5 +1,5 @@
 import { type Json, type JsonMap, memberOf } from '../../drift/readers/json.ts';
-import { mapIn, whole } from '../../drift/readers/place.ts';
+import { mapIn, rootNode } from '../../drift/readers/place.ts';
 import { holdsSecret } from '../../drift/readers/pulumi.ts';
 import type { OutputNames } from '../output-check.ts';
 import { outputValue } from '../output-value.ts';
@@ -11,8 +11,8 @@ import { holdsUnknown } from './state.ts';
  * Lists and maps become JSON text, because line outputs are scalars.
  * @throws UnreadableError
  */
-export function outputsIn(shown: Json, inClear: Json): Record<string, StackOutput> {
-  const [marked, values] = [mapIn(whole(shown)), mapIn(whole(inClear))];
+export function outputsIn(masked: Json, plaintext: Json): Record<string, StackOutput> {
+  const [marked, values] = [mapIn(rootNode(masked)), mapIn(rootNode(plaintext))];
   return Object.fromEntries(
     Object.entries(values).map(([name, value]): [string, StackOutput] => {
       const mark = memberOf(marked, name);

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { previewOutput } from './preview.ts';
+import { parsePreviewOutput } from './preview.ts';
 import { recording } from './pulumi.fixture.ts';
-import { causeOf, diagnosticOfExit, diagnosticsOf, lockIn } from './said.ts';
+import { causeOf, diagnosticOfExit, diagnosticsOf, parseLockHolder } from './said.ts';
 
-const saidIn = (name: string) => diagnosticsOf(previewOutput(recording(name)).said);
+const saidIn = (name: string) => diagnosticsOf(parsePreviewOutput(recording(name)).said);
 const demo = 'urn:pulumi:dev::drift-demo::';
 
 describe('what Pulumi says when it fails', () => {
@@ -42,8 +42,8 @@ describe('what Pulumi says when it fails', () => {
       'error: the stack is currently locked by 1 lock(s). Either wait for the other process(es) to end or delete the lock file with `pulumi cancel`.\n' +
       '  s3://states/.pulumi/locks/organization/shop/dev/22d8693a-7bae-4563-bc98-27045e703b9f.json: created by ada@laptop (pid 285) at 2026-11-30T20:00:00+01:00';
     expect(causeOf([diagnosticOfExit(255, text)], 'apply-failed')).toBe('busy');
-    expect(lockIn(text)).toEqual({ who: 'ada@laptop', since: '2026-11-30T19:00:00.000Z', id: '22d8693a-7bae-4563-bc98-27045e703b9f' });
+    expect(parseLockHolder(text)).toEqual({ who: 'ada@laptop', since: '2026-11-30T19:00:00.000Z', id: '22d8693a-7bae-4563-bc98-27045e703b9f' });
     expect(causeOf([diagnosticOfExit(255, 'error: [409] Conflict: Another update is currently in progress.')], 'apply-failed')).toBe('busy');
-    expect(lockIn('error: [409] Conflict: Another update is currently in progress.')).toEqual({});
+    expect(parseLockHolder('error: [409] Conflict: Another update is currently in progress.')).toEqual({});
   });
 });

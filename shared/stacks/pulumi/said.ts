@@ -1,7 +1,7 @@
 import { urnParts } from '../../drift/urn.ts';
 import type { Diagnostic, ToolFailure, ToolFailureCause } from '../tool-work.ts';
-import { noSuchStack } from './commands.ts';
-import type { Said } from './event.ts';
+import { noSuchStackExitCode } from './commands.ts';
+import type { PulumiMessage } from './event.ts';
 
 /**
  * Classifies errors by phrases that are stable across Pulumi versions. Only the kind, resource and property path are published, because a plan
@@ -29,14 +29,14 @@ const kinds: readonly (readonly [kind: string, words: RegExp])[] = [
 ];
 
 /** Unrecognized messages map to `failed`. */
-export const kindOf = (text: string): string => kinds.find(([, words]) => words.test(text))?.[0] ?? 'failed';
+export const kindOf = (text: string): string => kinds.find(([, pattern]) => pattern.test(text))?.[0] ?? 'failed';
 
-const most = 50;
+const maxReported = 50;
 
 /** Returns the publishable diagnostics without duplicates, errors first. */
-export function diagnosticsOf(said: readonly Said[], positionIn?: (text: string) => Pick<Diagnostic, 'file' | 'line'>): Diagnostic[] {
-  const told = [...said.filter(({ severity }) => severity === 'error'), ...said.filter(({ severity }) => severity === 'warning')];
-  const all = told.slice(0, most).map(({ severity, urn, message }): Diagnostic => {
+export function diagnosticsOf(messages: readonly PulumiMessage[], positionIn?: (text: string) => Pick<Diagnostic, 'file' | 'line'>): Diagnostic[] {
+  const ordered = [...messages.filter(({ severity }) => severity === 'error'), ...messages.filter(({ severity }) => severity === 'warning')];
+  const all = ordered.slice(0, maxReported).map(({ severity, urn, message }): Diagnostic => {
     const address = addressIn(urn, message);
     const path = pathIn(message);
     const about = { ...(address === undefined ? {} : { address }), ...(path === undefined ? {} : { path }) };
@@ -51,7 +51,7 @@ export function diagnosticsOf(said: readonly Said[], positionIn?: (text: string)
 
 /** Fallback for a failure without an error event. */
 export function diagnosticOfExit(exit: number | null, stderr: string): Diagnostic {
-  return { severity: 'error', kind: exit === noSuchStack ? 'no-stack' : kindOf(stderr) };
+  return { severity: 'error', kind: exit === noSuchStackExitCode ? 'no-stack' : kindOf(stderr) };
 }
 
 const addressIn = (urn: string | undefined, message: string): string | undefined => {
@@ -62,14 +62,14 @@ const addressIn = (urn: string | undefined, message: string): string | undefined
 /** Extracts only the first property of a plan violation, because the text after it contains values. */
 const pathIn = (message: string): string | undefined => /\bviolates plan: properties changed: (?:~~|\+\+|--)([\w$./:-]{1,200})\[/.exec(message)?.[1];
 
-export function causeOf(diagnostics: readonly Diagnostic[], otherwise: ToolFailureCause): ToolFailureCause {
+export function causeOf(diagnostics: readonly Diagnostic[], defaultCause: ToolFailureCause): ToolFailureCause {
   const has = (kind: string): boolean => diagnostics.some((one) => one.severity === 'error' && one.kind === kind);
   if (has('locked')) return 'busy';
-  return otherwise;
+  return defaultCause;
 }
 
 /** Parses the lock holder from a self-managed backend's error. Pulumi Cloud does not report one. */
-export function lockIn(text: string): ToolFailure['lock'] {
+export function parseLockHolder(text: string): ToolFailure['lock'] {
   const [, id, who, since] = /([\w-]+)\.json: created by (\S{1,200}) \(pid \d+\) at (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:Z|[+-]\d\d:\d\d))/.exec(text) ?? [];
   if (who === undefined || since === undefined) return {};
   return { who, since: new Date(since).toISOString(), ...(id === undefined ? {} : { id }) };

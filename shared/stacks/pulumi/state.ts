@@ -1,7 +1,7 @@
 import { canonicalJson } from '../../approvals/canonical-json.ts';
-import { plain } from '../../drift/readers/disclose.ts';
-import { isList, isMap, type Json, type JsonMap, memberOf, same } from '../../drift/readers/json.ts';
-import { inside, isThere, mapIn, type Place } from '../../drift/readers/place.ts';
+import { toPlainJson } from '../../drift/readers/disclose.ts';
+import { isList, isMap, type Json, type JsonMap, jsonEquals, memberOf } from '../../drift/readers/json.ts';
+import { hasValue, type JsonNode, mapIn, optionalChild } from '../../drift/readers/place.ts';
 import { isSecret } from '../../drift/readers/pulumi.ts';
 import { type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../../secrets/keys.ts';
@@ -22,33 +22,33 @@ export interface PulumiState {
 }
 
 /** Parses a resource state from an event, document or export. Returns undefined if it is absent. */
-export function stateAt(place: Place): PulumiState | undefined {
-  if (!isThere(place)) return undefined;
-  const state = mapIn(place);
+export function stateAt(node: JsonNode): PulumiState | undefined {
+  if (!hasValue(node)) return undefined;
+  const state = mapIn(node);
   const text = (key: string): string => (typeof state[key] === 'string' ? state[key] : '');
   return {
     urn: text('urn'),
     id: text('id'),
     custom: memberOf(state, 'custom') === true,
-    inputs: propertiesAt(inside(place, 'inputs')),
-    outputs: propertiesAt(inside(place, 'outputs')),
+    inputs: propertiesAt(optionalChild(node, 'inputs')),
+    outputs: propertiesAt(optionalChild(node, 'outputs')),
     leftBehind: memberOf(state, 'delete') === true,
     retained: memberOf(state, 'retainOnDelete') === true,
   };
 }
 
-const propertiesAt = (place: Place): JsonMap => (isThere(place) ? (withoutSecrets(mapIn(place)) as JsonMap) : {});
+const propertiesAt = (node: JsonNode): JsonMap => (hasValue(node) ? (withoutSecrets(mapIn(node)) as JsonMap) : {});
 
 /** Normalizes the different encodings of secrets in documents, streams and exports. */
 function withoutSecrets(value: Json): Json {
   if (isSecret(value)) return '[secret]';
   if (isList(value)) return value.map(withoutSecrets);
   if (!isMap(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, held]) => [key, withoutSecrets(held)]));
+  return Object.fromEntries(Object.entries(value).map(([key, child]) => [key, withoutSecrets(child)]));
 }
 
 /** Pulumi's placeholders for values known only after the update, one per value type. */
-const unknowns: ReadonlySet<unknown> = new Set([
+const unknownSentinels: ReadonlySet<unknown> = new Set([
   '1c4a061d-8072-4f0a-a4cb-0ff528b18fe7',
   '3eeb2bf0-c639-47a8-9e75-3b44932eb421',
   '04da6b54-80e4-46f7-96ec-b56ff0331ba9',
@@ -58,7 +58,7 @@ const unknowns: ReadonlySet<unknown> = new Set([
   'e48ece36-62e2-4504-bad9-02848725956a',
 ]);
 
-export const isUnknown = (value: Json | undefined): boolean => typeof value === 'string' && unknowns.has(value);
+export const isUnknown = (value: Json | undefined): boolean => typeof value === 'string' && unknownSentinels.has(value);
 
 export function holdsUnknown(value: Json): boolean {
   if (isList(value)) return value.some(holdsUnknown);
@@ -66,15 +66,15 @@ export function holdsUnknown(value: Json): boolean {
 }
 
 /** Deep equality in which an unknown planned value matches anything. */
-export function cameTrue(foretold: Json | undefined, done: Json | undefined): boolean {
-  if (isUnknown(foretold)) return true;
-  if (isList(foretold)) return isList(done) && foretold.length === done.length && foretold.every((one, index) => cameTrue(one, done[index]));
-  if (!isMap(foretold) || !isMap(done)) return same(foretold, done);
-  return [...new Set([...Object.keys(foretold), ...Object.keys(done)])].every((key) => cameTrue(memberOf(foretold, key), memberOf(done, key)));
+export function matchesPlanned(planned: Json | undefined, actual: Json | undefined): boolean {
+  if (isUnknown(planned)) return true;
+  if (isList(planned)) return isList(actual) && planned.length === actual.length && planned.every((one, index) => matchesPlanned(one, actual[index]));
+  if (!isMap(planned) || !isMap(actual)) return jsonEquals(planned, actual);
+  return [...new Set([...Object.keys(planned), ...Object.keys(actual)])].every((key) => matchesPlanned(memberOf(planned, key), memberOf(actual, key)));
 }
 
 export const fingerprintBefore = (key: FingerprintKey, { id, inputs, outputs }: PulumiState): Fingerprint =>
-  fingerprint(key, canonicalJson(plain({ id, inputs, outputs })));
+  fingerprint(key, canonicalJson(toPlainJson({ id, inputs, outputs })));
 
 /** Covers inputs only, because outputs are unknown before the update. */
-export const fingerprintAfter = (key: FingerprintKey, { inputs }: PulumiState): Fingerprint => fingerprint(key, canonicalJson(plain({ inputs })));
+export const fingerprintAfter = (key: FingerprintKey, { inputs }: PulumiState): Fingerprint => fingerprint(key, canonicalJson(toPlainJson({ inputs })));

@@ -1,21 +1,21 @@
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../drift/readers/json.ts';
-import { whole } from '../../drift/readers/place.ts';
-import { differsFrom } from './differs.ts';
-import type { Exported } from './exported.ts';
-import { doneOf, exportedState, managedIn } from './exported.ts';
-import { previewOutput } from './preview.ts';
+import { rootNode } from '../../drift/readers/place.ts';
+import { findDeviations } from './differs.ts';
+import type { ExportedState } from './exported.ts';
+import { managedUrns, parseExportedState, updateProgress } from './exported.ts';
+import { parsePreviewOutput } from './preview.ts';
 import { event, type Held, recording, root, stream, summary, urn } from './pulumi.fixture.ts';
 import { stateAt } from './state.ts';
-import { readUpdate } from './update.ts';
+import { createUpdateReader } from './update.ts';
 
 const read = (output: Uint8Array) => {
-  const reader = readUpdate(() => undefined);
+  const reader = createUpdateReader(() => undefined);
   for (const line of Buffer.from(output).toString('utf8').split('\n')) reader.take(line);
-  return reader.sofar();
+  return reader.snapshot();
 };
 const updating = (changes: Readonly<Record<string, number>>) => summary(changes, { isPreview: false });
-const stepsIn = (...events: readonly object[]) => previewOutput(stream(...events, summary({}))).steps;
+const stepsIn = (...events: readonly object[]) => parsePreviewOutput(stream(...events, summary({}))).steps;
 const endedIn = (...events: readonly object[]) => read(stream(...events.flatMap((one) => [begunOf(one), one]))).done;
 const begunOf = (ended: object): object => ({ resourcePreEvent: (ended as { resOutputsEvent: object }).resOutputsEvent });
 const unknown = '04da6b54-80e4-46f7-96ec-b56ff0331ba9';
@@ -36,10 +36,10 @@ describe('what an update wrote', () => {
   );
 
   it('is not kept in memory without bound: a value that does not end is let go of', () => {
-    const reader = readUpdate(() => undefined);
+    const reader = createUpdateReader(() => undefined);
     const line = `{"a":"${'x'.repeat(1_000_000)}",`;
     for (let at = 0; at < 40; at++) reader.take(line);
-    expect(reader.sofar()).toMatchObject({ unread: true, wrote: true });
+    expect(reader.snapshot()).toMatchObject({ unread: true, wrote: true });
   });
 
   it('names what failed, and what had begun and not ended; a look is nothing that was written', () => {
@@ -111,13 +111,16 @@ describe('what an update did beside what was foretold', () => {
     ['something that nobody foretold', [event('ended', 'update', urn('c'), {}, {}), event('ended', 'create', urn('d'), undefined, {})], [urn('c'), urn('d')]],
     ['no look at what is there', [event('ended', 'read', urn('e'), undefined, {}), event('ended', 'update', root, {}, {})], []],
   ])('is %s', (_, events, expected) => {
-    expect(differsFrom(foretold, endedIn(...events))).toEqual(expected);
+    expect(findDeviations(foretold, endedIn(...events))).toEqual(expected);
   });
 });
 
 describe('what is done of an update that broke off', () => {
-  const resource = (of: string, held: Held = {}) => stateAt(whole({ urn: of, id: 'i', custom: true, inputs: {}, outputs: {}, ...held } as unknown as Json));
-  const state = (...resources: readonly ReturnType<typeof resource>[]): Exported => ({ resources: resources.flatMap((one) => one ?? []), pending: new Set() });
+  const resource = (of: string, held: Held = {}) => stateAt(rootNode({ urn: of, id: 'i', custom: true, inputs: {}, outputs: {}, ...held } as unknown as Json));
+  const state = (...resources: readonly ReturnType<typeof resource>[]): ExportedState => ({
+    resources: resources.flatMap((one) => one ?? []),
+    pending: new Set(),
+  });
   const created = stepsIn(event('begun', 'create', urn('a'), undefined, { inputs: { size: 1 } }));
   const updated = stepsIn(event('begun', 'update', urn('a'), { inputs: { size: 1 }, outputs: { size: 1 } }, { inputs: { size: 2 } }));
   const deleted = stepsIn(event('begun', 'delete', urn('a'), { id: 'i' }));
@@ -143,26 +146,29 @@ describe('what is done of an update that broke off', () => {
       false,
     ],
   ])('by the state: %s', (_, foretold, now, is) => {
-    expect(doneOf(foretold, [], now)).toEqual(is ? { done: [urn('a')], notDone: [] } : { done: [], notDone: [urn('a')] });
+    expect(updateProgress(foretold, [], now)).toEqual(is ? { done: [urn('a')], notDone: [] } : { done: [], notDone: [urn('a')] });
   });
 
   it('by what the update said, where the state cannot be read or tells no difference', () => {
     const told = endedIn(event('ended', 'create', urn('a'), undefined, { inputs: { size: 1 } }));
-    expect(doneOf(created, told, undefined)).toMatchObject({ done: [urn('a')] });
-    expect(doneOf(created, [], undefined)).toMatchObject({ notDone: [urn('a')] });
+    expect(updateProgress(created, told, undefined)).toMatchObject({ done: [urn('a')] });
+    expect(updateProgress(created, [], undefined)).toMatchObject({ notDone: [urn('a')] });
     const same = stepsIn(event('begun', 'update', urn('a'), { inputs: { password: '[secret]' } }, { inputs: { password: '[secret]' } }));
     const there = state(resource(urn('a'), { inputs: { password: '[secret]' } }));
-    expect(doneOf(same, [], there)).toMatchObject({ notDone: [urn('a')] });
-    expect(doneOf(same, endedIn(event('ended', 'update', urn('a'), {}, {})), there)).toMatchObject({ done: [urn('a')] });
+    expect(updateProgress(same, [], there)).toMatchObject({ notDone: [urn('a')] });
+    expect(updateProgress(same, endedIn(event('ended', 'update', urn('a'), {}, {})), there)).toMatchObject({ done: [urn('a')] });
   });
 
   it('takes from an export what is managed: neither the stack, nor providers, nor what was left behind', () => {
     const of = (name: string, more: object = {}) => ({ urn: urn(name), type: 'aws:s3/bucket:Bucket', custom: true, ...more });
     const resources = [{ urn: root }, { urn: urn('default', 'pulumi:providers:aws') }, of('a'), of('b', { delete: true })];
-    const exported = exportedState({ version: 3, deployment: { resources, pending_operations: [{ resource: of('a'), type: 'creating' }] } } as unknown as Json);
-    expect(managedIn(exported)).toEqual([urn('a')]);
+    const exported = parseExportedState({
+      version: 3,
+      deployment: { resources, pending_operations: [{ resource: of('a'), type: 'creating' }] },
+    } as unknown as Json);
+    expect(managedUrns(exported)).toEqual([urn('a')]);
     expect([...exported.pending]).toEqual([urn('a')]);
-    expect(managedIn(exportedState({ version: 3 }))).toEqual([]);
+    expect(managedUrns(parseExportedState({ version: 3 }))).toEqual([]);
   });
 });
 
@@ -174,7 +180,7 @@ describe('no output of Pulumi, cut anywhere,', () => {
         const cut = bytes.subarray(0, end);
         expect(() => read(cut)).not.toThrow();
         try {
-          previewOutput(cut);
+          parsePreviewOutput(cut);
         } catch (thrown) {
           expect((thrown as Error).name, (thrown as Error).stack ?? '').toBe('LockkeeperError');
         }

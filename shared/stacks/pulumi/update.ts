@@ -1,6 +1,6 @@
 import { UnreadableError } from '../../drift/readers/unreadable.ts';
-import { eventOf, type PulumiStep, type Said, type Summary } from './event.ts';
-import { readValues } from './values.ts';
+import { type PulumiMessage, type PulumiStep, parsePulumiEvent, type Summary } from './event.ts';
+import { createJsonSplitter } from './values.ts';
 
 /** The parsed output of an update or destroy so far. */
 export interface UpdateOutput {
@@ -10,54 +10,54 @@ export interface UpdateOutput {
   readonly failed: ReadonlySet<string>;
   /** Whether any write may have started. */
   readonly wrote: boolean;
-  readonly said: readonly Said[];
+  readonly said: readonly PulumiMessage[];
   readonly summary: Summary | undefined;
   /** Part of the output could not be parsed, so the state must be checked for changes. */
   readonly unread: boolean;
 }
 
 /** Parses `pulumi up --json` or `pulumi destroy --json` line by line, so that long output never aborts an update. */
-export interface ReadUpdate {
+export interface UpdateReader {
   take(line: string): void;
-  sofar(): UpdateOutput;
+  snapshot(): UpdateOutput;
 }
 
-const looks: ReadonlySet<string> = new Set(['same', 'read', 'read-replacement', 'refresh']);
+const readOnlyOps: ReadonlySet<string> = new Set(['same', 'read', 'read-replacement', 'refresh']);
 
 /** Further errors and warnings appear only in the tool output. */
-const mostSaid = 1000;
+const maxMessages = 1000;
 
-export function readUpdate(say: (said: Said) => void): ReadUpdate {
+export function createUpdateReader(onMessage: (said: PulumiMessage) => void): UpdateReader {
   const done: PulumiStep[] = [];
   const refreshed: PulumiStep[] = [];
   const open = new Map<string, PulumiStep>();
   const failed = new Set<string>();
-  const said: Said[] = [];
+  const said: PulumiMessage[] = [];
   let [summary, wrote, unread]: [Summary | undefined, boolean, boolean] = [undefined, false, false];
-  const values = readValues((value) => {
-    const event = eventOf(value);
+  const values = createJsonSplitter((value) => {
+    const event = parsePulumiEvent(value);
     if (event === undefined) return;
-    if (event.kind === 'said') hear(event.said);
-    else if (event.kind === 'document') event.said.forEach(hear);
+    if (event.kind === 'said') addMessage(event.said);
+    else if (event.kind === 'document') event.said.forEach(addMessage);
     else if (event.planning) return;
     else if (event.kind === 'begun') {
       open.set(keyOf(event.step), event.step);
-      wrote ||= !looks.has(event.step.op);
+      wrote ||= !readOnlyOps.has(event.step.op);
     } else if (event.kind === 'ended') {
       if (open.has(`refresh ${event.step.urn}`) && !open.has(keyOf(event.step))) {
         open.delete(`refresh ${event.step.urn}`);
         refreshed.push(event.step);
       } else {
         open.delete(keyOf(event.step));
-        if (!looks.has(event.step.op)) done.push(event.step);
+        if (!readOnlyOps.has(event.step.op)) done.push(event.step);
       }
     } else if (event.kind === 'failed') failed.add(event.urn);
     else if (event.kind === 'summary') summary = event.summary;
   });
 
-  function hear(one: Said): void {
-    say(one);
-    if (one.severity !== 'info' && said.length < mostSaid) said.push(one);
+  function addMessage(one: PulumiMessage): void {
+    onMessage(one);
+    if (one.severity !== 'info' && said.length < maxMessages) said.push(one);
   }
 
   function take(line: string): void {
@@ -70,20 +70,21 @@ export function readUpdate(say: (said: Said) => void): ReadUpdate {
     }
   }
 
-  function sofar(): UpdateOutput {
-    const hidden = unread || (summary !== undefined && countsMore(summary, [...done, ...refreshed]));
-    const begun = [...open.values()].filter(({ op }) => !looks.has(op)).map(({ urn }) => urn);
-    return { done, failed: new Set([...failed, ...begun]), wrote: wrote || hidden, said, summary, unread: hidden };
+  function snapshot(): UpdateOutput {
+    const incomplete = unread || (summary !== undefined && countsMore(summary, [...done, ...refreshed]));
+    const begun = [...open.values()].filter(({ op }) => !readOnlyOps.has(op)).map(({ urn }) => urn);
+    return { done, failed: new Set([...failed, ...begun]), wrote: wrote || incomplete, said, summary, unread: incomplete };
   }
 
-  return { take, sofar };
+  return { take, snapshot };
 }
 
 /** Whether the summary counts changes that no event identified. The summary may or may not include refresh results. */
 function countsMore({ counts }: Summary, ended: readonly PulumiStep[]): boolean {
-  const told = (op: string): number => ended.filter((step) => step.op === op).length;
-  const toldOf = (op: string): number => (op === 'replace' ? Math.max(told(op), told('create-replacement'), told('import-replacement')) : told(op));
-  return [...counts].some(([op, count]) => !looks.has(op) && count > toldOf(op));
+  const countSteps = (op: string): number => ended.filter((step) => step.op === op).length;
+  const reportedCount = (op: string): number =>
+    op === 'replace' ? Math.max(countSteps(op), countSteps('create-replacement'), countSteps('import-replacement')) : countSteps(op);
+  return [...counts].some(([op, count]) => !readOnlyOps.has(op) && count > reportedCount(op));
 }
 
 const keyOf = ({ op, urn }: PulumiStep): string => `${op} ${urn}`;

@@ -3,7 +3,7 @@ import type { Json } from '../../drift/readers/json.ts';
 import { parseJson } from '../../drift/readers/json-text.ts';
 import { UnreadableError } from '../../drift/readers/unreadable.ts';
 
-export interface ReadValues {
+export interface JsonSplitter {
   /** Feeds the next line of output. */
   take(line: string): void;
   /** @throws UnreadableError if the output ended inside a value. */
@@ -11,13 +11,13 @@ export interface ReadValues {
 }
 
 /** Bounds memory use. A larger plan could not be reviewed anyway. */
-const largest = 32_000_000;
+const maxValueLength = 32_000_000;
 
 /**
  * Splits Pulumi's output into JSON values by tracking nesting depth. Pulumi mixes single-line events with multi-line documents and events.
  * @throws UnreadableError from `take`, with the line number, for invalid JSON.
  */
-export function readValues(onValue: (value: Json, line: number) => void): ReadValues {
+export function createJsonSplitter(onValue: (value: Json, line: number) => void): JsonSplitter {
   let [line, start, depth, size] = [0, 0, 0, 0];
   let parts: string[] = [];
 
@@ -27,7 +27,7 @@ export function readValues(onValue: (value: Json, line: number) => void): ReadVa
     if (parts.length === 0) start = line;
     parts.push(text);
     size += text.length;
-    if (size > largest) {
+    if (size > maxValueLength) {
       parts = [];
       throw new UnreadableError('a JSON value is larger than 32 million characters', { line: start });
     }
@@ -36,7 +36,7 @@ export function readValues(onValue: (value: Json, line: number) => void): ReadVa
     const value = parts.join('\n');
     parts = [];
     [depth, size] = [0, 0];
-    onValue(parsed(value, start), start);
+    onValue(parseAtLine(value, start), start);
   }
 
   return {
@@ -47,9 +47,9 @@ export function readValues(onValue: (value: Json, line: number) => void): ReadVa
   };
 }
 
-export function valuesIn(output: Uint8Array): Json[] {
+export function splitJsonValues(output: Uint8Array): Json[] {
   const values: Json[] = [];
-  const reader = readValues((value) => values.push(value));
+  const reader = createJsonSplitter((value) => values.push(value));
   for (const { bytes } of inputLines(output)) reader.take(Buffer.from(bytes).toString('utf8'));
   reader.end();
   return values;
@@ -70,7 +70,7 @@ function nesting(line: string): number {
   return depth;
 }
 
-function parsed(text: string, line: number): Json {
+function parseAtLine(text: string, line: number): Json {
   try {
     return parseJson(Buffer.from(text));
   } catch (thrown) {

@@ -1,5 +1,5 @@
-import { isThere, itemsIn, type Place, textIn, textOrNone, under } from '../../drift/readers/place.ts';
-import { NotUnderstoodError } from '../not-understood.ts';
+import { childNode, hasValue, itemsIn, type JsonNode, textIn, textOrNone } from '../../drift/readers/place.ts';
+import { UnsupportedPlanError } from '../not-understood.ts';
 import type { StackAction } from '../tool-work.ts';
 
 /** The action lists used by Terraform 1.5 to 1.14 and OpenTofu 1.6 to 1.12, in execution order. */
@@ -20,13 +20,13 @@ const known: Readonly<Record<string, readonly StackAction[]>> = {
  * Returns the actions of a `resource_changes` row: empty for a no-op, prefixed with `import` for an import, and `none` for a pure move.
  * @throws UnsupportedPlanError for an unknown action.
  */
-export function actionsOf(row: Place, address: string): readonly StackAction[] {
-  const change = under(row, 'change');
-  const named = itemsIn(under(change, 'actions')).map(textIn).join(',');
+export function actionsOf(row: JsonNode, address: string): readonly StackAction[] {
+  const change = childNode(row, 'change');
+  const named = itemsIn(childNode(change, 'actions')).map(textIn).join(',');
   const actions = Object.hasOwn(known, named) ? known[named] : undefined;
-  if (actions === undefined) throw new NotUnderstoodError('The plan contains an action that this version of Lockkeeper does not support.', address);
-  if (isThere(under(change, 'importing'))) return ['import', ...actions];
+  if (actions === undefined) throw new UnsupportedPlanError('The plan contains an action that this version of Lockkeeper does not support.', address);
+  if (hasValue(childNode(change, 'importing'))) return ['import', ...actions];
   return actions.length === 0 && previousAddressOf(row) !== undefined ? ['none'] : actions;
 }
 
-export const previousAddressOf = (row: Place): string | undefined => textOrNone(under(row, 'previous_address'), /^[^\p{Cc}]{1,4096}$/u, 'an address');
+export const previousAddressOf = (row: JsonNode): string | undefined => textOrNone(childNode(row, 'previous_address'), /^[^\p{Cc}]{1,4096}$/u, 'an address');

@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parseJson } from '../../drift/readers/json-text.ts';
-import { shownOf } from '../../drift/readers/show.ts';
+import { parseShowPattern } from '../../drift/readers/show.ts';
 import { UnreadableError } from '../../drift/readers/unreadable.ts';
 import { fingerprintKey } from '../../secrets/keys.ts';
-import { NotUnderstoodError } from '../not-understood.ts';
+import { UnsupportedPlanError } from '../not-understood.ts';
 import type { StackChange } from '../tool-work.ts';
 import { type ChangeContext, changesOfPlan } from './changes.ts';
 
@@ -85,14 +85,14 @@ describe('the change set of a recorded plan', () => {
       'opentofu-drift/plan-drift.json',
     ]) {
       const show = ['terraform_data#input', 'terraform_data#output', 'restapi_object#data', 'restapi_object#api_data', 'restapi_object#api_response'];
-      const changes = changesIn(name, { show: show.flatMap((text) => shownOf(text) ?? []) });
+      const changes = changesIn(name, { show: show.flatMap((text) => parseShowPattern(text) ?? []) });
       expect(changes.length).toBeGreaterThan(0);
       expect(JSON.stringify(changes)).not.toContain('CANARY');
     }
   });
 
   it('shows what policy lists, and nothing else', () => {
-    const show = ['terraform_data#input', 'terraform_data#output'].flatMap((text) => shownOf(text) ?? []);
+    const show = ['terraform_data#input', 'terraform_data#output'].flatMap((text) => parseShowPattern(text) ?? []);
     const pool = changesIn('terraform/plan-mixed.json', { show }).find(({ address }) => address === 'terraform_data.pool[1]');
     expect(pool?.shown).toEqual([
       { path: 'input', before: 'ip-1-1', after: 'ip-1-2' },
@@ -143,11 +143,11 @@ describe('a change', () => {
 });
 
 describe('what is not known', () => {
-  const notUnderstood = (make: () => unknown): NotUnderstoodError => {
+  const notUnderstood = (make: () => unknown): UnsupportedPlanError => {
     try {
       make();
     } catch (error) {
-      if (error instanceof NotUnderstoodError) return error;
+      if (error instanceof UnsupportedPlanError) return error;
       throw error;
     }
     return expect.fail('it was understood');

@@ -43,7 +43,7 @@ export const showArgs = (planFile?: string): string[] => ['show', '-json', '-no-
 export const applyArgs = (planFile: string): string[] => ['apply', '-input=false', '-no-color', '-json', planFile];
 
 /** Disables prompts and update checks. Selects the workspace with `TF_WORKSPACE`, because `workspace select` would write to the folder. */
-export const variablesOf = ({ stack }: Pick<StackRoot, 'stack'>): Record<string, string> => ({
+export const terraformEnvironment = ({ stack }: Pick<StackRoot, 'stack'>): Record<string, string> => ({
   TF_IN_AUTOMATION: '1',
   TF_INPUT: '0',
   CHECKPOINT_DISABLE: '1',

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseJson } from '../../drift/readers/json-text.ts';
 import type { StackAction, StackChange } from '../tool-work.ts';
-import { doneOf } from './done.ts';
+import { applyProgress } from './done.ts';
 
 /** A change of a plan, with what the plan knows of both sides. */
 interface Planned {
@@ -45,7 +45,7 @@ function became(
     ...(deposed === undefined ? {} : { deposed_key: deposed }),
   }));
   const finished = new Map(reported.length === 0 ? [] : [[address, reported] as const]);
-  const { done, unrecorded } = doneOf([change], json(plan), json({ values: { root_module: { resources } } }), finished);
+  const { done, unrecorded } = applyProgress([change], json(plan), json({ values: { root_module: { resources } } }), finished);
   return { done: done.length === 1, unrecorded: unrecorded.length === 1 };
 }
 
@@ -120,6 +120,6 @@ describe('a change of an apply that broke off is done', () => {
       { address: 'data.aws_ami.a', type: 'aws_ami', actions: ['read'], paths: [] },
       { address: 'output.url', type: 'output', actions: ['create'], paths: [] },
     ];
-    expect(doneOf(changes, json({ resource_changes: [] }), undefined, new Map())).toEqual({ done: [], notDone: [], unrecorded: [] });
+    expect(applyProgress(changes, json({ resource_changes: [] }), undefined, new Map())).toEqual({ done: [], notDone: [], unrecorded: [] });
   });
 });

@@ -1,14 +1,14 @@
-import { isMap, type Json, same } from '../../drift/readers/json.ts';
-import { inside, isThere, itemsIn, type Place, under, whole } from '../../drift/readers/place.ts';
+import { isMap, type Json, jsonEquals } from '../../drift/readers/json.ts';
+import { childNode, hasValue, itemsIn, type JsonNode, optionalChild, rootNode } from '../../drift/readers/place.ts';
 import { deposedAddress } from '../../drift/readers/reading.ts';
 import { objectsOfState } from '../../drift/readers/terraform.ts';
 import type { StackAction, StackChange } from '../tool-work.ts';
 import { unknownIn } from './unknown.ts';
 
 /** Actions that the tool reported as complete, by address and in order. */
-export type Finished = ReadonlyMap<string, readonly StackAction[]>;
+export type FinishedActions = ReadonlyMap<string, readonly StackAction[]>;
 
-export interface DoneAndNot {
+export interface ApplyProgress {
   readonly done: readonly string[];
   readonly notDone: readonly string[];
   /** The subset of `notDone` that the tool reported as complete. These resources may exist without being in the state. */
@@ -21,13 +21,13 @@ export interface DoneAndNot {
  * @param plan `show -json` of the plan.
  * @param state `show -json` of the state after the apply, or undefined if unreadable.
  */
-export function doneOf(changes: readonly StackChange[], plan: Json, state: Json | undefined, finished: Finished): DoneAndNot {
-  const planned = new Map(itemsIn(under(whole(plan), 'resource_changes')).map((row) => [addressOf(row), under(row, 'change')] as const));
-  const there = state === undefined ? undefined : objectsThere(state);
+export function applyProgress(changes: readonly StackChange[], plan: Json, state: Json | undefined, finished: FinishedActions): ApplyProgress {
+  const planned = new Map(itemsIn(childNode(rootNode(plan), 'resource_changes')).map((row) => [addressOf(row), childNode(row, 'change')] as const));
+  const current = state === undefined ? undefined : stateObjects(state);
   const writes = changes.filter(({ actions, type }) => type !== 'output' && !actions.every((action) => action === 'read'));
   const isDone = (change: StackChange): boolean => {
     const reported = isReported(change, finished);
-    return there === undefined ? reported : isInState(change, planned.get(change.address), there, reported);
+    return current === undefined ? reported : isInState(change, planned.get(change.address), current, reported);
   };
   const [done, notDone] = [writes.filter(isDone), writes.filter((change) => !isDone(change))];
   const unrecorded = notDone.filter((change) => isReported(change, finished) && finished.has(change.address));
@@ -36,56 +36,56 @@ export function doneOf(changes: readonly StackChange[], plan: Json, state: Json 
 
 const addressIn = ({ address }: StackChange): string => address;
 
-function addressOf(row: Place): string {
-  const [address, deposed] = [String(under(row, 'address').value), under(row, 'deposed').value];
+function addressOf(row: JsonNode): string {
+  const [address, deposed] = [String(childNode(row, 'address').value), childNode(row, 'deposed').value];
   return typeof deposed === 'string' ? deposedAddress(address, deposed) : address;
 }
 
-interface InState {
+interface StateObject {
   readonly values: Json | undefined;
   readonly tainted: boolean;
 }
 
-function objectsThere(state: Json): Map<string, InState> {
-  const values = inside(whole(state), 'values');
-  const objects = isThere(values) ? objectsOfState(values) : [];
-  return new Map(objects.map(({ at, address }) => [address, { values: under(at, 'values').value, tainted: under(at, 'tainted').value === true }]));
+function stateObjects(state: Json): Map<string, StateObject> {
+  const values = optionalChild(rootNode(state), 'values');
+  const objects = hasValue(values) ? objectsOfState(values) : [];
+  return new Map(objects.map(({ at, address }) => [address, { values: childNode(at, 'values').value, tainted: childNode(at, 'tainted').value === true }]));
 }
 
-const isReported = ({ address, actions }: StackChange, finished: Finished): boolean => {
-  const did = finished.get(address) ?? [];
-  return actions.filter((action) => ['create', 'update', 'delete'].includes(action)).every((action) => did.includes(action));
+const isReported = ({ address, actions }: StackChange, finished: FinishedActions): boolean => {
+  const completed = finished.get(address) ?? [];
+  return actions.filter((action) => ['create', 'update', 'delete'].includes(action)).every((action) => completed.includes(action));
 };
 
 function isInState(
   { address, actions, previousAddress }: StackChange,
-  change: Place | undefined,
-  there: ReadonlyMap<string, InState>,
+  change: JsonNode | undefined,
+  current: ReadonlyMap<string, StateObject>,
   reported: boolean,
 ): boolean {
-  const now = there.get(address);
+  const now = current.get(address);
   if (actions.every((action) => action === 'delete' || action === 'forget')) return now === undefined;
   if (now === undefined || now.tainted) return false;
-  if (previousAddress !== undefined && there.has(previousAddress)) return false;
-  const made = actions.some((action) => action === 'create');
-  const replaced = made && actions.length > 1;
+  if (previousAddress !== undefined && current.has(previousAddress)) return false;
+  const creates = actions.some((action) => action === 'create');
+  const replaced = creates && actions.length > 1;
   // A create-before-destroy replacement is unfinished while its deposed object remains.
-  if (replaced && [...there.keys()].some((key) => key.startsWith(`${address} (deposed `))) return false;
-  if ((made && !replaced) || actions.every((action) => action === 'none' || action === 'import')) return true;
-  return reported || (change !== undefined && hasBecome(change, now.values));
+  if (replaced && [...current.keys()].some((key) => key.startsWith(`${address} (deposed `))) return false;
+  if ((creates && !replaced) || actions.every((action) => action === 'none' || action === 'import')) return true;
+  return reported || (change !== undefined && reachedPlannedValues(change, now.values));
 }
 
 /** Whether the state has changed from the old values and matches the known planned values. */
-function hasBecome(change: Place, values: Json | undefined): boolean {
-  const [before, after, unknown] = ['before', 'after', 'after_unknown'].map((name) => under(change, name).value);
-  return !same(before, values) && holds(values, after, unknownIn(unknown));
+function reachedPlannedValues(change: JsonNode, values: Json | undefined): boolean {
+  const [before, after, unknown] = ['before', 'after', 'after_unknown'].map((name) => childNode(change, name).value);
+  return !jsonEquals(before, values) && matchesKnown(values, after, unknownIn(unknown));
 }
 
 /** Whether `value` matches every known part of the planned value. */
-function holds(value: Json | undefined, known: Json | undefined, unknown: Json | undefined): boolean {
+function matchesKnown(value: Json | undefined, known: Json | undefined, unknown: Json | undefined): boolean {
   if (unknown === true || known === undefined) return true;
   if (isMap(known) && isMap(value)) {
-    return Object.entries(known).every(([key, part]) => holds(value[key], part, isMap(unknown) ? unknown[key] : undefined));
+    return Object.entries(known).every(([key, part]) => matchesKnown(value[key], part, isMap(unknown) ? unknown[key] : undefined));
   }
-  return unknown !== undefined || same(value, known);
+  return unknown !== undefined || jsonEquals(value, known);
 }

@@ -1,7 +1,7 @@
 /** How Terragrunt is called for one unit, and how Terraform's output is separated from Terragrunt's. */
 import { basename } from 'node:path';
 import { z } from 'zod';
-import { jsonInside } from '../../drift/sensitive-key.ts';
+import { parseEmbeddedJson } from '../../drift/sensitive-key.ts';
 
 /** Retries are off because a saved plan is stale after a partial apply. The log level keeps the warning about mock outputs visible. */
 export const terragruntEnvironment: Readonly<Record<string, string>> = {
@@ -29,7 +29,7 @@ export interface Unit {
 
 /** @param printed by `terragrunt info print`. */
 export function unitIn(printed: string): Unit | undefined {
-  const { data } = unit.safeParse(jsonInside(documentIn(printed, 'working_dir')));
+  const { data } = unit.safeParse(parseEmbeddedJson(documentIn(printed, 'working_dir')));
   return data && { engine: basename(data.terraform_binary).includes('tofu') ? 'tofu' : 'terraform', folder: data.working_dir };
 }
 

@@ -1,6 +1,6 @@
 import { isList, isMap, type Json } from '../../drift/readers/json.ts';
 import { markAt } from '../../drift/readers/marks.ts';
-import type { Way } from '../../drift/readers/paths.ts';
+import type { AttributePath } from '../../drift/readers/paths.ts';
 
 /** Prunes a plan's `after_unknown` tree to its unknown parts. Returns undefined if everything is known. */
 export function unknownIn(marks: Json | undefined): Json | undefined {
@@ -18,4 +18,4 @@ export function unknownIn(marks: Json | undefined): Json | undefined {
 }
 
 /** Whether the value at this path is known only after the apply. */
-export const isUnknown = (marks: Json | undefined, way: Way): boolean => markAt(marks, way) === true;
+export const isUnknown = (marks: Json | undefined, path: AttributePath): boolean => markAt(marks, path) === true;

@@ -1,6 +1,6 @@
 /** How a line's variables reach Terraform and OpenTofu. */
 
-import { jsonInside } from '../../drift/sensitive-key.ts';
+import { parseEmbeddedJson } from '../../drift/sensitive-key.ts';
 import { parseExact } from '../exact-json.ts';
 import type { Tool, ToolWork } from '../tool-work.ts';
 import { isAtLeast } from '../version.ts';
@@ -19,7 +19,7 @@ export function variableValues({ variables, structured = {} }: Pick<ToolWork, 'v
   function converted(name: string, value: unknown): unknown {
     // YAML has hexadecimal and octal numbers; the tool does not.
     if (declared.variables.get(name)?.type === 'number' && /^0(x[\da-fA-F]+|o[0-7]+)$/.test(String(value))) return BigInt(String(value)).toString();
-    return decodes(name) && jsonInside(String(value)) !== undefined ? parseExact(String(value)) : value;
+    return decodes(name) && parseEmbeddedJson(String(value)) !== undefined ? parseExact(String(value)) : value;
   }
   return Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, converted(name, value)]));
 }

@@ -2,7 +2,7 @@ import type { Json } from '../../drift/readers/json.ts';
 import { valueAt } from '../../drift/readers/paths.ts';
 
 /** The publishable facts about a Terraform or OpenTofu failure. Excludes the error text, which may contain secrets. */
-export interface WhyFailed {
+export interface FailureSummary {
   /** The tool asks for `init` because a module, provider or backend is not initialized. */
   readonly needsInit: boolean;
   /** The resource that an error is about. */
@@ -12,7 +12,7 @@ export interface WhyFailed {
 }
 
 /** @param printed `-json` events, possibly mixed with plain text. */
-export function whyFailed(printed: string): WhyFailed {
+export function summarizeFailure(printed: string): FailureSummary {
   const errors = printed.split('\n').flatMap(errorOn);
   const about = errors.find((error) => error.address ?? error.position);
   // Plain-text errors have box-drawing borders and can wrap anywhere.
@@ -20,7 +20,7 @@ export function whyFailed(printed: string): WhyFailed {
   return { needsInit: /\b(?:terraform|tofu) init\b/.test(plain), ...about };
 }
 
-function errorOn(line: string): Omit<WhyFailed, 'needsInit'>[] {
+function errorOn(line: string): Omit<FailureSummary, 'needsInit'>[] {
   if (!line.startsWith('{')) return [];
   try {
     const event = JSON.parse(line) as Json;

@@ -1,14 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { answeredKey, type BoxMarker } from '../../dashboard/box.ts';
-import { changesAsFit } from '../../dashboard/difference.ts';
-import { boxesIn, boxMarker, rootMarker, versionOf } from '../../dashboard/marker.ts';
-import { type Row, stateOf } from '../../dashboard/row.ts';
-import { longestBody, renderDashboard } from './dashboard.ts';
-import type { DashboardFacts } from './facts.ts';
+import { type CheckboxMarker, checkboxKey } from '../../dashboard/box.ts';
+import { truncateChanges } from '../../dashboard/difference.ts';
+import { formatCheckboxMarker, parseCheckboxes, parseDashboardVersion, rootMarker } from '../../dashboard/marker.ts';
+import { type Row, rowState } from '../../dashboard/row.ts';
+import { maxDashboardLength, renderDashboard } from './dashboard.ts';
+import type { DashboardData } from './facts.ts';
 import { sampleRow, sampleRows } from './sample-rows.fixture.ts';
 
-const facts = (rows: readonly Row[], more: Partial<DashboardFacts> = {}): DashboardFacts => ({
+const facts = (rows: readonly Row[], more: Partial<DashboardData> = {}): DashboardData => ({
   at: { branch: 'main', stack: 'Lockkeeper' },
   rows,
   ticked: new Map(),
@@ -19,7 +19,7 @@ const facts = (rows: readonly Row[], more: Partial<DashboardFacts> = {}): Dashbo
   rescan: { run: 'f00d', digest: 'd'.repeat(64) },
   ...more,
 });
-const bodyOf = (rows: readonly Row[], more?: Partial<DashboardFacts>): string => renderDashboard(facts(rows, more));
+const bodyOf = (rows: readonly Row[], more?: Partial<DashboardData>): string => renderDashboard(facts(rows, more));
 
 describe('the body of the dashboard', () => {
   it('is these bytes for a row in each state', async () => {
@@ -30,12 +30,12 @@ describe('the body of the dashboard', () => {
 
   it('begins with the root marker, whatever follows', () => {
     expect(bodyOf([]).split('\n')[0]).toBe(rootMarker);
-    expect(versionOf(bodyOf(sampleRows).replaceAll('\n', '\r\n'))).toBe(1);
+    expect(parseDashboardVersion(bodyOf(sampleRows).replaceAll('\n', '\r\n'))).toBe(1);
   });
 
   it('is in sync with nothing to tick but the look', () => {
     const body = bodyOf([sampleRow('main')]);
-    expect(boxesIn(body).map(({ marker }) => marker.box)).toEqual(['rescan']);
+    expect(parseCheckboxes(body).map(({ marker }) => marker.box)).toEqual(['rescan']);
     expect(body).not.toContain('drift');
   });
 
@@ -69,7 +69,7 @@ describe('the body of the dashboard', () => {
 
   it('R2.18 shows the drift of a pending row under its changes, each with a box of its own', () => {
     const body = bodyOf(sampleRows.slice(0, 1));
-    expect(boxesIn(body).map(({ marker: { box, digest } }) => `${box} ${digest.slice(0, 2)}`)).toEqual(['rescan dd', 'apply aa', 'repair bb']);
+    expect(parseCheckboxes(body).map(({ marker: { box, digest } }) => `${box} ${digest.slice(0, 2)}`)).toEqual(['rescan dd', 'apply aa', 'repair bb']);
     expect(body.indexOf('What drifted')).toBeGreaterThan(body.indexOf('What would be written'));
   });
 
@@ -79,11 +79,11 @@ describe('the body of the dashboard', () => {
     const { failed: _failed, ...pending } = failed;
     const { pending: _pending, ...drift } = pending;
     const { drift: _drift, ...rest } = drift;
-    expect([everything, failed, pending, drift, rest].map(stateOf)).toEqual(['deploying', 'preview-failed', 'pending', 'drift', 'in-sync']);
+    expect([everything, failed, pending, drift, rest].map(rowState)).toEqual(['deploying', 'preview-failed', 'pending', 'drift', 'in-sync']);
   });
 
   it('shows a tick that is being looked into as ticked, with whose it is', () => {
-    const marker: BoxMarker = {
+    const marker: CheckboxMarker = {
       box: 'repair',
       plan: 'catalog',
       environment: 'production',
@@ -91,22 +91,22 @@ describe('the body of the dashboard', () => {
       digest: 'c'.repeat(64),
       no: 0,
     };
-    const body = bodyOf(sampleRows, { ticked: new Map([[boxMarker(marker), { by: 'mona' }]]) });
-    expect(boxesIn(body).filter(({ ticked }) => ticked)).toEqual([{ marker, ticked: true }]);
+    const body = bodyOf(sampleRows, { ticked: new Map([[formatCheckboxMarker(marker), { by: 'mona' }]]) });
+    expect(parseCheckboxes(body).filter(({ ticked }) => ticked)).toEqual([{ marker, ticked: true }]);
     expect(body).toContain('· ticked by `mona`');
   });
 
   it('gives a box that was answered another marker, so that it can be ticked again', () => {
-    const key = answeredKey({ box: 'rescan', plan: '', environment: '', run: 'f00d', digest: 'd'.repeat(64) });
-    expect(boxesIn(bodyOf([], { answered: new Map([[key, 2]]) }))[0]?.marker.no).toBe(2);
+    const key = checkboxKey({ box: 'rescan', plan: '', environment: '', run: 'f00d', digest: 'd'.repeat(64) });
+    expect(parseCheckboxes(bodyOf([], { answered: new Map([[key, 2]]) }))[0]?.marker.no).toBe(2);
   });
 
   it('R2.31 shortens what drifted like what is pending, keeps every box, and says how much is missing', () => {
     const many = (plan: string) => sampleRow(plan, { pending: pendingOf(`${plan} `, 400), drift: driftOf(`${plan} `, 400) });
     const rows = ['a', 'b', 'c'].map(many);
     const body = bodyOf(rows);
-    expect(body.length).toBeLessThanOrEqual(longestBody);
-    expect(boxesIn(body)).toHaveLength(7);
+    expect(body.length).toBeLessThanOrEqual(maxDashboardLength);
+    expect(parseCheckboxes(body)).toHaveLength(7);
     expect(body).toMatch(/… and \d+ more that found no room here/);
     for (const plan of ['a', 'b', 'c']) expect(body).toContain(`thing ${plan} 0`);
   });
@@ -121,7 +121,7 @@ describe('the body of the dashboard', () => {
   });
 
   it('says so where a row itself had no room for all that would be deleted, and lists none of it', () => {
-    const { listed, more } = changesAsFit([...pendingOf('x', 2).changes, ...deletions('many', 900)]);
+    const { listed, more } = truncateChanges([...pendingOf('x', 2).changes, ...deletions('many', 900)]);
     expect(more).toEqual({ more: true });
     const body = bodyOf([sampleRow('many', { pending: { ...pendingOf('x', 1), counts: { delete: 900, create: 2 }, changes: listed, ...more } })]);
     expect(body).not.toContain('**DELETE**');
@@ -129,7 +129,7 @@ describe('the body of the dashboard', () => {
   });
 
   it('lists all that would be deleted where other changes alone found no room in the row', () => {
-    const { listed, more } = changesAsFit([...pendingOf('y'.repeat(60), 900).changes, ...deletions('few', 3)]);
+    const { listed, more } = truncateChanges([...pendingOf('y'.repeat(60), 900).changes, ...deletions('few', 3)]);
     expect(more).toEqual({ more: true });
     const body = bodyOf([sampleRow('few', { pending: { ...pendingOf('x', 1), counts: { delete: 3, create: 900 }, changes: listed, ...more } })]);
     expect(body.match(/\*\*DELETE\*\*/g)).toHaveLength(3);
@@ -139,9 +139,9 @@ describe('the body of the dashboard', () => {
     const row = (_: unknown, at: number) =>
       sampleRow(`${'<'.repeat(50)}${at}`, { pending: { ...pendingOf('x', 1), counts: { delete: 1 }, changes: deletions('x', 1) } });
     const body = bodyOf(Array.from({ length: 400 }, row));
-    expect(body.length).toBeLessThanOrEqual(longestBody);
+    expect(body.length).toBeLessThanOrEqual(maxDashboardLength);
     const shown = body.match(/\*\*DELETE\*\*|⚠️ What would be deleted/g)?.length ?? 0;
-    expect(boxesIn(body)).toHaveLength(1 + shown);
+    expect(parseCheckboxes(body)).toHaveLength(1 + shown);
     expect(body).toContain(`> ${400 - shown} rows found no room here`);
     expect(body).toMatch(/> What is pending would delete or replace resources: .* and \d+ more rows\./);
     const long = bodyOf([sampleRow('n'.repeat(3000), { pending: { ...pendingOf('x', 1), counts: { delete: 1 }, changes: [] } })]);
@@ -155,7 +155,7 @@ describe('the body of the dashboard', () => {
     for (let longest = 1500; longest < 6000; longest += 50) {
       const body = renderDashboard(facts(rows), longest);
       for (const { plan } of rows)
-        if (!boxesIn(body).some(({ marker }) => marker.plan === plan)) expect(body).not.toContain(`**DELETE** \`${plan.slice(0, 1)} `);
+        if (!parseCheckboxes(body).some(({ marker }) => marker.plan === plan)) expect(body).not.toContain(`**DELETE** \`${plan.slice(0, 1)} `);
     }
   });
 
@@ -170,8 +170,8 @@ describe('the body of the dashboard', () => {
   it('counts the rows that find no room, those with a box last', () => {
     const rows = Array.from({ length: 300 }, (_, at) => sampleRow(`plan-${at}`, at < 60 ? { drift: driftOf('x') } : {}));
     const body = bodyOf(rows);
-    expect(body.length).toBeLessThanOrEqual(longestBody);
-    expect(boxesIn(body)).toHaveLength(61);
+    expect(body.length).toBeLessThanOrEqual(maxDashboardLength);
+    expect(parseCheckboxes(body)).toHaveLength(61);
     expect(bodyOf(Array.from({ length: 400 }, (_, at) => sampleRow(`plan-${at}`, { drift: driftOf('x') })))).toMatch(/> \d+ rows found no room here/);
   });
 
@@ -204,13 +204,13 @@ describe('the body of the dashboard', () => {
         });
         const failed = sampleRow('failed', { failed: { ...sourceOf, code: 'INTERNAL', message: h } });
         const body = bodyOf([row, failed], { freezes: [{ environment: b, reason: h, until: '2026-01-07T00:00:00.000Z', by: a }] });
-        const boxes = boxesIn(body).map(({ marker }) => [marker.box, marker.plan, marker.environment]);
+        const boxes = parseCheckboxes(body).map(({ marker }) => [marker.box, marker.plan, marker.environment]);
         expect(boxes).toEqual([
           ['rescan', '', ''],
           ['apply', a.toWellFormed(), b.toWellFormed()],
           ['repair', a.toWellFormed(), b.toWellFormed()],
         ]);
-        expect(versionOf(body)).toBe(1);
+        expect(parseDashboardVersion(body)).toBe(1);
         const outside = body.replaceAll(/<!-- lockkeeper:[^>]*-->|`[^`\n]*`|<code>[^\n]*?<\/code>/g, '');
         expect(outside).not.toMatch(/@[A-Za-z0-9]|(?<![&\w])#\d|<!--|<script|<img/);
       }),
@@ -234,8 +234,8 @@ describe('the body of the dashboard', () => {
           }),
         );
         const body = bodyOf(rows);
-        expect(body.length).toBeLessThanOrEqual(longestBody);
-        expect(boxesIn(body)).toHaveLength(1 + wanted.reduce((count, { n, m }) => count + Math.min(n, 1) + Math.min(m, 1), 0));
+        expect(body.length).toBeLessThanOrEqual(maxDashboardLength);
+        expect(parseCheckboxes(body)).toHaveLength(1 + wanted.reduce((count, { n, m }) => count + Math.min(n, 1) + Math.min(m, 1), 0));
         expect(bodyOf(rows.toReversed())).toBe(body);
       }),
       { numRuns: 40 },
@@ -249,7 +249,7 @@ it('says of rows whose lists found no room that there is something that it does 
   );
   const drifted = Array.from({ length: 40 }, (_, at) => sampleRow(`drift-${at}`, { drift: driftOf('z'.repeat(180), 3) }));
   const body = bodyOf([...rows, ...drifted]);
-  expect(body.length).toBeLessThanOrEqual(longestBody);
+  expect(body.length).toBeLessThanOrEqual(maxDashboardLength);
   const shown = (body.match(/<summary>What drifted/g) ?? []).length;
   const told = (body.match(/What drifted: 3 resources, for which there is no room here/g) ?? []).length;
   expect(shown + told).toBe(drifted.length);
@@ -257,7 +257,7 @@ it('says of rows whose lists found no room that there is something that it does 
     (one) => (body.match(one) ?? []).length,
   );
   expect([Number(deletes) + Number(unsaid), Number(unsaid) > 0]).toEqual([rows.length, true]);
-  expect(boxesIn(body)).toHaveLength(1 + rows.length + drifted.length);
+  expect(parseCheckboxes(body)).toHaveLength(1 + rows.length + drifted.length);
 });
 
 it('has no box for whose lists there is not even the room to say that they are missing', () => {
@@ -266,8 +266,8 @@ it('has no box for whose lists there is not even the room to say that they are m
   );
   const drifted = Array.from({ length: 300 }, (_, at) => sampleRow(`d-${at}`, { drift: driftOf('z'.repeat(180), 3) }));
   const body = bodyOf([...rows, ...drifted]);
-  expect(body.length).toBeLessThanOrEqual(longestBody);
-  const boxes = boxesIn(body).filter(({ marker }) => marker.box !== 'rescan');
+  expect(body.length).toBeLessThanOrEqual(maxDashboardLength);
+  const boxes = parseCheckboxes(body).filter(({ marker }) => marker.box !== 'rescan');
   const lists =
     body.match(/<summary>What drifted|What drifted: 3 resources, for which|What would be deleted or replaced found no room|\*\*DELETE\*\* `n x+0`/g) ?? [];
   expect(boxes.length).toBeGreaterThan(0);
@@ -276,7 +276,7 @@ it('has no box for whose lists there is not even the room to say that they are m
   expect(body).not.toContain('None of these found room');
   const more = bodyOf([...Array.from({ length: 200 }, (_, at) => sampleRow(`more-${at}`, { pending: pendingOf('y', 1) })), ...drifted]);
   expect(more).toContain('### Drifted (300)\n\nNone of these found room here.\n');
-  expect(more.length).toBeLessThanOrEqual(longestBody);
+  expect(more.length).toBeLessThanOrEqual(maxDashboardLength);
 });
 
 it('names many rows in sync alone, and those of which there is more to say as ever, as people count', () => {

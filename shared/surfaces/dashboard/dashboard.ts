@@ -1,22 +1,22 @@
 /** Renders the dashboard issue. The output is deterministic, with no relative times, so unchanged data causes no update. */
 
 import { rootMarker } from '../../dashboard/marker.ts';
-import { type Row, type RowState, stateOf } from '../../dashboard/row.ts';
+import { type Row, type RowState, rowState } from '../../dashboard/row.ts';
 import { codes } from '../../errors/codes.ts';
 import type { RunKind } from '../../run/report.ts';
 import { code, message, prose } from '../escape.ts';
-import { spoken } from '../spoken.ts';
-import { count, sentence, utc } from '../words.ts';
-import { driftLine, pendingLines, unlisted } from './change-lines.ts';
-import type { DashboardFacts, TypedAt } from './facts.ts';
-import { counts, picture } from './head.ts';
-import { inRoom, type Part, whole } from './room.ts';
-import { boxesOf, boxLine } from './row-boxes.ts';
-import { alsoText, byText, commitLink, driftText, inStack, notesOf, pendingText, rowName, runName } from './row-words.ts';
-import { takesAway, tally } from './tally.ts';
+import { qualifyCommands } from '../spoken.ts';
+import { count, formatUtc, sentence } from '../words.ts';
+import { driftLine, omittedDeletionsNote, pendingLines } from './change-lines.ts';
+import type { CommandTarget, DashboardData } from './facts.ts';
+import { countsLine, statusBanner } from './head.ts';
+import { fitParts, fixedPart, type Part } from './room.ts';
+import { renderCheckbox, renderRowCheckboxes } from './row-boxes.ts';
+import { byText, commitLink, driftSuffix, driftText, notesOf, pendingText, rowName, runName, stackFlag } from './row-words.ts';
+import { hasDestructiveChanges, tally } from './tally.ts';
 
 /** GitHub refuses a body over 65,536 characters. */
-export const longestBody = 60_000;
+export const maxDashboardLength = 60_000;
 
 /** Lower ranks get space first, so actionable content is omitted last. */
 const rank = {
@@ -46,29 +46,29 @@ const sections: readonly { readonly state: RowState; readonly title: string; rea
 ];
 
 /** Fits the body into `longest` characters: row names and checkboxes first, then destructive changes, then other changes. Every omission is noted. */
-export function renderDashboard(facts: DashboardFacts, longest = longestBody): string {
+export function renderDashboard(facts: DashboardData, longest = maxDashboardLength): string {
   const rows = facts.rows.toSorted(byName);
-  const byState = Object.groupBy(rows, stateOf);
+  const byState = Object.groupBy(rows, rowState);
   const parts: readonly RowPart[] = [
-    whole(`${rootMarker}\n`, rank.head),
-    whole(picture(tally(rows), facts.pictures), rank.head),
-    whole(counts(tally(rows)), rank.head),
+    fixedPart(`${rootMarker}\n`, rank.head),
+    fixedPart(statusBanner(tally(rows), facts.pictures), rank.head),
+    fixedPart(countsLine(tally(rows)), rank.head),
     ...facts.freezes.map(freezeLine),
-    whole(`\n${rescanLine(facts)}`, rank.head),
+    fixedPart(`\n${rescanLine(facts)}`, rank.head),
     ...caution(byState),
     ...sections.flatMap(({ state, title, says }) => section(state, title, says, byState[state] ?? [], facts)),
     ...recent(rows),
-    whole(`\n---\n<sub>${footer(facts)}</sub>\n`, rank.head),
+    fixedPart(`\n---\n<sub>${footer(facts)}</sub>\n`, rank.head),
   ];
-  const { text: placed, left } = inRoom(parts, longest - leftOutRoom);
+  const { text: placed, left } = fitParts(parts, longest - omissionNoteLength);
   const text = sections.reduce((body, { state, title }) => withEmpty(body, title, byState[state] ?? [], left), placed);
   const hidden = parts.filter((part) => left.includes(part)).reduce((all, { rows: of = [] }) => all + of.length, 0);
   if (hidden === 0) return text.trimEnd();
-  return `${text.trimEnd()}\n\n> [!NOTE]\n> ${count(hidden, 'row')} omitted for length, but included in the counts. Run ${code(`lockkeeper plan --env <environment>${inStack(facts.at)}`)} or ${code(`lockkeeper drift --env <environment>${inStack(facts.at)}`)} to see pending changes or drift.`;
+  return `${text.trimEnd()}\n\n> [!NOTE]\n> ${count(hidden, 'row')} omitted for length, but included in the counts. Run ${code(`lockkeeper plan --env <environment>${stackFlag(facts.at)}`)} or ${code(`lockkeeper drift --env <environment>${stackFlag(facts.at)}`)} to see pending changes or drift.`;
 }
 
 /** Space reserved for the notes about omitted rows. */
-const leftOutRoom = 900;
+const omissionNoteLength = 900;
 
 /** Adds a note under a heading whose rows were all omitted. User text is escaped, so it cannot match the heading. */
 function withEmpty(body: string, title: string, rows: readonly Row[], left: readonly RowPart[]): string {
@@ -84,7 +84,7 @@ type RowPart = Part & { readonly rows?: readonly Row[] };
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /** Sorts `web-2` before `web-10`. */
-function inCount(a: string, b: string): number {
+function naturalCompare(a: string, b: string): number {
   const [ours, theirs] = [a, b].map((name) => name.split(/(\d+)/)) as [string[], string[]];
   for (const [at, part] of ours.entries()) {
     const other = theirs[at] ?? '';
@@ -95,42 +95,43 @@ function inCount(a: string, b: string): number {
 }
 
 type Named = Pick<Row, 'plan' | 'environment' | 'line'>;
-const byName = (a: Named, b: Named): number => inCount(a.plan, b.plan) || inCount(a.environment, b.environment) || inCount(a.line ?? '', b.line ?? '');
+const byName = (a: Named, b: Named): number =>
+  naturalCompare(a.plan, b.plan) || naturalCompare(a.environment, b.environment) || naturalCompare(a.line ?? '', b.line ?? '');
 
-function section(state: RowState, title: string, says: string | undefined, rows: readonly Row[], facts: DashboardFacts): RowPart[] {
+function section(state: RowState, title: string, says: string | undefined, rows: readonly Row[], facts: DashboardData): RowPart[] {
   if (rows.length === 0) return [];
-  const heading = whole(`\n### ${title} (${rows.length})\n${says === undefined ? '' : `\n${says}\n`}`, rank.head);
+  const heading = fixedPart(`\n### ${title} (${rows.length})\n${says === undefined ? '' : `\n${says}\n`}`, rank.head);
   const silent = state === 'in-sync' ? rows.filter((row) => notesOf(row, facts.at).length === 0) : [];
-  if (silent.length <= mostSilent) return [heading, ...rows.flatMap((row, at) => rowParts(row, facts, rows.length - at))];
-  const telling = rows.filter((row) => !silent.includes(row));
-  return [heading, ...telling.flatMap((row, at) => rowParts(row, facts, telling.length - at)), ...namesAlone(silent)];
+  if (silent.length <= maxExpandedInSyncRows) return [heading, ...rows.flatMap((row, at) => rowParts(row, facts, rows.length - at))];
+  const withNotes = rows.filter((row) => !silent.includes(row));
+  return [heading, ...withNotes.flatMap((row, at) => rowParts(row, facts, withNotes.length - at)), ...compactRows(silent)];
 }
 
 /** Above this count, in-sync rows without notes are listed by name only, to save space. */
-const mostSilent = 20;
+const maxExpandedInSyncRows = 20;
 
-const namesAtOnce = 20;
+const namesPerPart = 20;
 
-const namesAlone = (rows: readonly Row[]): RowPart[] =>
-  Array.from({ length: Math.ceil(rows.length / namesAtOnce) }, (_, at) => {
-    const some = rows.slice(at * namesAtOnce, (at + 1) * namesAtOnce);
-    return { rows: some, ...whole(`\n${some.map(rowName).join(', ')}${some.at(-1) === rows.at(-1) ? '.' : ','}\n`, rank.row['in-sync']) };
+const compactRows = (rows: readonly Row[]): RowPart[] =>
+  Array.from({ length: Math.ceil(rows.length / namesPerPart) }, (_, at) => {
+    const some = rows.slice(at * namesPerPart, (at + 1) * namesPerPart);
+    return { rows: some, ...fixedPart(`\n${some.map(rowName).join(', ')}${some.at(-1) === rows.at(-1) ? '.' : ','}\n`, rank.row['in-sync']) };
   });
 
 /** Splits a row into its heading with checkboxes, which is never truncated, and its collapsible details. */
-function rowParts(row: Row, facts: DashboardFacts, left: number): RowPart[] {
-  const state = stateOf(row);
+function rowParts(row: Row, facts: DashboardData, left: number): RowPart[] {
+  const state = rowState(row);
   const head = `\n${headOf(row, facts.at)}\n${notesOf(row, facts.at)
     .map((note) => `\n${note}\n`)
     .join('')}`;
-  const boxes = boxesOf(row, facts);
-  const named: RowPart = { rows: [row], ...whole(`${head}${boxes.length === 0 ? '' : `\n${boxes.join('')}`}`, rank.row[state]) };
+  const boxes = renderRowCheckboxes(row, facts);
+  const named: RowPart = { rows: [row], ...fixedPart(`${head}${boxes.length === 0 ? '' : `\n${boxes.join('')}`}`, rank.row[state]) };
   const { destructive, others } = pendingLines(row);
   const drifted = (row.drift?.resources ?? []).map(driftLine);
   // Share the remaining space equally among the remaining rows.
   const share = 1 / left;
   const what = [
-    ...(destructive === '' ? [] : [{ ...whole(`\n${destructive}`, rank.destructive), instead: `\n${unlisted}` }]),
+    ...(destructive === '' ? [] : [{ ...fixedPart(`\n${destructive}`, rank.destructive), instead: `\n${omittedDeletionsNote}` }]),
     ...(others.length === 0 ? [] : [fold('Planned changes', others, share, row.pending?.more)]),
     ...(drifted.length === 0 ? [] : [fold('Drift details', drifted, share, row.drift?.more)]),
   ];
@@ -140,32 +141,32 @@ function rowParts(row: Row, facts: DashboardFacts, left: number): RowPart[] {
 /** A collapsible list with as many lines as fit and a count of the rest. */
 function fold(title: string, lines: readonly string[], share: number, more: true | undefined): Part {
   const [open, close] = [`\n<details><summary>${title}</summary>\n\n`, '\n</details>\n'];
-  const said = (n: number) => (n === 0 && !more ? '' : `- … and ${n === 0 ? 'more' : `${n} more`}, omitted for length\n`);
+  const notice = (n: number) => (n === 0 && !more ? '' : `- … and ${n === 0 ? 'more' : `${n} more`}, omitted for length\n`);
   const render = (room: number): string | undefined => {
-    let left = room - open.length - close.length - said(lines.length).length;
+    let left = room - open.length - close.length - notice(lines.length).length;
     const kept: string[] = [];
     for (const line of lines) {
       if (line.length > left) break;
       left -= line.length;
       kept.push(line);
     }
-    return kept.length === 0 ? undefined : `${open}${kept.join('')}${said(lines.length - kept.length)}${close}`;
+    return kept.length === 0 ? undefined : `${open}${kept.join('')}${notice(lines.length - kept.length)}${close}`;
   };
   const instead = `\n${title}: ${count(lines.length, 'resource')}${more ? ' and more' : ''}, omitted for length.\n`;
   return { rank: rank.changes, share, render, instead };
 }
 
-function headOf(row: Row, at: TypedAt): string {
+function headOf(row: Row, at: CommandTarget): string {
   const name = `**${rowName(row)}**`;
   const { open, failed, pending, drift, seen } = row;
   const asOf = (commit: string | undefined): string => ` · as of commit ${commitLink(commit ?? '')}`;
-  switch (stateOf(row)) {
+  switch (rowState(row)) {
     case 'deploying':
       return `${name} · ${openText(open as NonNullable<Row['open']>)}`;
     case 'preview-failed':
       return `${name} · ${code(failed?.code ?? '')} at ${commitLink(failed?.commit ?? '')}: ${prose(sentence(failed?.message ?? ''), 300)}${nextOf(failed, at)}`;
     case 'pending':
-      return `${name} · ${pendingText(pending?.counts ?? {})}${alsoText(row)}${asOf(pending?.commit)}${asking(open)}`;
+      return `${name} · ${pendingText(pending?.counts ?? {})}${driftSuffix(row)}${asOf(pending?.commit)}${approvalNote(open)}`;
     case 'drift':
       return `${name} · ${driftText(drift?.counts ?? {})}${asOf(drift?.commit)}`;
     case 'in-sync':
@@ -176,11 +177,11 @@ function headOf(row: Row, at: TypedAt): string {
 }
 
 /** The hint for a failed plan. Empty for an error code that this version does not know. */
-const nextOf = (failed: Row['failed'], { stack }: TypedAt): string =>
-  failed === undefined || !Object.hasOwn(codes, failed.code) ? '' : ` **Next:** ${message(spoken(codes[failed.code].hint, false, stack))}`;
+const nextOf = (failed: Row['failed'], { stack }: CommandTarget): string =>
+  failed === undefined || !Object.hasOwn(codes, failed.code) ? '' : ` **Next:** ${message(qualifyCommands(codes[failed.code].hint, false, stack))}`;
 
 /** Describes a run in progress. Plan runs and scans never appear in a row. */
-const openWords: Readonly<Record<RunKind, (commit: string) => string>> = {
+const activityLabels: Readonly<Record<RunKind, (commit: string) => string>> = {
   plan: (commit) => `is planning commit ${commit}`,
   apply: (commit) => `is applying commit ${commit}`,
   destroy: () => 'is destroying resources',
@@ -190,39 +191,39 @@ const openWords: Readonly<Record<RunKind, (commit: string) => string>> = {
 };
 
 const openText = ({ run, kind, commit, by, box, rests, startedAt }: NonNullable<Row['open']>): string => {
-  const doing = box === 'repair' ? 'is repairing drift' : openWords[kind](commitLink(commit));
+  const doing = box === 'repair' ? 'is repairing drift' : activityLabels[kind](commitLink(commit));
   const waits = rests === 'waiting' ? ' and waiting for an event' : '';
-  return `run ${runName(run)} ${doing}${waits} · since ${utc(startedAt)}${byText(by)}`;
+  return `run ${runName(run)} ${doing}${waits} · since ${formatUtc(startedAt)}${byText(by)}`;
 };
 
-const asking = (open: Row['open']): string => (open?.rests === 'asking' ? ` · run ${runName(open.run)} is waiting for approval` : '');
+const approvalNote = (open: Row['open']): string => (open?.rests === 'asking' ? ` · run ${runName(open.run)} is waiting for approval` : '');
 
-const freezeLine = ({ environment, until, by, reason }: DashboardFacts['freezes'][number]): Part =>
-  whole(`\n🧊 ${code(environment)} is frozen until ${utc(until)} by ${code(by)}: ${prose(sentence(reason), 300)}\n`, rank.freeze);
+const freezeLine = ({ environment, until, by, reason }: DashboardData['freezes'][number]): Part =>
+  fixedPart(`\n🧊 ${code(environment)} is frozen until ${formatUtc(until)} by ${code(by)}: ${prose(sentence(reason), 300)}\n`, rank.freeze);
 
-function rescanLine(facts: DashboardFacts): string {
+function rescanLine(facts: DashboardData): string {
   const { lookedFor, looking, rescan } = facts;
   const names = [...new Set(looking.toSorted(byName).map(rowName))];
   const now = names.length === 0 ? '' : ` · scanning ${named(names)}`;
-  const last = lookedFor ? ` · last requested ${utc(lookedFor.at)}${byText(lookedFor.by)}` : '';
-  return boxLine({ box: 'rescan', plan: '', environment: '', ...rescan }, `Rescan all (read-only)${last}${now}`, facts);
+  const last = lookedFor ? ` · last requested ${formatUtc(lookedFor.at)}${byText(lookedFor.by)}` : '';
+  return renderCheckbox({ box: 'rescan', plan: '', environment: '', ...rescan }, `Rescan all (read-only)${last}${now}`, facts);
 }
 
 /** A warning at the top about destructive changes and missing resources. Never omitted. */
 function caution(rows: Partial<Record<RowState, readonly Row[]>>): Part[] {
-  const destructive = (rows.pending ?? []).filter(takesAway).map(rowName);
+  const destructive = (rows.pending ?? []).filter(hasDestructiveChanges).map(rowName);
   const gone = (rows.drift ?? []).filter(({ drift }) => (drift?.counts.gone ?? 0) > 0).map(rowName);
-  const said = [
+  const notice = [
     ...(destructive.length === 0 ? [] : [`> Pending changes will delete or replace resources: ${named(destructive)}.`]),
     ...(gone.length === 0 ? [] : [`> Managed resources are missing: ${named(gone)}.`]),
   ];
-  return said.length === 0 ? [] : [whole(`\n> [!CAUTION]\n${said.join('\n>\n')}\n`, rank.head)];
+  return notice.length === 0 ? [] : [fixedPart(`\n> [!CAUTION]\n${notice.join('\n>\n')}\n`, rank.head)];
 }
 
-const mostNamed = 2_000;
+const maxNamesLength = 2_000;
 
 function named(rows: readonly string[]): string {
-  let room = mostNamed;
+  let room = maxNamesLength;
   const end = rows.findIndex((row) => {
     room -= row.length + 2;
     return room < 0;
@@ -231,18 +232,18 @@ function named(rows: readonly string[]): string {
   return end < 0 ? rows.join(', ') : `${rows.slice(0, end).join(', ')} and ${count(rows.length - end, 'more row')}`;
 }
 
-const mostRecent = 10;
+const maxRecent = 10;
 
 /** The latest deployments, newest first. */
 function recent(rows: readonly Row[]): Part[] {
   const applied = rows.flatMap((row) => (row.applied ? [{ row, ...row.applied }] : []));
-  const newest = applied.toSorted((a, b) => compare(b.at, a.at)).slice(0, mostRecent);
+  const newest = applied.toSorted((a, b) => compare(b.at, a.at)).slice(0, maxRecent);
   if (newest.length === 0) return [];
   const lines = newest.map(
-    ({ row, run, commit, at, by }) => `- ${utc(at)} · ${rowName(row)} · commit ${commitLink(commit)} · run ${runName(run)}${byText(by)}\n`,
+    ({ row, run, commit, at, by }) => `- ${formatUtc(at)} · ${rowName(row)} · commit ${commitLink(commit)} · run ${runName(run)}${byText(by)}\n`,
   );
-  return [whole(`\n### Recently deployed\n\n${lines.join('')}`, rank.recent)];
+  return [fixedPart(`\n### Recently deployed\n\n${lines.join('')}`, rank.recent)];
 }
 
-const footer = ({ previews }: DashboardFacts): string =>
+const footer = ({ previews }: DashboardData): string =>
   `${previews === 0 ? 'No active pull request previews' : count(previews, 'active pull request preview')} · Lockkeeper updates this issue automatically and overwrites manual edits.`;

@@ -1,9 +1,9 @@
-import type { BoxMarker } from '../../dashboard/box.ts';
+import type { CheckboxMarker } from '../../dashboard/box.ts';
 import type { Row } from '../../dashboard/row.ts';
 import type { Freeze } from '../../freeze/freeze.ts';
 
 /** The input for rendering the dashboard. */
-export interface DashboardFacts {
+export interface DashboardData {
   /** In any order. */
   readonly rows: readonly Row[];
   /** The requesters of active requests, keyed by checkbox marker. */
@@ -17,15 +17,15 @@ export interface DashboardFacts {
   /** Active freezes. */
   readonly freezes: readonly Freeze[];
   /** Identifies the rescan checkbox. */
-  readonly rescan: Pick<BoxMarker, 'run' | 'digest'>;
+  readonly rescan: Pick<CheckboxMarker, 'run' | 'digest'>;
   /** The time (ISO 8601) and requester of the last rescan. */
   readonly lookedFor?: { readonly at: string; readonly by?: string };
   readonly pictures?: string;
   /** The `--branch` and `--stack` values for suggested commands. Local runs have no `stack`. */
-  readonly at: TypedAt;
+  readonly at: CommandTarget;
 }
 
-export interface TypedAt {
+export interface CommandTarget {
   readonly branch: string;
   readonly stack?: string;
 }

@@ -1,7 +1,7 @@
 import { count } from '../words.ts';
 import { type HeaderState, headerStateOf, type Tally } from './tally.ts';
 
-const headerWords: Readonly<Record<HeaderState, string>> = {
+const headerLabels: Readonly<Record<HeaderState, string>> = {
   'first-run': 'not scanned yet',
   failing: 'a failure needs attention',
   deploying: 'a deployment is in progress',
@@ -11,10 +11,10 @@ const headerWords: Readonly<Record<HeaderState, string>> = {
 };
 
 /** The status image, if a base URL is configured. GitHub fetches the URL, so it contains no repository data. */
-export function picture(tally: Tally, address: string | undefined): string {
+export function statusBanner(tally: Tally, address: string | undefined): string {
   if (address === undefined) return '';
   const state = headerStateOf(tally);
-  const alt = `Lockkeeper: ${headerWords[state]}. ${plainCounts(tally)}`;
+  const alt = `Lockkeeper: ${headerLabels[state]}. ${plainCounts(tally)}`;
   return [
     '<p align="center"><picture>',
     `<source media="(prefers-color-scheme: dark)" srcset="${address}/${state}-dark.svg">`,
@@ -24,7 +24,7 @@ export function picture(tally: Tally, address: string | undefined): string {
 }
 
 /** Row counts by state. Drift and rare states are omitted when zero. */
-export const counts = (tally: Tally): string => `${countsOf(tally, (text) => `**${text}**`).join(' · ')}\n`;
+export const countsLine = (tally: Tally): string => `${countsOf(tally, (text) => `**${text}**`).join(' · ')}\n`;
 
 const plainCounts = (tally: Tally): string => `${countsOf(tally, (text) => text).join(', ')}.`;
 

@@ -13,10 +13,10 @@ export interface Part {
 }
 
 /** A part that cannot be shortened. */
-export const whole = (text: string, rank: number): Part => ({ rank, render: (room) => (text.length <= room ? text : undefined) });
+export const fixedPart = (text: string, rank: number): Part => ({ rank, render: (room) => (text.length <= room ? text : undefined) });
 
 /** Joins the parts within `budget` UTF-16 units. `left` lists the omitted ones. */
-export function inRoom(parts: readonly Part[], budget: number): { readonly text: string; readonly left: readonly Part[] } {
+export function fitParts(parts: readonly Part[], budget: number): { readonly text: string; readonly left: readonly Part[] } {
   const placed = new Map<Part, string>();
   const below = Map.groupBy(
     parts.filter((part) => part.instead !== undefined),
@@ -25,14 +25,14 @@ export function inRoom(parts: readonly Part[], budget: number): { readonly text:
   let room = budget;
   for (const part of parts.toSorted((a, b) => a.rank - b.rank)) {
     if (part.under && !placed.has(part.under)) continue;
-    const words = below.get(part) ?? [];
-    const reserved = words.reduce((all, { instead = '' }) => all + instead.length, 0);
+    const children = below.get(part) ?? [];
+    const reserved = children.reduce((all, { instead = '' }) => all + instead.length, 0);
     const own = placed.get(part)?.length ?? 0;
     const text = part.render(Math.floor((room - reserved) * (part.share ?? 1)) + own) ?? placed.get(part);
     if (text === undefined) continue;
     room += own - text.length - reserved;
     placed.set(part, text);
-    for (const word of words) placed.set(word, word.instead ?? '');
+    for (const child of children) placed.set(child, child.instead ?? '');
   }
   return { text: parts.map((part) => placed.get(part) ?? '').join(''), left: parts.filter((part) => !placed.has(part)) };
 }

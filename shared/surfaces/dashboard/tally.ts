@@ -1,4 +1,4 @@
-import { type Row, type RowState, stateOf } from '../../dashboard/row.ts';
+import { type Row, type RowState, rowState } from '../../dashboard/row.ts';
 
 /** Row counts for the dashboard header. */
 export interface Tally {
@@ -12,12 +12,12 @@ export interface Tally {
 
 export function tally(rows: readonly Row[]): Tally {
   const states = { deploying: 0, 'preview-failed': 0, pending: 0, drift: 0, 'in-sync': 0, unknown: 0 };
-  for (const row of rows) states[stateOf(row)] += 1;
-  const failed = rows.filter((row) => row.lastFailed && stateOf(row) !== 'deploying').length;
-  return { rows: rows.length, states, destructive: rows.filter(takesAway).length, failed };
+  for (const row of rows) states[rowState(row)] += 1;
+  const failed = rows.filter((row) => row.lastFailed && rowState(row) !== 'deploying').length;
+  return { rows: rows.length, states, destructive: rows.filter(hasDestructiveChanges).length, failed };
 }
 
-export const takesAway = ({ pending }: Pick<Row, 'pending'>): boolean => (pending?.counts.delete ?? 0) + (pending?.counts.replace ?? 0) > 0;
+export const hasDestructiveChanges = ({ pending }: Pick<Row, 'pending'>): boolean => (pending?.counts.delete ?? 0) + (pending?.counts.replace ?? 0) > 0;
 
 /** The status banner's states, in order of precedence. */
 export type HeaderState = 'first-run' | 'failing' | 'deploying' | 'pending' | 'drift' | 'in-sync';

@@ -34,7 +34,7 @@ export function button({ id, words, value, style, confirm }: Button): object {
 }
 
 /** The leading rows that fit in `room` characters, up to `most` rows. */
-export function fitting(rows: readonly string[], most: number, room: number): readonly string[] {
+export function rowsThatFit(rows: readonly string[], most: number, room: number): readonly string[] {
   let left = room;
   const over = rows.findIndex((row, at) => {
     left -= row.length + 1;

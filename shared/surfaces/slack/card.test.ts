@@ -7,9 +7,9 @@ import { buttonsOf } from '../../../test/sim/slack/press.ts';
 import type { ChatMessage } from '../../ports/chat.ts';
 import type { PlanStale, RunReport } from '../../run/report.ts';
 import { openCard } from './card.ts';
-import { approvedCard, endedCard, strayCard } from './closed-card.ts';
+import { approvedCard, duplicateCard, endedCard } from './closed-card.ts';
 import { link } from './mrkdwn.ts';
-import { movedReply, refusalText, reminder, takenText } from './sentences.ts';
+import { decisionRecordedText, refusalText, reminder, stalePlanReply } from './sentences.ts';
 
 const digest = '3f2a9c81e4d0'.padEnd(64, '7');
 const asked = { repository: '1296269', run: '5d41402abc4b2a76b9719d911017c592', q: 1, digest };
@@ -122,7 +122,7 @@ describe('the card of a question', () => {
     const cards = [
       approvedCard(mixed, { ...facts, approvedBy: ['robin'] }),
       ...(['complete', 'failed', 'rejected', 'expired', 'superseded'] as const).map((status) => endedCard(plan({ status }), facts)),
-      strayCard('stray'),
+      duplicateCard('stray'),
     ];
     for (const card of cards) expect(buttonsOf(card.blocks ?? [])).toEqual([]);
     expect(cards.slice(0, 3).map(rows).join('\n')).toContain('✅ *production: Approved by robin, being applied*');
@@ -188,7 +188,7 @@ const messagesOf = (report: RunReport, text: string, stop: PlanStale): ChatMessa
   open(report, { mention: text, asker: text }),
   approvedCard(report, { ...facts, approvedBy: [text, text] }),
   endedCard({ ...report, status: 'failed', problem: { code: 'PROVIDER_INVALID', message: text } }, facts),
-  movedReply('moved', stop, report, [text]),
+  stalePlanReply('moved', stop, report, [text]),
   reminder('half', Date.parse(expiresAt), text),
 ];
 
@@ -283,10 +283,10 @@ test('those who decided before are mentioned, and told in one sentence what move
     different: [{ line: 'db', resource: 'branch:main', what: 'new' }],
   };
   const report = { lines: [lineOf('db', { changes: [changeOf('branch:main', { label: 'Neon branch main' })] })], drift: [] };
-  expect(movedReply('id', stop, report, ['U0000ROBIN', 'kim']).text).toBe(
+  expect(stalePlanReply('id', stop, report, ['U0000ROBIN', 'kim']).text).toBe(
     '<@U0000ROBIN> kim Of plan `aaaaaaaaaaaa`, which was approved, nothing is done: `Neon branch main` has changed since, so please decide again on the card above (plan `3f2a9c81e4d0`).',
   );
-  const partly = movedReply(
+  const partly = stalePlanReply(
     'id',
     { ...stop, different: [...(stop.different ?? []), { line: 'db', resource: 'role', what: 'gone' }] },
     { ...report, done: ['role'] },
@@ -303,6 +303,6 @@ test('only a web address is a link', () => {
 });
 
 test('whoever clicked is told what came of it', () => {
-  expect(takenText('approve', digest)).toBe('✅ Your approval of plan `3f2a9c81e4d0` is recorded.');
+  expect(decisionRecordedText('approve', digest)).toBe('✅ Your approval of plan `3f2a9c81e4d0` is recorded.');
   expect(refusalText('<!channel> is nobody')).toBe('⛔ &lt;!channel&gt; is nobody');
 });

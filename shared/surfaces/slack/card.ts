@@ -1,21 +1,30 @@
 import { freezeText } from '../../freeze/frozen.ts';
 import type { ChatBlock, ChatMessage } from '../../ports/chat.ts';
 import type { PlanStale, RunReport } from '../../run/report.ts';
-import { earlierTexts, frozenThen, keptBy, knownOf, leavingOf, offersChannel, stopText, whoMayDecide } from '../approval.ts';
-import { type PlannedDeed, plannedDeeds } from '../deeds.ts';
+import {
+  approversText,
+  blockingFreeze,
+  changedValueTexts,
+  freezeConsequenceText,
+  offersChannel,
+  orphanNames,
+  resourceLabelsOf,
+  stopText,
+} from '../approval.ts';
+import { type PlannedChange, plannedChanges } from '../deeds.ts';
 import { removalOf } from '../outcome.ts';
 import type { ShownReport } from '../shown-report.ts';
-import { spoken } from '../spoken.ts';
+import { qualifyCommands } from '../spoken.ts';
 import { valuesHintSentences } from '../values-hint.ts';
 import { actions, button, context, section, sections } from './block-kit.ts';
-import { confirmOf } from './confirm.ts';
-import { fallback, footer, nameOf, whose } from './frame.ts';
-import { code, group, link, message, moment, mrkdwn } from './mrkdwn.ts';
-import { countsOf, mostRows, rowsOf } from './rows.ts';
-import { movedText } from './sentences.ts';
+import { confirmationDialog } from './confirm.ts';
+import { fallback, footer, nameOf, sourceLine } from './frame.ts';
+import { code, link, mentionGroup, message, mrkdwn, slackDate } from './mrkdwn.ts';
+import { countsOf, maxCardRows, rowsOf } from './rows.ts';
+import { stalePlanText } from './sentences.ts';
 
 /** Binds a button to one approval request and plan digest. */
-export interface AskedOf {
+export interface ButtonValue {
   readonly repository: string;
   readonly run: string;
   readonly q: number;
@@ -23,7 +32,7 @@ export interface AskedOf {
 }
 
 /** Card data that is not in the report. */
-export interface CardFacts {
+export interface CardContext {
   /** The block id used to find the message again. */
   readonly id: string;
   /** GitHub login of the user who started the run. */
@@ -33,8 +42,8 @@ export interface CardFacts {
   readonly repositoryUrl?: string;
 }
 
-export interface OpenCard extends CardFacts {
-  readonly asked: AskedOf;
+export interface OpenCard extends CardContext {
+  readonly asked: ButtonValue;
   /** Slack id of the group or user to notify. */
   readonly mention?: string;
 }
@@ -43,59 +52,63 @@ export const buttonIds = { approve: 'lockkeeper-approve', reject: 'lockkeeper-re
 
 /** Renders an open approval request: the changes, expiry, approvers and buttons. Deterministic. */
 export function openCard(report: ShownReport, card: OpenCard): ChatMessage {
-  const planned = plannedDeeds(report);
-  const shown = rowsOf(planned).slice(0, mostRows);
+  const planned = plannedChanges(report);
+  const shown = rowsOf(planned).slice(0, maxCardRows);
   const left = planned.length - shown.length;
   const more = left > 0 ? [`…and ${left} more. See ${link(card.checkUrl ?? '', 'the check run')}.`] : [];
   const counts = countsOf(planned);
   const stop = report.stops?.at(-1);
   return {
-    text: fallback(`${wanted(report, report.environment)} (${nameOf(report)}): ${counts.replaceAll('*', '')}.`),
+    text: fallback(`${cardTitle(report, report.environment)} (${nameOf(report)}): ${counts.replaceAll('*', '')}.`),
     blocks: [
       section(
-        `${keptBy(report) ? '🧊' : removalOf(report) ? '🗑️' : '⏳'} *${wanted(report, mrkdwn(report.environment, 60))}*${card.mention === undefined ? '' : ` ${group(card.mention)}`}\n${whose(report, card)}\n${counts}`,
+        `${blockingFreeze(report) ? '🧊' : removalOf(report) ? '🗑️' : '⏳'} *${cardTitle(report, mrkdwn(report.environment, 60))}*${card.mention === undefined ? '' : ` ${mentionGroup(card.mention)}`}\n${sourceLine(report, card)}\n${counts}`,
         card.id,
       ),
       ...sections([...shown, ...more]),
       ...valuesHintSentences(report).map((text) => context(message(text, 600))),
-      ...otherwise(report),
-      ...leaving(report),
+      ...changedValueBlocks(report),
+      ...orphanBlocks(report),
       ...(stop ? [context(`⚠️ ${stopped(stop, report)}`)] : []),
       ...(report.frozen
-        ? [context(`🧊 ${message(freezeText(report.frozen), 400)} ${message(spoken(frozenThen(report), report.pullRequest !== undefined, report.stack), 600)}`)]
+        ? [
+            context(
+              `🧊 ${message(freezeText(report.frozen), 400)} ${message(qualifyCommands(freezeConsequenceText(report), report.pullRequest !== undefined, report.stack), 600)}`,
+            ),
+          ]
         : []),
-      context(standing(report)),
+      context(approvalStatus(report)),
       context(footer(report, card)),
       ...(offersChannel(report, 'slack') ? [buttons(planned, card)] : []),
     ],
   };
 }
 
-const mostTold = 5;
+const maxListed = 5;
 
 /** Shows the visible values that changed since the previous approval request. */
-function otherwise({ question }: RunReport): ChatBlock[] {
-  const moved = question ? earlierTexts(question) : [];
-  const told = moved.slice(0, mostTold).map((text) => `Changed since the previous plan: ${mrkdwn(text, 400)}`);
-  const more = moved.length > mostTold ? [`…and ${moved.length - mostTold} more changed.`] : [];
-  return told.length === 0 ? [] : [context(...told, ...more)];
+function changedValueBlocks({ question }: RunReport): ChatBlock[] {
+  const moved = question ? changedValueTexts(question) : [];
+  const listed = moved.slice(0, maxListed).map((text) => `Changed since the previous plan: ${mrkdwn(text, 400)}`);
+  const more = moved.length > maxListed ? [`…and ${moved.length - maxListed} more changed.`] : [];
+  return listed.length === 0 ? [] : [context(...listed, ...more)];
 }
 
 /** The approval count, expiry and approvers. */
-function standing(report: RunReport): string {
+function approvalStatus(report: RunReport): string {
   const { question } = report;
   if (!question) return 'The approval request is no longer available. See the check run.';
   const { required = 1, approvedBy = [], expiresAt } = question;
   const by = approvedBy.length === 0 ? '' : ` (${mrkdwn(approvedBy.join(', '), 200)})`;
   const done = removalOf(report) ? 'deleted' : 'applied';
   const stays = (report.stops?.length ?? 0) === 0 ? `nothing is ${done}` : removalOf(report) ? 'nothing more is deleted' : 'applied changes remain';
-  const until = `Expires ${moment(Date.parse(expiresAt))}. Without approval, the run ends and ${stays}.`;
-  return `*${approvedBy.length} of ${required}* approved${by}. ${until} Approvers: ${mrkdwn(whoMayDecide(question), 300)}.`;
+  const until = `Expires ${slackDate(Date.parse(expiresAt))}. Without approval, the run ends and ${stays}.`;
+  return `*${approvedBy.length} of ${required}* approved${by}. ${until} Approvers: ${mrkdwn(approversText(question), 300)}.`;
 }
 
-function buttons(planned: readonly PlannedDeed[], { asked }: OpenCard): ChatBlock {
+function buttons(planned: readonly PlannedChange[], { asked }: OpenCard): ChatBlock {
   const value = JSON.stringify({ repository: asked.repository, run: asked.run, q: asked.q, digest: asked.digest });
-  const confirm = confirmOf(planned);
+  const confirm = confirmationDialog(planned);
   return actions(
     `${asked.run}:${asked.q}`,
     button({ id: buttonIds.approve, words: 'Approve', value, style: 'primary', ...(confirm ? { confirm } : {}) }),
@@ -104,9 +117,9 @@ function buttons(planned: readonly PlannedDeed[], { asked }: OpenCard): ChatBloc
 }
 
 /** The caller must escape `environment`. */
-function wanted(report: RunReport, environment: string): string {
+function cardTitle(report: RunReport, environment: string): string {
   const removal = removalOf(report);
-  if (keptBy(report)) return `${removal ?? 'Release'} approved, but ${environment} is frozen`;
+  if (blockingFreeze(report)) return `${removal ?? 'Release'} approved, but ${environment} is frozen`;
   if (report.undoes !== undefined) return `Approval required to undo run ${mrkdwn(report.undoes.slice(0, 12))} in ${environment}`;
   return removal === undefined ? `Approval required in ${environment}` : `Approval required to ${removal.toLowerCase()} in ${environment}`;
 }
@@ -114,13 +127,13 @@ function wanted(report: RunReport, environment: string): string {
 /** Explains why the previously approved plan stopped. */
 const stopped = (stop: PlanStale, report: RunReport): string =>
   stop.replanned === report.question?.digest
-    ? `${movedText(stop, report)}. A new approval is required.`
-    : message(stopText(stop, report.round, knownOf(report)), 600);
+    ? `${stalePlanText(stop, report)}. A new approval is required.`
+    : message(stopText(stop, report.round, resourceLabelsOf(report)), 600);
 
 /** Names the orphans, so that approvers do not assume the apply deletes them. */
-function leaving(report: RunReport): ChatBlock[] {
-  const names = leavingOf(report);
-  const more = names.length > mostTold ? ` and ${names.length - mostTold} more` : '';
-  const told = names.slice(0, mostTold).map((label) => code(label));
-  return names.length === 0 ? [] : [context(`No longer in the plan, kept until pruned: ${told.join(', ')}${more}.`)];
+function orphanBlocks(report: RunReport): ChatBlock[] {
+  const names = orphanNames(report);
+  const more = names.length > maxListed ? ` and ${names.length - maxListed} more` : '';
+  const listed = names.slice(0, maxListed).map((label) => code(label));
+  return names.length === 0 ? [] : [context(`No longer in the plan, kept until pruned: ${listed.join(', ')}${more}.`)];
 }

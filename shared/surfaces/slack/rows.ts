@@ -1,10 +1,10 @@
 import type { Side } from '../../engine/value.ts';
-import { type Deed, deedCounts, isDestructive, type PlannedDeed } from '../deeds.ts';
+import { type ChangeType, countByChangeType, isDestructive, type PlannedChange } from '../deeds.ts';
 import { sideMarkup } from '../side.ts';
 import { byRelevance, forcesText, replaceSymbol } from '../words.ts';
 import { code, mrkdwn } from './mrkdwn.ts';
 
-const glyphs: Readonly<Record<Deed, string>> = {
+const glyphs: Readonly<Record<ChangeType, string>> = {
   delete: '🗑️',
   replace: '♻️',
   forget: '📤',
@@ -16,7 +16,7 @@ const glyphs: Readonly<Record<Deed, string>> = {
   run: '▶️',
   todo: '✋',
 };
-const words: Readonly<Record<Deed, string>> = {
+const verbs: Readonly<Record<ChangeType, string>> = {
   delete: 'delete',
   replace: 'delete and create',
   forget: 'forget (not delete)',
@@ -30,32 +30,32 @@ const words: Readonly<Record<Deed, string>> = {
 };
 
 /** Counts changes by type, with destructive ones in bold. */
-export function countsOf(planned: readonly PlannedDeed[]): string {
-  const parts = deedCounts(planned).map(([type, n]) => (isDestructive(type) ? `*${words[type]} ${n}*` : `${words[type]} ${n}`));
+export function countsOf(planned: readonly PlannedChange[]): string {
+  const parts = countByChangeType(planned).map(([type, n]) => (isDestructive(type) ? `*${verbs[type]} ${n}*` : `${verbs[type]} ${n}`));
   return parts.join(', ') || 'no changes';
 }
 
-export const mostRows = 10;
+export const maxCardRows = 10;
 
 /** Attributes beyond this length are only counted. */
-const longestRow = 700;
+const maxRowLength = 700;
 
 /** One row per change, with its visible values. Adds the line id where the label is ambiguous. @param start a prefix that replaces the change's emoji. */
-export function rowsOf(planned: readonly PlannedDeed[], start?: string): string[] {
+export function rowsOf(planned: readonly PlannedChange[], start?: string): string[] {
   const times = new Map<string, number>();
   for (const { label } of planned) times.set(label, (times.get(label) ?? 0) + 1);
   return planned.map((one) => row(one, start ?? glyphs[one.type], one.type === 'run' || (times.get(one.label) ?? 0) > 1));
 }
 
-function row(planned: PlannedDeed, start: string, withLine: boolean): string {
+function row(planned: PlannedChange, start: string, withLine: boolean): string {
   const { type, line, label, fields } = planned;
-  const verb = planned.createsFirst ? 'create and delete' : words[type];
+  const verb = planned.createsFirst ? 'create and delete' : verbs[type];
   const symbol = type === 'replace' ? ` (${replaceSymbol(planned)})` : '';
   let text = `${start} ${isDestructive(type) ? `*${verb}*` : verb} ${code(label, 100)}${symbol}${withLine ? ` (line ${code(line, 40)})` : ''}`;
   let shown = 0;
   for (const field of byRelevance(fields)) {
     const value = `\n      ${code(field.path, 50)}: ${side(field.before, field.after)} → ${side(field.after, field.before)}${forcesText(field)}`;
-    if (shown === 3 || text.length + value.length > longestRow) break;
+    if (shown === 3 || text.length + value.length > maxRowLength) break;
     text += value;
     shown += 1;
   }

@@ -1,5 +1,5 @@
 /** Runs of many lines through the whole domain in one process, counted and timed by a simulated clock. */
-import { decide } from '../../../shared/approvals/decision.ts';
+import { recordDecision } from '../../../shared/approvals/decision.ts';
 import type { Run } from '../../../shared/run/items.ts';
 import { runKey, runPartition } from '../../../shared/table/keys.ts';
 import { commitOf, openWorkbench, planOf, planPath, repository, type Workbench, type WorkbenchParts } from '../../ports/workbench.ts';
@@ -94,7 +94,7 @@ export function openDomain({ lines: atOnce = templateSlots.lines, latency = 0, s
       const { q, digest } = run.question as NonNullable<Run['question']>;
       const decision = { verdict: 'approve', person: { name: 'kim', through: 'machine' }, at: new Date(clock.now()).toISOString() } as const;
       return counted(async () => {
-        await decide(workbench.world(), { q, digest, run: run.id }, decision);
+        await recordDecision(workbench.world(), { q, digest, run: run.id }, decision);
         await queues.queues.control({ format: 1, run: run.id, group: repository.id });
         return run.id;
       });

@@ -15,7 +15,7 @@ import { reportOfRun } from '../../../functions/cli/runs/run-report.ts';
 import { account, arn, region } from '../../../infra/local/template/place.ts';
 import type { Run } from '../../../shared/run/items.ts';
 import { knownRepository } from '../../../shared/run/known-repository.ts';
-import { openOf } from '../../../shared/run/questions.ts';
+import { openRequestOf } from '../../../shared/run/questions.ts';
 import { readLog } from '../../../shared/run/run-log.ts';
 import { scopeKey, scopePath } from '../../../shared/table/keys.ts';
 import { chain, deliverPull, openAndRun, openPull, openStage, planOf, type Stage, until } from '../../e2e/stage.ts';
@@ -154,7 +154,7 @@ async function decides(): Promise<void> {
   const stack = await stackFor('approver');
   const { store } = stack;
   const question = { ...(run.question as NonNullable<Run['question']>), run: run.id };
-  await until('the approval request', () => openOf(store, run));
+  await until('the approval request', () => openRequestOf(store, run));
   const seen = {
     store,
     repository: run.repository,

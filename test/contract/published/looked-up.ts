@@ -21,7 +21,7 @@ export async function lookedUp(baseUrl: string, comment: number, mergeCommit: st
   await app.installations();
   const deliveries = appDeliveries(credentials, send);
   for await (const { id } of deliveries.since(0)) {
-    await deliveries.again(id);
+    await deliveries.redeliver(id);
     break;
   }
   const host = githubCodeHost({ baseUrl, credentials, clock: systemClock });

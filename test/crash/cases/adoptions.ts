@@ -1,7 +1,7 @@
 /** What was there before a line took it over (P4, overwrite): its first value comes back, unless somebody has changed it since. */
-import { sayBefore } from '../../../shared/rulings/lift.ts';
-import type { NewRuling } from '../../../shared/rulings/ruling.ts';
-import { rulingOfSaid } from '../../../shared/rulings/said.ts';
+import { recordOverrideForRun } from '../../../shared/rulings/lift.ts';
+import type { NewOverride } from '../../../shared/rulings/ruling.ts';
+import { overrideForLineCommand } from '../../../shared/rulings/said.ts';
 import { runIdOf } from '../../../shared/run/create-run.ts';
 import { scopeOf } from '../../ports/workbench.ts';
 import type { Call } from '../gate.ts';
@@ -21,9 +21,9 @@ async function takingOver(simulator: Simulator): Promise<Worker> {
   bench.pull(7, 'one', [{ id: 'a', things: { a: 'ours' } }]);
   const start = 'a command';
   const run = runIdOf(start, { plan: { name: 'main' }, environment: 'preview' });
-  const said = rulingOfSaid({ verb: 'adopt', line: 'a' }, { name: 'kim', through: 'machine' }, new Date(bench.clock.now()).toISOString());
+  const said = overrideForLineCommand({ verb: 'adopt', line: 'a' }, { name: 'kim', through: 'machine' }, new Date(bench.clock.now()).toISOString());
   const writer = { table: bench.memory.table, clock: bench.clock, ids: { fresh: () => 'of a word' } };
-  await sayBefore(writer, scopeOf(7), start, run, said as NewRuling);
+  await recordOverrideForRun(writer, scopeOf(7), start, run, said as NewOverride);
   await bench.command({ start, commit: 'one', scope: 'pr-7', branch: 'feat-7', pullRequest: 7, options: { busy: 'fail', adopt: 'a' } });
   const worker = await deliverUntil(simulator, line('a'));
   await worker.until(patches);

@@ -1,5 +1,5 @@
 /** A question, the answers to it, and the record of what made it stale (P7): who comes late to which of them. */
-import { decide } from '../../../shared/approvals/decision.ts';
+import { recordDecision } from '../../../shared/approvals/decision.ts';
 import type { Run } from '../../../shared/run/items.ts';
 import { runsOf } from '../../property/stage.ts';
 import type { Simulator } from '../simulator.ts';
@@ -52,7 +52,7 @@ async function answerAtOnce({ bench, answers }: Simulator, run: Run): Promise<vo
   const at = bench.clock.now();
   const person = { name: 'robin', through: 'github' } as const;
   const made = { verdict: 'approve', person, at: new Date(at).toISOString() } as const;
-  await decide({ table: bench.memory.table, ids: { fresh: () => 'of a click' } }, { q, digest, run: run.id }, made);
+  await recordDecision({ table: bench.memory.table, ids: { fresh: () => 'of a click' } }, { q, digest, run: run.id }, made);
   answers.push({ run: run.id, q, digest, verdict: 'approve', inTime: true, at });
   await bench.queues.queues.control({ format: 1, run: run.id, group: run.repository.id });
 }

@@ -1,5 +1,5 @@
 import { SendMessageCommand } from '@aws-sdk/client-sqs';
-import { decide } from '../../../shared/approvals/decision.ts';
+import { recordDecision } from '../../../shared/approvals/decision.ts';
 import { ulids } from '../../../shared/platform/ids.ts';
 import type { Run } from '../../../shared/run/items.ts';
 import { scopeKey } from '../../../shared/table/keys.ts';
@@ -51,7 +51,7 @@ export function digestOf(run: Run): string {
 export async function approve(world: StoryWorld, run: Run): Promise<void> {
   const { table, stack } = world.house;
   const question = { q: run.question?.q ?? 0, digest: digestOf(run), run: run.id };
-  await decide({ table, ids: ulids() }, question, { verdict: 'approve', person: { name: 'kim', through: 'machine' }, at: new Date().toISOString() });
+  await recordDecision({ table, ids: ulids() }, question, { verdict: 'approve', person: { name: 'kim', through: 'machine' }, at: new Date().toISOString() });
   const MessageBody = JSON.stringify({ format: 1, run: run.id, group: run.repository.id });
   await world.linesQueue.client.send(
     new SendMessageCommand({ QueueUrl: String(stack.functionEnvironment('run-controller')['CONTROL_QUEUE_URL']), MessageBody }),

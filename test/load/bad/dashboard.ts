@@ -1,7 +1,7 @@
 /** The dashboard’s issue after people, programs and bad luck have edited it: the step that reads its boxes, followed to its end. */
 import { bodyNow, boxesNow, edited } from '../../../shared/dashboard/dashboard-bench.fixture.ts';
-import { boxesIn, boxMarker, rootMarker } from '../../../shared/dashboard/marker.ts';
-import { askForScans } from '../../../shared/scans/ask-for-scans.ts';
+import { formatCheckboxMarker, parseCheckboxes, rootMarker } from '../../../shared/dashboard/marker.ts';
+import { queueDueScans } from '../../../shared/scans/ask-for-scans.ts';
 import { runsOf } from '../../property/stage.ts';
 import { buildHouse, type House } from '../../weave/house.ts';
 import type { Random } from '../../weave/random.ts';
@@ -17,7 +17,7 @@ async function drifted(): Promise<House> {
   bench.provider.edit('x', 'by hand');
   bench.provider.edit('y', 'by hand');
   bench.clock.advance(2 * 3_600_000 - (bench.clock.now() % 900_000));
-  await askForScans(bench.world(), bench.clock.now());
+  await queueDueScans(bench.world(), bench.clock.now());
   await bench.quiet();
   await bench.sweep();
   if (boxesNow(bench).length < 2) throw new Error(`the dashboard has nothing to tick:\n${bodyNow(bench)}`);
@@ -86,7 +86,7 @@ export const dashboards: Door = {
     const [said, written] = [bench.logged.length, bench.provider.writes.length];
     const before = new Set(runsOf(bench).map(({ id }) => id));
     const shown = bodyNow(bench);
-    const known = new Set(boxesIn(shown).map(({ marker }) => boxMarker(marker)));
+    const known = new Set(parseCheckboxes(shown).map(({ marker }) => formatCheckboxMarker(marker)));
     const saved = random.one(slips)(shown, random);
     bench.clock.advance(5_000);
     await edited(bench, random.one(editors), () => saved);
@@ -94,7 +94,7 @@ export const dashboards: Door = {
     for (let times = 0; times < 2; times += 1) await bench.sweep();
     const told = bench.logged.slice(said);
     const raw = told.find(({ level, message }) => level === 'thrown' || (level === 'error' && /INTERNAL/.test(JSON.stringify(message))));
-    const isTicked = boxesIn(saved).some(({ marker, ticked: is }) => is && known.has(boxMarker(marker)));
+    const isTicked = parseCheckboxes(saved).some(({ marker, ticked: is }) => is && known.has(formatCheckboxMarker(marker)));
     const wrote = bench.provider.writes.length > written;
     const begun = runsOf(bench).filter(({ id, intent }) => !before.has(id) && intent !== 'drift');
     const codes = [...new Set(begun.flatMap((run) => codesOf(bench, run)))].sort();

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import type { APIGatewayProxyEventV2, Context } from 'aws-lambda';
 import { allowList } from '../../../functions/github-webhook/allow-list.ts';
 import { webhook } from '../../../functions/github-webhook/webhook.ts';
-import { interaction } from '../../../functions/slack-interaction/interaction.ts';
+import { handleInteraction } from '../../../functions/slack-interaction/interaction.ts';
 import { signingSecret } from '../../ports/in-slack.ts';
 import { openWorkbench } from '../../ports/workbench.ts';
 import { deliveryHeaders } from '../../sim/github/deliver.ts';
@@ -93,7 +93,7 @@ export const clicks: Door = {
     const { table, queues, ids, log } = bench.world();
     const request = requestOf(bytes, shown, random);
     return judged([200, 400, 401, 404, 413], [200], () =>
-      interaction({ table, queues, ids, log, clock: bench.clock, signingSecret: async () => signingSecret }, request),
+      handleInteraction({ table, queues, ids, log, clock: bench.clock, signingSecret: async () => signingSecret }, request),
     );
   },
 };

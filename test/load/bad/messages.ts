@@ -1,6 +1,6 @@
 /** Bad messages in the queues: at the handlers. What cannot be read is never acknowledged: it becomes a dead letter, loudly. */
 import type { Context, SQSEvent, SQSRecord } from 'aws-lambda';
-import { deadJob } from '../../../functions/dead-letter/job.ts';
+import { deadLetterJob } from '../../../functions/dead-letter/job.ts';
 import { lineJob } from '../../../functions/line-worker/job.ts';
 import { controlJob } from '../../../functions/run-controller/job.ts';
 import { recordOf } from '../../house/mail.ts';
@@ -17,7 +17,7 @@ const log = () => bench.log;
 const jobs = {
   control: controlJob(async () => bench.world(), handBack, log),
   lines: lineJob(async () => bench.world(), handBack, log),
-  dead: deadJob(() => bench.world(), handBack, log),
+  dead: deadLetterJob(() => bench.world(), handBack, log),
 };
 
 export const messages: Door = {

@@ -1,6 +1,6 @@
 /** Webhooks about what there is: pull request 7, the default branch, checks, comments and questions of a simulator that has released both. */
-import { identifierOf } from '../../../events/pressed.ts';
-import { questionTag } from '../../../shared/approvals/question.ts';
+import { formatButtonId } from '../../../events/pressed.ts';
+import { approvalRequestTag } from '../../../shared/approvals/question.ts';
 import type { Run } from '../../../shared/run/items.ts';
 import { deploymentHook, type Hook, pullHook, pushHook } from '../../crash/hooks.ts';
 import { openSimulator, type Simulator } from '../../crash/simulator.ts';
@@ -85,8 +85,8 @@ export const hooks: readonly Made[] = [
     const { digest, q } = run.question as NonNullable<Run['question']>;
     const verb = random.one(['approve', 'reject'] as const);
     const identifier = random.chance(0.2)
-      ? identifierOf({ verb: 'reconcile' })
-      : identifierOf({ verb, digest: digest.slice(0, 12), question: questionTag({ run: run.id, q }) });
+      ? formatButtonId({ verb: 'reconcile' })
+      : formatButtonId({ verb, digest: digest.slice(0, 12), question: approvalRequestTag({ run: run.id, q }) });
     const check_run = { id: 4, head_sha: run.commit, external_id: run.id };
     return { event: 'check_run', payload: { action: 'requested_action', check_run, requested_action: { identifier }, ...around() } };
   },

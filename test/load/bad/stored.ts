@@ -1,8 +1,8 @@
 /** What the stack itself has stored, damaged: receipts at their readers, items of a scope at the next run. */
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { parseReceipt } from '../../../shared/receipts/chain.ts';
-import { brokenIn } from '../../../shared/receipts/verify-chain.ts';
-import { goodReceipt } from '../../../shared/recover/good-receipt.ts';
+import { findChainFault } from '../../../shared/receipts/verify-chain.ts';
+import { findReadableReceipt } from '../../../shared/recover/good-receipt.ts';
 import { openWorkbench, type Workbench } from '../../ports/workbench.ts';
 import { canaryIn, stackSecrets } from './canaries.ts';
 import { damagedText, damagedValue } from './damage.ts';
@@ -54,10 +54,10 @@ export const receipts: Door = {
     const bad = random.chance(0.3) ? damagedText(good, random).toString() : (JSON.stringify(damagedValue(JSON.parse(good), random)) ?? '');
     const read = await clear(() => parseReceipt(bad));
     if (read.wrong) return read;
-    const told = await clear(() => brokenIn([bad, ...bodies]));
+    const told = await clear(() => findChainFault([bad, ...bodies]));
     if (told.wrong) return told;
     const objects = { ...bench.bucket.objects, get: async () => ({ body: bad, etag: 'e', version: 'v' }) };
-    const found = await clear(() => goodReceipt(objects, key.slice('receipts/'.length, -'/latest.json'.length)));
+    const found = await clear(() => findReadableReceipt(objects, key.slice('receipts/'.length, -'/latest.json'.length)));
     return found.wrong ? found : read;
   },
 };

@@ -35,19 +35,19 @@ import { runAnswer } from '../../../functions/cli/output/run-result.ts';
 import { rests } from '../../../functions/cli/runs/await-run.ts';
 import { planFacts } from '../../../functions/cli/runs/outcome.ts';
 import { reportOfRun } from '../../../functions/cli/runs/run-report.ts';
-import { decide } from '../../../shared/approvals/decision.ts';
+import { recordDecision } from '../../../shared/approvals/decision.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import { problemOf } from '../../../shared/errors/error.ts';
 import { readFreeze } from '../../../shared/freeze/freeze.ts';
-import { sayFreeze } from '../../../shared/freeze/say-freeze.ts';
+import { setFreeze } from '../../../shared/freeze/say-freeze.ts';
 import { scopeName } from '../../../shared/plan/scope.ts';
-import { notAPerson } from '../../../shared/policy/not-a-person.ts';
-import { personBehind } from '../../../shared/policy/policy.ts';
+import { unmappedPrincipalError } from '../../../shared/policy/not-a-person.ts';
+import { loginForPrincipal } from '../../../shared/policy/policy.ts';
 import { policyFrom } from '../../../shared/policy/read.ts';
 import { confirmStep, findStep } from '../../../shared/rulings/confirm-line.ts';
-import { sayBefore } from '../../../shared/rulings/lift.ts';
-import { optionsOfSaid } from '../../../shared/rulings/rule-line.ts';
-import { rulingOfSaid } from '../../../shared/rulings/said.ts';
+import { recordOverrideForRun } from '../../../shared/rulings/lift.ts';
+import { optionsForLineCommand } from '../../../shared/rulings/rule-line.ts';
+import { overrideForLineCommand } from '../../../shared/rulings/said.ts';
 import { cancelRun } from '../../../shared/run/cancel.ts';
 import { createRun, runIdOf } from '../../../shared/run/create-run.ts';
 import { findRun } from '../../../shared/run/find-run.ts';
@@ -56,7 +56,7 @@ import { loadPolicy } from '../../../shared/run/load-policy.ts';
 import { queueStep } from '../../../shared/run/phase.ts';
 import { retryRun } from '../../../shared/run/retry.ts';
 import { undoRun } from '../../../shared/run/undo.ts';
-import { withdrawAnswer } from '../../../shared/run/withdraw-answer.ts';
+import { withdrawDecisionByDigest } from '../../../shared/run/withdraw-answer.ts';
 import { painter } from '../../../shared/surfaces/paint.ts';
 import { scopeKey, scopePath } from '../../../shared/table/keys.ts';
 import { stackAs } from '../../ports/cli-api.ts';
@@ -211,8 +211,8 @@ function whereabouts(stage: Stage, { env, pr, branch, sha }: Invocation) {
 
 async function personOf(stage: Stage, step: Step, needed: boolean): Promise<Asker['person']> {
   const principal = principalOf(step.as ?? 'kim');
-  const name = personBehind(policyFrom(fetched(stage)), principal);
-  if (name === undefined && needed) throw notAPerson(principal);
+  const name = loginForPrincipal(policyFrom(fetched(stage)), principal);
+  if (name === undefined && needed) throw unmappedPrincipalError(principal);
   return { principal, ...(name === undefined ? {} : { name }) };
 }
 
@@ -257,18 +257,24 @@ async function startHere(
   const scope = scopeName({ pullRequest, branch, defaultBranch: repository.defaultBranch });
   const plan = { name: 'main', path: planPath, ...(worksFromLedger(intent) ? {} : { object }) };
   const by = { name: step.as ?? 'kim', through: 'machine' } as const;
-  const ruling = said && rulingOfSaid(said, by, new Date(store.clock.now()).toISOString());
+  const ruling = said && overrideForLineCommand(said, by, new Date(store.clock.now()).toISOString());
   const begin = store.ids.fresh();
   const { environment } = where;
   if (ruling)
-    await sayBefore(store, scopeKey({ repository: repository.id, plan: plan.name, environment, scope }), begin, runIdOf(begin, { plan, environment }), ruling);
+    await recordOverrideForRun(
+      store,
+      scopeKey({ repository: repository.id, plan: plan.name, environment, scope }),
+      begin,
+      runIdOf(begin, { plan, environment }),
+      ruling,
+    );
   const options = { reconcile, busy: 'fail', ...ledgerOptions(invocation), ...recreated(invocation), ...(local && beside ? { beside } : {}) } as const;
   const id = await createRun(store, begin, {
     intent,
     repository,
     plan,
     scope,
-    options: said ? optionsOfSaid(options, said) : options,
+    options: said ? optionsForLineCommand(options, said) : options,
     ...where,
   });
   await settle(stage, step);
@@ -286,7 +292,7 @@ async function answerOf(stage: Stage, id: string, about?: 'cancel' | 'undo'): Pr
 const unheard: Answer = { exit: 0, document: {}, text: () => '' };
 
 const give: Give = async (store, run, question, given) => {
-  const stands = await decide(store, { ...question, run: run.id }, { ...given, at: new Date(store.clock.now()).toISOString() });
+  const stands = await recordDecision(store, { ...question, run: run.id }, { ...given, at: new Date(store.clock.now()).toISOString() });
   await queueStep(store, run);
   return stands;
 };
@@ -345,7 +351,7 @@ async function frozen(stage: Stage, invocation: Invocation & { command: 'freeze'
   if (stage.scenario.host === 'machine') {
     const policy = await loadPolicy(stage.house.world(), repository);
     const word = { by: { name: step.as ?? 'kim', through: 'machine' as const }, start: store.ids.fresh(), at: new Date(now).toISOString() };
-    await sayFreeze(store, { policy, repository, environment }, said, word);
+    await setFreeze(store, { policy, repository, environment }, said, word);
     await settle(stage, step);
   } else {
     await personOf(stage, step, true);
@@ -394,7 +400,7 @@ async function withdrawn(stage: Stage, { digest = '' }: Invocation, step: Step):
     ? ({ name: step.as ?? 'kim', through: 'machine' } as const)
     : ({ ...((await personOf(stage, step, true)) as { name: string; principal: string }), through: 'aws' } as const);
   const run = await (here
-    ? withdrawAnswer(storeOf(stage), repository.id, digest, person)
+    ? withdrawDecisionByDigest(storeOf(stage), repository.id, digest, person)
     : sendWithdrawal(stackOf(stage, step), repository.id, digest, person.name));
   if (step.unheard) return unheard;
   await settle(stage, step);

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { isMap, type Json } from '../../../shared/drift/readers/json.ts';
 import { recording } from '../../../shared/stacks/pulumi/pulumi.fixture.ts';
-import { valuesIn } from '../../../shared/stacks/pulumi/values.ts';
+import { splitJsonValues } from '../../../shared/stacks/pulumi/values.ts';
 import { inThisProcess } from './in-this-process.ts';
 import { openBackend } from './stack.ts';
 
@@ -19,7 +19,7 @@ function placesIn(value: Json, at = '', found = new Set<string>()): Set<string> 
 
 const recorded = new Set(
   ['preview-replace.ndjson', 'refresh-drift.ndjson', 'refresh-provider-down.ndjson', 'preview-replace.json', 'up.json', 'up-violates-plan.json'].flatMap(
-    (name) => valuesIn(recording(name)).flatMap((value) => [...placesIn(value)]),
+    (name) => splitJsonValues(recording(name)).flatMap((value) => [...placesIn(value)]),
   ),
 );
 
@@ -44,13 +44,13 @@ describe('the Pulumi that is none', () => {
         [['refresh', '--preview-only', '--json', '--stack', 'dev'], streaming],
       ] as const) {
         const end = await run({ program: 'pulumi', args, environment });
-        if (end.end === 'exited') written.push(...valuesIn(end.stdout).flatMap((value) => [...placesIn(value)]));
+        if (end.end === 'exited') written.push(...splitJsonValues(end.stdout).flatMap((value) => [...placesIn(value)]));
       }
     }
     writeFileSync(join(states, 'mischief.json'), JSON.stringify({ fails: { 'preview:a': 'it fails' } }));
     writeFileSync(join(folder, 'Pulumi.yaml'), program(3));
     const failed = await run({ program: 'pulumi', args: ['preview', '--json', '--stack', 'dev'], environment: streaming });
-    if (failed.end === 'exited') written.push(...valuesIn(failed.stdout).flatMap((value) => [...placesIn(value)]));
+    if (failed.end === 'exited') written.push(...splitJsonValues(failed.stdout).flatMap((value) => [...placesIn(value)]));
     expect(written.length).toBeGreaterThan(200);
     expect([...new Set(written)].filter((place) => !recorded.has(place))).toEqual([]);
   });

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { openQuestions } from '../../../../shared/run/questions.ts';
+import { listPendingApprovals } from '../../../../shared/run/questions.ts';
 import { openWorkbench, repository } from '../../../../test/ports/workbench.ts';
 import { reportOf } from '../../../../test/reports/report.ts';
 import type { PlanFile } from '../../checkout/plan-file.ts';
@@ -52,7 +52,7 @@ it('names the question whose place a run has taken, and no other', async () => {
   };
   const first = await ask('main');
   await ask('branch-y');
-  const open = await openQuestions(bench.world(), repository.id);
+  const open = await listPendingApprovals(bench.world(), repository.id);
   const next = await ask('main');
   expect(await endedBy(bench.world(), next, open)).toEqual([
     expect.stringMatching(new RegExp(`^Plan [0-9a-f]{12} of run ${first.slice(0, 12)} is not open any more: this run took its place`)),

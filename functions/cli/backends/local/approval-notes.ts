@@ -1,5 +1,5 @@
 import { relative, resolve } from 'node:path';
-import type { OpenQuestion } from '../../../../shared/run/questions.ts';
+import type { PendingApproval } from '../../../../shared/run/questions.ts';
 import type { RunReport } from '../../../../shared/run/report.ts';
 import { readRun } from '../../../../shared/run/run-store.ts';
 import { plain } from '../../../../shared/surfaces/escape.ts';
@@ -34,7 +34,7 @@ export async function askedFrom(report: RunReport, { repository, branch, scope, 
  *
  * @param open what was open before the run began.
  */
-export async function endedBy({ table }: Pick<Store, 'table'>, by: string, open: readonly OpenQuestion[]): Promise<string[]> {
+export async function endedBy({ table }: Pick<Store, 'table'>, by: string, open: readonly PendingApproval[]): Promise<string[]> {
   const runs = await Promise.all(open.map(({ run }) => readRun(table, run.id)));
   return runs.flatMap((run, at) => {
     const why = run?.problem ?? run?.stopping?.problem;

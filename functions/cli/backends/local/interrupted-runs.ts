@@ -1,7 +1,7 @@
 import { isLive, readLease } from '../../../../shared/lease/lease.ts';
 import { queueStep } from '../../../../shared/run/phase.ts';
 import { readRun } from '../../../../shared/run/run-store.ts';
-import { utc } from '../../../../shared/surfaces/words.ts';
+import { formatUtc } from '../../../../shared/surfaces/words.ts';
 import type { LastingSession } from '../../model/session.ts';
 import { openRuns, type Patience, untilRest } from '../../runs/await-run.ts';
 import { wakeParked } from './wake-awaiting.ts';
@@ -32,7 +32,7 @@ export async function whenBusy(sessions: LastingSession, scope: string, note: (t
   const holder = await readRun(store.table, lease.holder);
   if (holder) await queueStep(store, holder);
   note(
-    `Run ${lease.holder.slice(0, 12)} ended without giving its lease back: it is taken over at ${utc(new Date(lease.expiresAt).toISOString())} at the latest.`,
+    `Run ${lease.holder.slice(0, 12)} ended without giving its lease back: it is taken over at ${formatUtc(new Date(lease.expiresAt).toISOString())} at the latest.`,
   );
   return 'wait';
 }

@@ -1,18 +1,18 @@
 import { createHash } from 'node:crypto';
 import { readHead } from '../../../../shared/ledger/head.ts';
-import { judgeEnvironment } from '../../../../shared/plan/activate.ts';
+import { assertEnvironmentDeclared } from '../../../../shared/plan/activate.ts';
 import type { ActiveLine } from '../../../../shared/plan/types.ts';
 import { systemClock } from '../../../../shared/platform/clock.ts';
 import { confirmStep, findStep } from '../../../../shared/rulings/confirm-line.ts';
-import { sayBefore } from '../../../../shared/rulings/lift.ts';
-import { optionsOfSaid } from '../../../../shared/rulings/rule-line.ts';
-import { judgeLine, rulingOfSaid } from '../../../../shared/rulings/said.ts';
+import { recordOverrideForRun } from '../../../../shared/rulings/lift.ts';
+import { optionsForLineCommand } from '../../../../shared/rulings/rule-line.ts';
+import { assertLineExists, overrideForLineCommand } from '../../../../shared/rulings/said.ts';
 import { createRun, runIdOf } from '../../../../shared/run/create-run.ts';
 import type { Run, RunOptions } from '../../../../shared/run/items.ts';
-import { openQuestions } from '../../../../shared/run/questions.ts';
+import { listPendingApprovals } from '../../../../shared/run/questions.ts';
 import { readFindings } from '../../../../shared/scans/store-findings.ts';
 import { parseReference } from '../../../../shared/secrets/reference.ts';
-import { utc } from '../../../../shared/surfaces/words.ts';
+import { formatUtc } from '../../../../shared/surfaces/words.ts';
 import { inCi } from '../../checkout/ci-variables.ts';
 import { namedStack } from '../../checkout/configured-installation.ts';
 import { fetchMissing } from '../../checkout/fetch-missing.ts';
@@ -51,8 +51,8 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
   const file = worksFromLedger(intent) ? undefined : readPlanFile(cwd, request.plan);
   const release = await releaseOf(request, environment, cwd);
   const lineIds = file ? activate(file, release, context).map(({ id }) => id) : [];
-  if (lineCommand) judgeLine(lineCommand.line, lineIds);
-  const override = lineCommand && rulingOfSaid(lineCommand, localUser(), new Date(systemClock.now()).toISOString());
+  if (lineCommand) assertLineExists(lineCommand.line, lineIds);
+  const override = lineCommand && overrideForLineCommand(lineCommand, localUser(), new Date(systemClock.now()).toISOString());
   if (inCi(environment)) await fetchMissing(release, reporter.note);
 
   return withResumedState(release, context, async (sessions, polling) => {
@@ -60,19 +60,19 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
     const scope = locateScope(release, defaultPlanName).key;
     const declared = file ? undefined : declaredIn(cwd, request.plan).declared;
     // A scope that has state stays valid after its environment is removed from the plan file.
-    if (declared && !(await readHead(store.table, scope))) judgeEnvironment({ environments: declared }, release.environment);
+    if (declared && !(await readHead(store.table, scope))) assertEnvironmentDeclared({ environments: declared }, release.environment);
     const busy = intent === 'plan' || intent === 'recover' ? 'fail' : request.wait ? 'wait' : await whenBusy(sessions, scope, reporter.note);
     const bypassed = target.local ? await namedStack(release.folder) : undefined;
     const options: RunOptions = { ...request.options, busy, ...(bypassed === undefined ? {} : { beside: bypassed }) };
     const warnings = await stateWarnings(store, { ...target, command: intent }, { repository: release.repository.id, scope, environment });
     const key = store.ids.fresh();
-    if (override) await sayBefore(store, scope, key, runIdOf(key, { plan: { name: defaultPlanName }, environment: release.environment }), override);
+    if (override) await recordOverrideForRun(store, scope, key, runIdOf(key, { plan: { name: defaultPlanName }, environment: release.environment }), override);
     throwIfInterrupted(polling.signal);
-    const pending = await openQuestions(store, release.repository.id);
+    const pending = await listPendingApprovals(store, release.repository.id);
     const id = await createRun(store, key, {
       ...(await runSource(store, release, file)),
       intent,
-      options: lineCommand ? optionsOfSaid(options, lineCommand) : options,
+      options: lineCommand ? optionsForLineCommand(options, lineCommand) : options,
     });
 
     const paused = await restOf(sessions, id, { ...polling, ...boundOf(request) });
@@ -108,7 +108,7 @@ export async function confirmManualStep(selector: Selector, line: string, contex
     const step = await findStep(store, scope, line);
     if ('done' in step) {
       const how = step.done.how === 'confirmed' ? `as ${step.done.by ?? 'somebody'} confirmed` : 'as it was seen';
-      context.reporter.note(`Line ${line} has been done, ${how} at ${utc(step.done.at)}: this confirmation changes nothing.`);
+      context.reporter.note(`Line ${line} has been done, ${how} at ${formatUtc(step.done.at)}: this confirmation changes nothing.`);
     } else await confirmStep(store, scope, step, attribution(store));
     const run = await restOf(sessions, 'done' in step ? step.run : step.run.id, polling);
     return { report: await reportOfRun(sessions.current().store, run) };

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { withdraw } from '../../../../shared/approvals/decision.ts';
+import { withdrawDecision } from '../../../../shared/approvals/decision.ts';
 import { freeze, unfreeze } from '../../../../shared/freeze/freeze.ts';
-import { answerQuestion } from '../../../../shared/run/answer-question.ts';
+import { submitDecision } from '../../../../shared/run/answer-question.ts';
 import { queueStep } from '../../../../shared/run/phase.ts';
-import { openQuestions } from '../../../../shared/run/questions.ts';
+import { listPendingApprovals } from '../../../../shared/run/questions.ts';
 import { openWorkbench, repository, type Workbench } from '../../../../test/ports/workbench.ts';
 import type { LastingSession } from '../../model/session.ts';
 import { untilRest } from '../../runs/await-run.ts';
@@ -53,7 +53,7 @@ async function approvedAndFrozen(bench: Workbench): Promise<string> {
   const id = await parked(bench);
   const run = await bench.run(id);
   await freeze(bench.world(), repository.id, 'production', word(bench), '2h', 'year end');
-  await answerQuestion(bench.world(), run, { digest: run.question?.digest ?? '', q: 1 }, { verdict: 'approve', person: kim });
+  await submitDecision(bench.world(), run, { digest: run.question?.digest ?? '', q: 1 }, { verdict: 'approve', person: kim });
   await bench.quiet();
   expect(await bench.run(id)).toMatchObject({ phase: 'awaiting', frozen: { q: 1 }, approvals: { by: ['kim'] } });
   bench.states.restart();
@@ -79,7 +79,7 @@ it('ends a run whose time is over, and says so', async () => {
   bench.clock.advance(25 * 3600 * 1000);
   expect(await wake(bench)).toEqual([`Nobody answered ${question?.digest.slice(0, 12)} of run ${id.slice(0, 12)} in time: it ends.`]);
   expect(await bench.run(id)).toMatchObject({ phase: 'done', outcome: 'expired' });
-  expect(await openQuestions(bench.world(), repository.id)).toEqual([]);
+  expect(await listPendingApprovals(bench.world(), repository.id)).toEqual([]);
 });
 
 it('leaves it to the command that holds the folder', async () => {
@@ -137,7 +137,7 @@ it('waits until an answer under a freeze is heard', async () => {
   await bench.quiet();
   const run = await bench.run(id);
   expect(run).toMatchObject({ frozen: { q: 1 }, approvals: { by: [] } });
-  await answerQuestion(bench.world(), run, { digest: run.question?.digest ?? '', q: 1 }, { verdict: 'approve', person: kim });
+  await submitDecision(bench.world(), run, { digest: run.question?.digest ?? '', q: 1 }, { verdict: 'approve', person: kim });
   expect(await beside(bench, untilRest(session(bench), id, patience, 1))).toMatchObject({ phase: 'awaiting', approvals: { by: ['kim'] } });
 });
 
@@ -147,7 +147,7 @@ it('does not wait for an answer that is frozen, or that was taken back', async (
   expect(await untilRest(session(bench), id, patience, 1)).toMatchObject({ phase: 'awaiting' });
   await unfreeze(bench.world(), repository.id, 'production', word(bench));
   const { question } = await bench.run(id);
-  await withdraw(bench.world(), { run: id, digest: question?.digest ?? '', q: 1 }, kim, new Date(bench.clock.now()).toISOString());
+  await withdrawDecision(bench.world(), { run: id, digest: question?.digest ?? '', q: 1 }, kim, new Date(bench.clock.now()).toISOString());
   await queueStep(bench.world(), await bench.run(id));
   await bench.quiet();
   expect(await bench.run(id)).not.toHaveProperty('frozen');

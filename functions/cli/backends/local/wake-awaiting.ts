@@ -1,4 +1,4 @@
-import { type Run, runOf } from '../../../../shared/run/items.ts';
+import { parseRun, type Run } from '../../../../shared/run/items.ts';
 import { queueStep } from '../../../../shared/run/phase.ts';
 import { readRun } from '../../../../shared/run/run-store.ts';
 import type { LastingSession, Store } from '../../model/session.ts';
@@ -16,7 +16,7 @@ export async function wakeParked(sessions: LastingSession, patience: Patience, n
   const { store, holds } = sessions.current();
   if (!holds) return;
   const listed = await store.table.list({ index: 'due', partition: 'awaiting' });
-  for (const { id } of listed.map(runOf)) {
+  for (const { id } of listed.map(parseRun)) {
     const run = await readRun(store.table, id);
     if (run?.phase !== 'awaiting' || run.question === undefined) continue;
     const { digest, q, expiresAt } = run.question;

@@ -1,8 +1,8 @@
 import { userInfo } from 'node:os';
-import { frozen } from '../../../../shared/freeze/frozen.ts';
-import { sayFreeze } from '../../../../shared/freeze/say-freeze.ts';
+import { findActiveFreeze } from '../../../../shared/freeze/frozen.ts';
+import { setFreeze } from '../../../../shared/freeze/say-freeze.ts';
 import { gitCodeHost } from '../../../../shared/platform/git/code-host.ts';
-import { answerQuestion } from '../../../../shared/run/answer-question.ts';
+import { submitDecision } from '../../../../shared/run/answer-question.ts';
 import { cancelRun, isCancelled } from '../../../../shared/run/cancel.ts';
 import type { Run } from '../../../../shared/run/items.ts';
 import { loadPolicy } from '../../../../shared/run/load-policy.ts';
@@ -11,7 +11,7 @@ import { retryRun } from '../../../../shared/run/retry.ts';
 import { logEvent } from '../../../../shared/run/run-log.ts';
 import { runScope } from '../../../../shared/run/run-scope.ts';
 import { undoRun } from '../../../../shared/run/undo.ts';
-import { withdrawAnswer } from '../../../../shared/run/withdraw-answer.ts';
+import { withdrawDecisionByDigest } from '../../../../shared/run/withdraw-answer.ts';
 import { plannedText } from '../../../../shared/surfaces/outcome.ts';
 import type { Home } from '../../checkout/release.ts';
 import type { Surroundings } from '../../model/context.ts';
@@ -44,7 +44,7 @@ export function createLocalWriter(sessions: LastingSession, { repository, folder
     resumeRuns: (exceptDigest) => finishLeftRuns(sessions, polling, note, exceptDigest),
     waitForRun: (id) => restOf(sessions, id, polling),
     waitForDecision: ({ run, q }) => restOf(sessions, run, polling, q),
-    decide: answerQuestion,
+    decide: submitDecision,
     async submit(run, { intent, restore }) {
       if (intent === 'cancel') {
         if (run.phase === 'done' && isCancelled(run)) note(`Run ${run.id.slice(0, 12)} was cancelled before: this is how it ended.`);
@@ -55,7 +55,7 @@ export function createLocalWriter(sessions: LastingSession, { repository, folder
       return intent === 'undo' ? undoRun(store(), run, { busy, restore }) : retryRun(store(), { ...run, options: { ...run.options, busy } });
     },
     async withdraw(digest) {
-      const run = await withdrawAnswer(store(), repository.id, digest, localUser());
+      const run = await withdrawDecisionByDigest(store(), repository.id, digest, localUser());
       await logEvent(store(), run, 'withdrawn', { detail: `by ${localUser().name}` });
       return restOf(sessions, run.id, polling, run.question?.q);
     },
@@ -63,13 +63,13 @@ export function createLocalWriter(sessions: LastingSession, { repository, folder
       const policy = await loadPolicy({ codeHost: gitCodeHost(folder) }, repository);
       const approved = await answeredRuns(store(), repository.id);
       // Record the freeze before resuming any run, so that it blocks those runs too.
-      const current = await sayFreeze(store(), { policy, repository, environment }, change, attribution(store()));
+      const current = await setFreeze(store(), { policy, repository, environment }, change, attribution(store()));
       // The user who lifts a freeze may not know what was approved, so announce it before applying.
-      for (const run of approved) if (!(await frozen(store(), run))) note(`Goes on, as it was approved: ${await letGo(store(), run)}.`);
+      for (const run of approved) if (!(await findActiveFreeze(store(), run))) note(`Goes on, as it was approved: ${await letGo(store(), run)}.`);
       await finishLeftRuns(sessions, polling, note);
       const resumed: RunReport[] = [];
       for (const run of approved) {
-        if (await frozen(store(), run)) continue;
+        if (await findActiveFreeze(store(), run)) continue;
         // If another process serves the state, it stops as soon as no command is waiting.
         const ended = await restOf(sessions, run.id, polling, run.question?.q);
         note(`Run ${run.id.slice(0, 12)}, approved while it was frozen, is ${ended.outcome ?? ended.phase}.`);

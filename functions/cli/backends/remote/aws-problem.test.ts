@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
-import { unreachable } from '../../../../shared/platform/failure.ts';
+import { awsRequestError } from '../../../../shared/platform/failure.ts';
 import { awsProblem, throughAws } from './aws-problem.ts';
 import { ours } from './outputs.ts';
 
@@ -17,14 +17,14 @@ describe('what AWS refuses', () => {
     ['a right that is missing, at S3', aws('AccessDenied', 'Access Denied', { $metadata: { httpStatusCode: 403 } }), 'docs/deploy.md'],
     ['no network', aws('Error', 'getaddrinfo ENOTFOUND sts.nowhere', { code: 'ENOTFOUND' }), 'AWS_REGION'],
   ])('%s is told with what to do', (_what, error, hint) => {
-    for (const thrown of [error, unreachable('get item', error)]) {
+    for (const thrown of [error, awsRequestError('get item', error)]) {
       expect(awsProblem(thrown)).toMatchObject({ code: 'AWS_ACCESS', problem: { hint: expect.stringContaining(hint) } });
     }
   });
 
   it('keeps every other error as it is', async () => {
     const own = new LockkeeperError({ code: 'STACK_UNKNOWN', message: 'There is none.' });
-    const slow = unreachable('get item', aws('TimeoutError'));
+    const slow = awsRequestError('get item', aws('TimeoutError'));
     for (const error of [own, slow, new TypeError('a mistake')]) {
       await expect(throughAws(() => Promise.reject(error))).rejects.toBe(error);
     }

@@ -1,5 +1,5 @@
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
-import { exceptionOf, statusOf } from '../../../../shared/platform/failure.ts';
+import { exceptionName, statusOf } from '../../../../shared/platform/failure.ts';
 
 const refusedCredentials = new Set([
   'ExpiredToken',
@@ -36,7 +36,7 @@ export async function throughAws<T>(work: () => Promise<T>): Promise<T> {
 
 function sayingOf(error: unknown): { message: string; hint: string } | undefined {
   if (!(error instanceof Error)) return undefined;
-  const name = exceptionOf(error);
+  const name = exceptionName(error);
   if (/^(CredentialsProviderError|ProviderError|TokenProviderError)$/.test(name)) {
     return {
       message: `There are no AWS credentials: ${firstLine(error)}`,

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { type CommandIntake, commandIntake } from '../../../../events/command-intake.ts';
+import { type CommandRecord, commandRecord } from '../../../../events/command-intake.ts';
 import { commandKey } from '../../../../shared/table/keys.ts';
 import { stackAs } from '../../../../test/ports/cli-api.ts';
 import type { MemoryQueues } from '../../../../test/ports/memory-queues.ts';
@@ -32,9 +32,9 @@ beforeEach(() => {
 });
 
 const patience = (signal = new AbortController().signal) => ({ progress: { show: (step: string) => void shown.push(step), clear: () => undefined }, signal });
-const itemOf = async (id: string): Promise<CommandIntake> => {
+const itemOf = async (id: string): Promise<CommandRecord> => {
   const { pk: _pk, sk: _sk, ...attributes } = (await memory.table.get(commandKey(id))) ?? { pk: '', sk: '' };
-  return commandIntake.parse(attributes);
+  return commandRecord.parse(attributes);
 };
 const answer = (id: string, set: Record<string, unknown>) => memory.table.write(commandKey(id), { set: { status: 'done', ...set } }, { is: 'always' });
 

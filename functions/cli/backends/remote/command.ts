@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import type { RunRequest } from '../../../../events/cli-request.ts';
-import { type CommandIntake, commandIntake } from '../../../../events/command-intake.ts';
+import { type CommandRecord, commandRecord } from '../../../../events/command-intake.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { commandIdOf, commandKey } from '../../../../shared/table/keys.ts';
 import { Interrupted } from '../../model/interrupted.ts';
@@ -37,7 +37,7 @@ export async function startedRun(store: Pick<Store, 'table'>, id: string, patien
  *
  * @throws LockkeeperError with the stack's answer when it did not. @throws Interrupted: the command stays asked for.
  */
-export async function doneCommand({ table }: Pick<Store, 'table'>, id: string, { progress, signal }: Patience): Promise<CommandIntake> {
+export async function doneCommand({ table }: Pick<Store, 'table'>, id: string, { progress, signal }: Patience): Promise<CommandRecord> {
   for (;;) {
     progress.show('Waiting for the stack', `command ${id}`);
     const command = await readCommand(table, id);
@@ -48,9 +48,9 @@ export async function doneCommand({ table }: Pick<Store, 'table'>, id: string, {
   }
 }
 
-async function readCommand(table: Store['table'], id: string): Promise<CommandIntake> {
+async function readCommand(table: Store['table'], id: string): Promise<CommandRecord> {
   const item = await table.get(commandKey(id));
   if (!item) throw new LockkeeperError({ code: 'NOT_FOUND', message: `The stack does not know command ${id} any more.` });
   const { pk: _pk, sk: _sk, ...attributes } = item;
-  return commandIntake.parse(attributes);
+  return commandRecord.parse(attributes);
 }

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { type Decision, decide, noteIgnored } from '../../../../shared/approvals/decision.ts';
+import { type Decision, markDecisionIgnored, recordDecision } from '../../../../shared/approvals/decision.ts';
 import type { Run } from '../../../../shared/run/items.ts';
 import { runKey } from '../../../../shared/table/keys.ts';
 import { stackAs } from '../../../../test/ports/cli-api.ts';
@@ -21,7 +21,7 @@ beforeEach(async () => {
   run = await bench.run(id);
   const { q, digest } = run.question as NonNullable<Run['question']>;
   question = { run: id, q, digest };
-  await decide(bench.world(), question, answer);
+  await recordDecision(bench.world(), question, answer);
 });
 
 const patience = (signal = new AbortController().signal) => ({ progress: { show: () => undefined, clear: () => undefined }, signal, everyMs: 1 });
@@ -38,13 +38,13 @@ describe('whoever has answered through a stack', () => {
 
   it('is told by the stack why the answer does not count', async () => {
     const waiting = heard();
-    await noteIgnored(bench.world(), question, answer, 'ada started the run.');
+    await markDecisionIgnored(bench.world(), question, answer, 'ada started the run.');
     await expect(waiting).rejects.toMatchObject({ code: 'NOT_AN_APPROVER', message: expect.stringContaining('ada started the run.') });
   });
 
   it('is not told what was judged before they answered again, unless it stays so', async () => {
     const why = 'ada is none of the approvers: grace.';
-    await noteIgnored(bench.world(), question, answer, why);
+    await markDecisionIgnored(bench.world(), question, answer, why);
     const waiting = heard(undefined, why);
     await goesOn();
     await waiting;

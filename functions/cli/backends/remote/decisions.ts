@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { accountOf, type Decision, decision, readDecisions } from '../../../../shared/approvals/decision.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import type { Run } from '../../../../shared/run/items.ts';
-import { findAsked } from '../../../../shared/run/questions.ts';
+import { findWithdrawableRequest } from '../../../../shared/run/questions.ts';
 import { readRun } from '../../../../shared/run/run-store.ts';
 import type { Patience } from '../../runs/await-run.ts';
 import type { ApprovalRef, Give } from '../backend.ts';
@@ -69,7 +69,7 @@ export async function untilHeard(
 
 /** Withdraws the caller's decision on a plan. `login` only serves to look up when it was made; it is not sent. */
 export async function sendWithdrawal({ store, api }: DeployedStack, repository: string, digestPrefix: string, login: string): Promise<Run> {
-  const { run, q, digest } = await findAsked(store, repository, digestPrefix);
+  const { run, q, digest } = await findWithdrawableRequest(store, repository, digestPrefix);
   const question = { run: run.id, q, digest };
   const own = (await readDecisions(store.table, question)).find(({ person }) => accountOf(person) === accountOf({ name: login, through: 'aws' }));
   await api.decide({ action: 'withdraw', ...question, ...(own && { decidedAt: own.at }) });

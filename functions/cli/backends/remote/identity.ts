@@ -1,8 +1,8 @@
 import { GetCallerIdentityCommand, STSClient } from '@aws-sdk/client-sts';
 import { LockkeeperError, problemOf } from '../../../../shared/errors/error.ts';
 import type { Environment } from '../../../../shared/platform/clients.ts';
-import { notAPerson } from '../../../../shared/policy/not-a-person.ts';
-import { personBehind } from '../../../../shared/policy/policy.ts';
+import { unmappedPrincipalError } from '../../../../shared/policy/not-a-person.ts';
+import { loginForPrincipal } from '../../../../shared/policy/policy.ts';
 import type { Policy } from '../../../../shared/policy/types.ts';
 import { stackExists } from '../../checkout/configured-installation.ts';
 import { fetchedPolicy, type Remote, remoteOf, remotePolicy } from '../../checkout/remote.ts';
@@ -33,7 +33,7 @@ export async function askerOf(stack: string, surroundings: Pick<Surroundings, 'c
 async function askerBy(policy: Policy, stack: string, remote: Remote, { environment }: Pick<Surroundings, 'environment'>): Promise<Asker> {
   if (policy.stack !== undefined && policy.stack !== stack) throw stackExists(policy.stack, stack);
   const principal = await callerOf(environment);
-  const name = personBehind(policy, principal);
+  const name = loginForPrincipal(policy, principal);
   return { remote, person: { principal, ...(name === undefined ? {} : { name }) } };
 }
 
@@ -62,7 +62,7 @@ export async function deciderOf(stack: string, surroundings: Pick<Surroundings, 
 
 function asPerson(asker: Asker): Person {
   const { name, principal } = asker.person;
-  if (name === undefined) throw notAPerson(principal);
+  if (name === undefined) throw unmappedPrincipalError(principal);
   return { ...asker, person: { principal, name } };
 }
 

@@ -1,7 +1,7 @@
 import { CloudFormationClient, DescribeStacksCommand } from '@aws-sdk/client-cloudformation';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import type { Environment } from '../../../../shared/platform/clients.ts';
-import { exceptionOf } from '../../../../shared/platform/failure.ts';
+import { exceptionName } from '../../../../shared/platform/failure.ts';
 import { type ProxySettings, proxySettings } from '../../../../shared/policy/proxy-settings.ts';
 
 /** Outputs of the stack by which a command finds what it reads and writes, and the variables the ports know them by. */
@@ -31,7 +31,7 @@ export async function outputsOf(name: string, environment: Environment): Promise
     return ours(name, Object.fromEntries((stack.Outputs ?? []).map(({ OutputKey, OutputValue }) => [String(OutputKey), String(OutputValue)])));
   } catch (error) {
     // CloudFormation has no error of its own for a stack that is not there: it is this one, as for a name it does not take.
-    throw exceptionOf(error) === 'ValidationError' ? unknown(name) : error;
+    throw exceptionName(error) === 'ValidationError' ? unknown(name) : error;
   } finally {
     client.destroy();
   }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { CommandEnd } from '../../../../shared/platform/command.ts';
+import type { CommandOutcome } from '../../../../shared/platform/command.ts';
 import { readPulumi } from './pulumi.ts';
 import { type Answers, failed, played, printed, recording } from './tool-read.fixture.ts';
 
@@ -14,7 +14,7 @@ const read = (answers: Answers, resource?: string) => {
 const down = readFileSync(join(import.meta.dirname, '../../../../test/recordings/pulumi/refresh-provider-down.ndjson'), 'utf8');
 
 /** The same refresh, of one resource alone: what the stream says of it and of the stack, and a summary of that. */
-function targeted(urn: string, end: 'same' | 'failed'): CommandEnd {
+function targeted(urn: string, end: 'same' | 'failed'): CommandOutcome {
   const lines = readFileSync(join(import.meta.dirname, '../../../../test/recordings/pulumi/refresh-clean.ndjson'), 'utf8')
     .trim()
     .split('\n');

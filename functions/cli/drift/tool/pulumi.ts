@@ -5,8 +5,8 @@ import { readPulumiStream } from '../../../../shared/drift/readers/pulumi-stream
 import type { DriftReading } from '../../../../shared/drift/readers/reading.ts';
 import { UnreadableError } from '../../../../shared/drift/readers/unreadable.ts';
 import type { DriftRecord } from '../../../../shared/drift/record.ts';
-import type { CommandEnd } from '../../../../shared/platform/command.ts';
-import { noSuchStack, refreshArgs, streaming, versionArgs } from '../../../../shared/stacks/pulumi/commands.ts';
+import type { CommandOutcome } from '../../../../shared/platform/command.ts';
+import { noSuchStackExitCode, refreshArgs, streamingEnvironment, versionArgs } from '../../../../shared/stacks/pulumi/commands.ts';
 import { ReadRefused } from '../refused-read.ts';
 import { readPlunge } from './plunge.ts';
 import type { ToolFound, ToolRead } from './tool-read.ts';
@@ -49,10 +49,10 @@ const isWhole = (records: readonly DriftRecord[]): boolean => records.every(({ s
 
 async function refresh({ call, line: { root }, context }: ToolRead, target: string | undefined): Promise<DriftReading | { readonly failed: string }> {
   const stack = root.stack ?? '';
-  const ended = await call(refreshArgs(stack, target), streaming);
+  const ended = await call(refreshArgs(stack, target), streamingEnvironment);
   if (ended.end !== 'output' && ended.end !== 'failed')
     return { failed: `\`pulumi refresh\` ${ended.end === 'timed-out' ? 'did not end in time' : 'printed more than is read'}.` };
-  if (ended.end === 'failed' && ended.exit === `exit ${noSuchStack}`)
+  if (ended.end === 'failed' && ended.exit === `exit ${noSuchStackExitCode}`)
     throw new ReadRefused('no-drift-read', `There is no stack ${stack} of the project in ${root.path}, and no other one is read in its place.`);
   try {
     return readPulumiStream(inputBytes(ended.bytes), context);
@@ -63,7 +63,7 @@ async function refresh({ call, line: { root }, context }: ToolRead, target: stri
 }
 
 /** Of a failure no word is told that is not known: what Pulumi says may hold values. */
-function failedWords({ stderr }: Extract<CommandEnd, { readonly end: 'failed' }>, { path, stack = '' }: ToolRead['line']['root']): string {
+function failedWords({ stderr }: Extract<CommandOutcome, { readonly end: 'failed' }>, { path, stack = '' }: ToolRead['line']['root']): string {
   const see = `run \`pulumi refresh --preview-only --stack ${stack}\` in ${path} to see why`;
   if (/\bpassphrase\b/.test(stderr)) return 'Pulumi could not open the stack’s secrets: set PULUMI_CONFIG_PASSPHRASE, or PULUMI_CONFIG_PASSPHRASE_FILE.';
   if (/\b(?:pulumi install|npm install|install dependencies)\b/.test(stderr))

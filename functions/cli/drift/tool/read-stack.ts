@@ -2,7 +2,7 @@ import { mkdtempSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readDocument } from '../../../../shared/drift/read-document.ts';
-import { largestInput } from '../../../../shared/drift/readers/input.ts';
+import { maxInputBytes } from '../../../../shared/drift/readers/input.ts';
 import type { Read } from '../../../../shared/drift/record.ts';
 import type { StackLine } from '../../../../shared/engine/op.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
@@ -85,7 +85,7 @@ function callIn(folder: string, { tool }: StackLine, { environment, signal }: Su
   const own = Object.entries(environment).filter((one): one is [string, string] => one[1] !== undefined && !one[0].startsWith('LOCKKEEPER_'));
   const seen = Object.fromEntries(own.filter(([name]) => name !== 'TF_WORKSPACE' && name !== 'PULUMI_STACK'));
   const call: Call = (args, variables = {}, program = tool) =>
-    runCommand({ program, args, folder, environment: { ...seen, ...variables }, timeoutMs, mostBytes: largestInput, signal });
+    runCommand({ program, args, folder, environment: { ...seen, ...variables }, timeoutMs, mostBytes: maxInputBytes, signal });
   return { call, environment: seen };
 }
 

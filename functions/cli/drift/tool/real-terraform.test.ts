@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { StackLine } from '../../../../shared/engine/op.ts';
 import { runCommand } from '../../../../shared/platform/command.ts';
-import { leastVersions, versionFault } from '../../../../shared/stacks/version.ts';
+import { minimumVersions, versionFault } from '../../../../shared/stacks/version.ts';
 import { readTerraform } from './terraform.ts';
 import { played } from './tool-read.fixture.ts';
 
@@ -22,7 +22,7 @@ const there = (['terraform', 'tofu'] as const).flatMap((tool) => {
 });
 
 it(`says what real tool these tests ran with: ${there.map(({ tool, version }) => `${tool} ${version}`).join(', ') || 'none, nothing below was run'}`, () => {
-  expect(Object.keys(leastVersions)).toContain(there[0]?.tool ?? 'terraform');
+  expect(Object.keys(minimumVersions)).toContain(there[0]?.tool ?? 'terraform');
 });
 
 describe.each(there)('$tool $version, run in a folder that is a person’s', ({ tool }) => {

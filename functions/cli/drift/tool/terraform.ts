@@ -9,10 +9,18 @@ import { readTerraformPlan } from '../../../../shared/drift/readers/terraform-pl
 import { readTerraformState } from '../../../../shared/drift/readers/terraform-state.ts';
 import { UnreadableError } from '../../../../shared/drift/readers/unreadable.ts';
 import type { DriftRecord } from '../../../../shared/drift/record.ts';
-import type { CommandEnd } from '../../../../shared/platform/command.ts';
-import { planArgs, showArgs, variablesOf, versionArgs, versionIn, workspaceListArgs, workspacesIn } from '../../../../shared/stacks/terraform/commands.ts';
+import type { CommandOutcome } from '../../../../shared/platform/command.ts';
+import {
+  planArgs,
+  showArgs,
+  terraformEnvironment,
+  versionArgs,
+  versionIn,
+  workspaceListArgs,
+  workspacesIn,
+} from '../../../../shared/stacks/terraform/commands.ts';
 import { withEarlyVariables } from '../../../../shared/stacks/terraform/variables.ts';
-import { whyFailed } from '../../../../shared/stacks/terraform/why-failed.ts';
+import { summarizeFailure } from '../../../../shared/stacks/terraform/why-failed.ts';
 import { ReadRefused } from '../refused-read.ts';
 import { otherBackendSettings, varFilesOf } from './line-inputs.ts';
 import type { ToolFound, ToolRead } from './tool-read.ts';
@@ -66,7 +74,7 @@ interface Come {
   readonly notes: readonly string[];
 }
 
-type Came = Come | { readonly failed: CommandEnd | UnreadableError };
+type Came = Come | { readonly failed: CommandOutcome | UnreadableError };
 
 const found = (of: Pick<ToolFound, 'engine' | 'read'>, { records, notes }: Come): ToolFound => ({ ...of, records, notes });
 
@@ -102,13 +110,13 @@ function parsed(read: () => Come): Came {
 }
 
 /** Of a failure that is not known no word is told: what a tool says may hold values. Whoever types the command reads it all. */
-function words(asked: ToolRead, failed: CommandEnd | UnreadableError, command: 'plan' | 'show'): string {
+function words(asked: ToolRead, failed: CommandOutcome | UnreadableError, command: 'plan' | 'show'): string {
   const { root } = asked.line;
   const tool = programOf(asked);
   if (failed instanceof UnreadableError) return `What \`${tool} show -json\` printed was not understood: ${failed.says}.`;
   if (failed.end === 'timed-out') return `\`${tool} ${command}\` did not end in time.`;
   if (failed.end === 'too-large') return `\`${tool} ${command}\` printed more than is read.`;
-  const why = failed.end === 'failed' ? whyFailed(`${failed.bytes.toString('utf8')}\n${failed.stderr}`) : undefined;
+  const why = failed.end === 'failed' ? summarizeFailure(`${failed.bytes.toString('utf8')}\n${failed.stderr}`) : undefined;
   if (why?.needsInit) return initWords(asked);
   const at = why?.address === undefined ? '' : ` at ${why.address}`;
   const position = why?.position === undefined ? '' : ` (${why.position})`;
@@ -123,9 +131,9 @@ const initWords = (asked: ToolRead): string =>
  * so it is looked for first. Without one the line means `default`, whatever somebody has selected in the folder.
  */
 async function workspaceOf({ call, folder, environment, line: { root, tool } }: ToolRead): Promise<Record<string, string> | undefined> {
-  const variables = variablesOf(root);
+  const variables = terraformEnvironment(root);
   if (root.stack === undefined) return { ...variables, ...(selectedElsewhere(folder, environment['TF_DATA_DIR']) ? { TF_WORKSPACE: 'default' } : {}) };
-  const listed = await call(workspaceListArgs, variablesOf({}));
+  const listed = await call(workspaceListArgs, terraformEnvironment({}));
   if (listed.end !== 'output') return undefined;
   if (workspacesIn(listed.bytes.toString('utf8')).includes(root.stack)) return variables;
   throw new ReadRefused('no-drift-read', `There is no workspace ${root.stack} of ${tool} in ${root.path}, and no other one is read in its place.`);

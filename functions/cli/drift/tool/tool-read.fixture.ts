@@ -1,16 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StackLine } from '../../../../shared/engine/op.ts';
-import type { CommandEnd } from '../../../../shared/platform/command.ts';
+import type { CommandOutcome } from '../../../../shared/platform/command.ts';
 import { graphOf, type ToolRead } from './tool-read.ts';
 
 const recordings = join(import.meta.dirname, '../../../../test/recordings');
-export const recording = (name: string): CommandEnd => ({ end: 'output', bytes: readFileSync(join(recordings, name)) });
-export const printed = (text: string): CommandEnd => ({ end: 'output', bytes: Buffer.from(text) });
-export const failed = (stderr: string, text = '', exit = 'exit 1'): CommandEnd => ({ end: 'failed', exit, bytes: Buffer.from(text), stderr });
+export const recording = (name: string): CommandOutcome => ({ end: 'output', bytes: readFileSync(join(recordings, name)) });
+export const printed = (text: string): CommandOutcome => ({ end: 'output', bytes: Buffer.from(text) });
+export const failed = (stderr: string, text = '', exit = 'exit 1'): CommandOutcome => ({ end: 'failed', exit, bytes: Buffer.from(text), stderr });
 
 /** What a tool answers to a call: by the first words of its arguments that match. Anything else is a mistake of the test. */
-export type Answers = readonly (readonly [words: string, answer: CommandEnd])[];
+export type Answers = readonly (readonly [words: string, answer: CommandOutcome])[];
 
 /** A read whose tool answers as it is told, and the calls it got. */
 export function played(line: Pick<StackLine, 'tool'> & Partial<StackLine>, answers: Answers, more: Partial<ToolRead> = {}) {

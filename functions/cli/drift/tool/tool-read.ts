@@ -2,10 +2,10 @@ import type { MemberGraph } from '../../../../shared/drift/placement.ts';
 import type { ReaderContext } from '../../../../shared/drift/readers/reading.ts';
 import type { DriftRecord, Engine, Read } from '../../../../shared/drift/record.ts';
 import type { StackLine } from '../../../../shared/engine/op.ts';
-import type { CommandEnd } from '../../../../shared/platform/command.ts';
+import type { CommandOutcome } from '../../../../shared/platform/command.ts';
 
 /** A tool called once in the stack's folder: its arguments, variables beside those of the person's own environment, and another program than the line's. */
-export type Call = (args: readonly string[], variables?: Readonly<Record<string, string>>, program?: string) => Promise<CommandEnd>;
+export type Call = (args: readonly string[], variables?: Readonly<Record<string, string>>, program?: string) => Promise<CommandOutcome>;
 
 /** A stack that is read where it lies in a person's working tree: the folder as it is, nothing initialised, nothing locked, nothing written. */
 export interface ToolRead {

@@ -1,7 +1,7 @@
 import { driftRecord } from '../../../../shared/drift/drift-record.ts';
 import { nodeOf } from '../../../../shared/drift/placement.ts';
 import type { Engine, Read, UnobservedReason } from '../../../../shared/drift/record.ts';
-import { leastVersions, versionFault } from '../../../../shared/stacks/version.ts';
+import { minimumVersions, versionFault } from '../../../../shared/stacks/version.ts';
 import type { ToolFound, ToolRead } from './tool-read.ts';
 
 /** One record that says why nothing is known, of the address that was asked for, else of the line. It is neither in sync nor drift. */
@@ -20,9 +20,9 @@ export function versionWords({ tool, version }: ToolRead['line'], found: string 
     case 'wrong':
       return `The line pins ${tool} ${version}, and ${found} is on the PATH: put that version there.`;
     case 'too-old':
-      return `${tool} ${found} is on the PATH, and ${leastVersions[tool]} is the least that is read: update it.`;
+      return `${tool} ${found} is on the PATH, and ${minimumVersions[tool]} is the least that is read: update it.`;
     case 'unknown':
-      return `What is called ${tool} on the PATH does not say its version: put ${tool} ${version ?? `${leastVersions[tool]} or newer`} there.`;
+      return `What is called ${tool} on the PATH does not say its version: put ${tool} ${version ?? `${minimumVersions[tool]} or newer`} there.`;
   }
 }
 

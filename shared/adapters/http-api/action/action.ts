@@ -10,10 +10,10 @@ import { invalid } from '../../param.ts';
 import { apiOf, identityOf, provider, providerFor, writesEnvironment } from '../api-block.ts';
 import { connection, credentialsFor } from '../auth.ts';
 import { keepsType } from '../keeps-type.ts';
-import { filled, named } from '../placeholders.ts';
-import { literalAt, numbersAt, partAt, plain, textAt } from '../value-tree.ts';
+import { displayPath, expandPath } from '../placeholders.ts';
+import { literalAt, numbersAt, partAt, textAt, toJsonValue } from '../value-tree.ts';
 import { variablesOf } from '../variables.ts';
-import { judged, params } from './params.ts';
+import { params, validateActionParams } from './params.ts';
 
 type Method = 'POST' | 'PUT' | 'PATCH' | 'DELETE';
 
@@ -33,7 +33,7 @@ export const action: Op<undefined> = {
   params,
   keyParams: ['vars'],
   keepsType,
-  defaults: judged,
+  defaults: validateActionParams,
   writesEnvironment: (_params, block) => writesEnvironment(block),
   identity: async (call) => identityOf(call.provider),
   diff,
@@ -45,7 +45,7 @@ const methodOf = (given: ResolvedParams, ...at: readonly string[]): Method => (t
 /** Describes the request as one change. Its hash is the trigger's hash, set once all values are known. */
 function diff(given: ResolvedParams): readonly ResourceChange[] {
   const method = methodOf(given);
-  const path = named(textAt(given, 'path') ?? '', variablesOf(given));
+  const path = displayPath(textAt(given, 'path') ?? '', variablesOf(given));
   const shown = ['body', 'trigger'].flatMap((name) => {
     const part = partAt(given, name);
     return part === undefined ? [] : leaves({ [name]: part });
@@ -64,18 +64,18 @@ function diff(given: ResolvedParams): readonly ResourceChange[] {
 
 function triggerOf(given: ResolvedParams, method: Method, path: string): string {
   const trigger = partAt(given, 'trigger');
-  const decides = trigger === undefined ? { method, path, body: bodyOf(given) ?? null } : { trigger: plain(trigger, 'trigger') };
-  return sha256(canonicalJson(decides));
+  const inputs = trigger === undefined ? { method, path, body: bodyOf(given) ?? null } : { trigger: toJsonValue(trigger, 'trigger') };
+  return sha256(canonicalJson(inputs));
 }
 
 const bodyOf = (given: ResolvedParams, ...at: readonly string[]): unknown => {
   const body: Resolved | undefined = partAt(given, ...at, 'body');
-  return body === undefined ? undefined : plain(body, [...at, 'body'].join('.'));
+  return body === undefined ? undefined : toJsonValue(body, [...at, 'body'].join('.'));
 };
 
 async function send(given: ResolvedParams, call: OpCall, key: string): Promise<void> {
   const type = textAt(given, 'content_type');
-  const request = { method: methodOf(given), path: filled(textAt(given, 'path') ?? '', variablesOf(given)), body: bodyOf(given) };
+  const request = { method: methodOf(given), path: expandPath(textAt(given, 'path') ?? '', variablesOf(given)), body: bodyOf(given) };
   const done = numbersAt(given, 'done_status');
   await deliver({ ...request, ...(type === undefined ? {} : { contentType: type }) }, call, key, keyHeader(given), done);
 }
@@ -90,7 +90,7 @@ function undo(given: ResolvedParams): StoredRequest | undefined {
   const header = keyHeader(given);
   return {
     method: methodOf(given, 'undo'),
-    path: filled(textAt(given, 'undo', 'path') ?? '', variablesOf(given)),
+    path: expandPath(textAt(given, 'undo', 'path') ?? '', variablesOf(given)),
     ...(body === undefined ? {} : { body: canonicalJson(body) }),
     ...(header === undefined ? {} : { keyHeader: header }),
   };

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { LockkeeperError } from '../../../errors/error.ts';
 import { secretsIn } from '../../../plan/references.ts';
 import { isKeep, type Params, type PlanValue } from '../../../plan/types.ts';
-import { apiName, contentType, path, undeclared, variables } from '../resource/params.ts';
+import { apiName, checkPlaceholders, contentType, path, variables } from '../resource/params.ts';
 import { valueTree } from '../value-tree.ts';
 
 const method = z.enum(['POST', 'PUT', 'PATCH', 'DELETE']);
@@ -33,16 +33,16 @@ export const params = z
     done_status: z.array(z.int().min(400).max(599)).optional().meta({ description: 'Error status codes to treat as success.' }),
     undo: undo.optional().meta({ description: 'Request to send on destroy if the action has run. Default: none.' }),
   })
-  .superRefine(({ path: own, undo: back, vars = {} }, context) => {
+  .superRefine(({ path: own, undo: undoRequest, vars = {} }, context) => {
     const declared = Object.keys(vars);
-    for (const message of undeclared(own, declared, false)) context.addIssue({ code: 'custom', path: ['path'], message });
-    for (const message of undeclared(back?.path ?? '', declared, false)) context.addIssue({ code: 'custom', path: ['undo', 'path'], message });
+    for (const message of checkPlaceholders(own, declared, false)) context.addIssue({ code: 'custom', path: ['path'], message });
+    for (const message of checkPlaceholders(undoRequest?.path ?? '', declared, false)) context.addIssue({ code: 'custom', path: ['undo', 'path'], message });
   });
 
 /** @throws LockkeeperError PARAM_INVALID if any value is `keep`, or `undo` contains a secret. */
-export function judged(given: Params): Params {
-  const back = given['undo'];
-  if (back !== undefined && secretsIn({ undo: back }).length > 0)
+export function validateActionParams(given: Params): Params {
+  const undoRequest = given['undo'];
+  if (undoRequest !== undefined && secretsIn({ undo: undoRequest }).length > 0)
     throw invalid('`undo` cannot contain a secret, because the request is stored until it is sent.');
   const kept = Object.entries(given).find(([, value]) => hasKeep(value));
   if (kept) throw invalid(`\`${kept[0]}\` cannot use \`keep\`, because an action has no live value to keep.`);

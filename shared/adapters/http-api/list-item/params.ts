@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { isPlainMap, quoted } from '../../../errors/quoted.ts';
 import { isKeep } from '../../../plan/types.ts';
 import { scalar, value } from '../../../plan/value-forms.ts';
-import { apiName, contentType, field, path, undeclared, variables } from '../resource/params.ts';
+import { apiName, checkPlaceholders, contentType, field, path, variables } from '../resource/params.ts';
 import { valueTree } from '../value-tree.ts';
 
 const parent = z.strictObject({
@@ -36,13 +36,13 @@ export const params = z
     destroy: z.enum(['delete', 'keep']).optional().meta({ description: 'Use `keep` to leave the item in place on destroy. Default: `delete`.' }),
   })
   .superRefine((line, context) => {
-    for (const [at, message] of mistakesIn(line)) context.addIssue({ code: 'custom', path: [...at], message });
+    for (const [at, message] of findIssues(line)) context.addIssue({ code: 'custom', path: [...at], message });
   });
 
 type Line = z.infer<typeof params>;
-type Mistake = readonly [at: readonly string[], message: string];
+type ParamIssue = readonly [at: readonly string[], message: string];
 
-function mistakesIn(line: Line): readonly Mistake[] {
+function findIssues(line: Line): readonly ParamIssue[] {
   const { shape = 'array', parent: object, vars = {}, separator, list_path } = line;
   const declared = Object.keys(vars);
   const paths = (
@@ -50,21 +50,21 @@ function mistakesIn(line: Line): readonly Mistake[] {
       ['path', object.path],
       ['read_path', object.read_path],
     ] as const
-  ).flatMap(([key, text]) => undeclared(text ?? '', declared, false).map((message): Mistake => [['parent', key], message]));
-  const found: Mistake[] = [...paths, ...itemMistakes(line, shape)];
+  ).flatMap(([key, text]) => checkPlaceholders(text ?? '', declared, false).map((message): ParamIssue => [['parent', key], message]));
+  const found: ParamIssue[] = [...paths, ...itemIssues(line, shape)];
   if (list_path === undefined && shape !== 'map') found.push([['list_path'], 'required unless `shape` is `map`']);
   if (separator !== undefined && shape !== 'delimited') found.push([['separator'], `\`separator\` does not apply to \`shape: ${shape}\`: remove it`]);
   if (list_path === undefined && Array.isArray(object.send)) found.push([['parent', 'send'], 'must be `parent` or `field` when `list_path` is omitted']);
   return found;
 }
 
-function itemMistakes({ item, key_field: key, value: held, separator = ',' }: Line, shape: NonNullable<Line['shape']>): readonly Mistake[] {
-  const found: Mistake[] = [];
+function itemIssues({ item, key_field: key, value: held, separator = ',' }: Line, shape: NonNullable<Line['shape']>): readonly ParamIssue[] {
+  const found: ParamIssue[] = [];
   if (isKeep(item)) return [[['item'], 'this value identifies the item, so it cannot be `keep`']];
   const fields = isFields(item);
   if (fields && shape !== 'array') found.push([['item'], `must be a single value with \`shape: ${shape}\``]);
   if (fields && key === undefined) found.push([['key_field'], 'required when `item` has fields']);
-  if (fields && key !== undefined && !isOne((item as Record<string, unknown>)[key]))
+  if (fields && key !== undefined && !isSingleValue((item as Record<string, unknown>)[key]))
     found.push([['item', key], `${quoted(key)} identifies the item, so it must be a single value other than \`keep\``]);
   if (!fields && key !== undefined) found.push([['key_field'], '`key_field` applies only when `item` has fields: remove it']);
   if (shape === 'map' && held === undefined) found.push([['value'], 'required with `shape: map`']);
@@ -78,4 +78,4 @@ function itemMistakes({ item, key_field: key, value: held, separator = ',' }: Li
 /** True for a map other than a `from`, `secret` or `keep` value. */
 const isFields = (item: unknown): item is Record<string, unknown> =>
   isPlainMap(item) && typeof item['from'] !== 'string' && typeof item['secret'] !== 'string' && item['keep'] !== true;
-const isOne = (held: unknown): boolean => held !== undefined && !Array.isArray(held) && !isFields(held) && !isKeep(held);
+const isSingleValue = (held: unknown): boolean => held !== undefined && !Array.isArray(held) && !isFields(held) && !isKeep(held);

@@ -1,5 +1,5 @@
 import type { LiveResource, OpCall, Previous } from '../../../engine/op.ts';
-import { holds, type Item, itemNamed } from './collection.ts';
+import { findItem, type Item, itemMatches } from './collection.ts';
 import { writeUntil } from './parent.ts';
 import { type ItemRecall, recallOf } from './spec.ts';
 
@@ -10,7 +10,7 @@ export const captureItem = ({ fields }: ItemRecall, { held }: Item): Previous =>
 export async function restoreItem({ key, recall }: LiveResource, previous: Previous, call: OpCall): Promise<void> {
   const known = recallOf(recall, key);
   const item: Item = { name: known.name, held: known.key_field === undefined ? (JSON.parse(previous.secret) as unknown) : managedFields(known, previous) };
-  await writeUntil(known, call, (collection) => holds(itemNamed(collection, known, known.name) ?? item, item, known), { put: item });
+  await writeUntil(known, call, (collection) => itemMatches(findItem(collection, known, known.name) ?? item, item, known), { put: item });
 }
 
 /** A capture by an older version lists no fields, so all of its fields are restored. */

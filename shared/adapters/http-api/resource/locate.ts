@@ -2,14 +2,14 @@ import { z } from 'zod';
 import { canonicalJson } from '../../../approvals/canonical-json.ts';
 import type { OpCall } from '../../../engine/op.ts';
 import { LockkeeperError } from '../../../errors/error.ts';
-import { everyPage } from '../../http/pages.ts';
+import { fetchAllPages } from '../../http/pages.ts';
 import { orGone } from '../gone.ts';
-import { filled } from '../placeholders.ts';
+import { expandPath } from '../placeholders.ts';
 import { valueAt } from '../pointer.ts';
 import { isMatch, type ResourceRecall } from './recall.ts';
 
 /** An object returned by the API. `id` is undefined if it has no `/id` and the line sets no `id_path`. */
-export interface Found {
+export interface LiveObject {
   readonly item: unknown;
   readonly id: string | undefined;
 }
@@ -17,32 +17,32 @@ export interface Found {
 type Call = Pick<OpCall, 'http'>;
 
 /** Finds the line's object. @throws LockkeeperError PARAM_INVALID if several objects match; PROVIDER_NOT_FOUND if the list endpoint does not exist. */
-export async function locate(recall: ResourceRecall, call: Call): Promise<Found | undefined> {
+export async function locate(recall: ResourceRecall, call: Call): Promise<LiveObject | undefined> {
   if (recall.find === undefined) return readAt(recall, recall.read ?? '', call);
-  const hits = (await listed(recall.find, call)).filter((item) => isMatch(recall, item));
+  const hits = (await listObjects(recall.find, call)).filter((item) => isMatch(recall, item));
   if (hits.length > 1) {
     const message = `${hits.length} objects at ${recall.find.path} match ${Object.keys(recall.find.match).join(', ')}. Narrow \`find.match\` to select one.`;
     throw new LockkeeperError({ code: 'PARAM_INVALID', message, details: { path: recall.find.path } });
   }
   const [hit] = hits;
   if (hit === undefined) return undefined;
-  const found = foundIn(recall, hit);
+  const found = toLiveObject(recall, hit);
   return recall.read === undefined ? found : readAt(recall, pathWith(recall.read, found.id), call);
 }
 
 /** Finds the object even if its identifying fields have changed. */
-export async function locateById(recall: ResourceRecall, id: string, call: Call): Promise<Found | undefined> {
+export async function locateById(recall: ResourceRecall, id: string, call: Call): Promise<LiveObject | undefined> {
   if (recall.read !== undefined) {
     const found = await readAt(recall, pathWith(recall.read, id), call);
     return found?.id === id ? found : undefined;
   }
-  const items = await orGone(listed(recall.find as NonNullable<ResourceRecall['find']>, call), recall.gone);
-  return (items ?? []).map((item) => foundIn(recall, item)).find((found) => found.id === id);
+  const items = await orGone(listObjects(recall.find as NonNullable<ResourceRecall['find']>, call), recall.gone);
+  return (items ?? []).map((item) => toLiveObject(recall, item)).find((found) => found.id === id);
 }
 
-async function readAt(recall: ResourceRecall, path: string, call: Call): Promise<Found | undefined> {
+async function readAt(recall: ResourceRecall, path: string, call: Call): Promise<LiveObject | undefined> {
   const answer = await orGone(call.http.send({ method: 'GET', path, answer: z.unknown() }), recall.gone);
-  return answer === undefined ? undefined : foundIn(recall, itemIn(recall, answer, path));
+  return answer === undefined ? undefined : toLiveObject(recall, itemIn(recall, answer, path));
 }
 
 /** Extracts the object from a response. @throws LockkeeperError PROVIDER_RESPONSE if there is none at `item_path`. */
@@ -53,7 +53,7 @@ export function itemIn(recall: Pick<ResourceRecall, 'item_path'>, answer: unknow
   throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `The response from ${path} has no object${where}. Check \`item_path\`.`, details: { path } });
 }
 
-export function foundIn({ id_path }: ResourceRecall, item: unknown): Found {
+export function toLiveObject({ id_path }: ResourceRecall, item: unknown): LiveObject {
   const id = valueAt(item, id_path ?? '/id');
   if (typeof id === 'string' || typeof id === 'number') return { item, id: String(id) };
   if (id_path === undefined) return { item, id: undefined };
@@ -61,14 +61,14 @@ export function foundIn({ id_path }: ResourceRecall, item: unknown): Found {
 }
 
 export function pathWith(path: string, id: string | undefined): string {
-  if (id !== undefined) return filled(path, { id });
+  if (id !== undefined) return expandPath(path, { id });
   if (!path.includes('{id}')) return path;
   throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `The object has no id to use in \`${path}\`. Set \`id_path\`.`, details: { path } });
 }
 
-function listed(find: NonNullable<ResourceRecall['find']>, call: Call): Promise<readonly unknown[]> {
+function listObjects(find: NonNullable<ResourceRecall['find']>, call: Call): Promise<readonly unknown[]> {
   const { path, list_path, next, cursor_param } = find;
-  return everyPage(
+  return fetchAllPages(
     path,
     (item) => canonicalJson(item),
     async (cursor) => {
@@ -83,8 +83,8 @@ function listed(find: NonNullable<ResourceRecall['find']>, call: Call): Promise<
           details: { path },
         });
       }
-      const following = next === undefined ? undefined : valueAt(answer, next);
-      return { items, next: following === null || following === undefined || following === '' ? undefined : String(following) };
+      const nextCursor = next === undefined ? undefined : valueAt(answer, next);
+      return { items, next: nextCursor === null || nextCursor === undefined || nextCursor === '' ? undefined : String(nextCursor) };
     },
   );
 }

@@ -89,19 +89,19 @@ export const params = z
     ready: ready.optional().meta({ description: 'Polls a new object until it is ready, for up to ten minutes.' }),
   })
   .superRefine((line, context) => {
-    for (const [at, message] of mistakesIn(line)) context.addIssue({ code: 'custom', path: [...at], message });
+    for (const [at, message] of findIssues(line)) context.addIssue({ code: 'custom', path: [...at], message });
   });
 
 type Line = Omit<z.infer<typeof params>, never>;
-type Mistake = readonly [at: readonly string[], message: string];
+type ParamIssue = readonly [at: readonly string[], message: string];
 
 /** Validates constraints that involve several parameters. */
-function mistakesIn(line: Line): readonly Mistake[] {
-  return [...sourceMistakes(line), ...placeholderMistakes(line), ...outputMistakes(line), ...fieldMistakes(line)];
+function findIssues(line: Line): readonly ParamIssue[] {
+  return [...sourceIssues(line), ...placeholderIssues(line), ...outputIssues(line), ...fieldIssues(line)];
 }
 
-function sourceMistakes({ find, read, update, delete: removal, destroy }: Line): readonly Mistake[] {
-  const found: Mistake[] = [];
+function sourceIssues({ find, read, update, delete: removal, destroy }: Line): readonly ParamIssue[] {
+  const found: ParamIssue[] = [];
   if (!find && !read) found.push([[], 'set `find`, `read` or both, so that Lockkeeper can locate the object']);
   if (find && Object.keys(find.match).length === 0) found.push([['find', 'match'], 'add at least one field that identifies the object']);
   if (!find && read && placeholdersIn(read.path).includes('id')) found.push([['read', 'path'], '`{id}` requires `find`']);
@@ -110,10 +110,10 @@ function sourceMistakes({ find, read, update, delete: removal, destroy }: Line):
   return found;
 }
 
-function placeholderMistakes(line: Line): readonly Mistake[] {
+function placeholderIssues(line: Line): readonly ParamIssue[] {
   const { find, read, create, update, delete: removal, ready, vars = {} } = line;
   const declared = Object.keys(vars);
-  const own: readonly Mistake[] = declared.includes('id') ? [[['vars', 'id'], '`id` is reserved: rename the variable']] : [];
+  const own: readonly ParamIssue[] = declared.includes('id') ? [[['vars', 'id'], '`id` is reserved: rename the variable']] : [];
   const paths: readonly (readonly [string, string | undefined, boolean])[] = [
     ['find', find?.path, false],
     ['read', read?.path, true],
@@ -122,19 +122,22 @@ function placeholderMistakes(line: Line): readonly Mistake[] {
     ['delete', removal?.path, true],
     ['ready', ready?.path, true],
   ];
-  return [...own, ...paths.flatMap(([key, text, takesId]) => undeclared(text ?? '', declared, takesId).map((message): Mistake => [[key, 'path'], message]))];
+  return [
+    ...own,
+    ...paths.flatMap(([key, text, takesId]) => checkPlaceholders(text ?? '', declared, takesId).map((message): ParamIssue => [[key, 'path'], message])),
+  ];
 }
 
 /** Returns an error message for each placeholder that has no value. */
-export function undeclared(text: string, declared: readonly string[], takesId: boolean): readonly string[] {
+export function checkPlaceholders(text: string, declared: readonly string[], takesId: boolean): readonly string[] {
   return placeholdersIn(text).flatMap((name) => {
     if (name === 'id') return takesId ? [] : ['`{id}` is not available in this path'];
     return declared.includes(name) ? [] : [`${quoted(`{${name}}`)} has no value: add ${quoted(name)} to \`vars\``];
   });
 }
 
-function outputMistakes({ outputs = {}, ready, create }: Line): readonly Mistake[] {
-  return Object.entries(outputs).flatMap(([name, given]): Mistake[] => {
+function outputIssues({ outputs = {}, ready, create }: Line): readonly ParamIssue[] {
+  return Object.entries(outputs).flatMap(([name, given]): ParamIssue[] => {
     const at = ['outputs', name];
     if (name === 'id') return [[at, '`id` is a built-in output: rename this one']];
     if (typeof given === 'string' || given.once !== true) return [];
@@ -144,21 +147,21 @@ function outputMistakes({ outputs = {}, ready, create }: Line): readonly Mistake
   });
 }
 
-function fieldMistakes({ find, fields = {} }: Line): readonly Mistake[] {
+function fieldIssues({ find, fields = {} }: Line): readonly ParamIssue[] {
   const kept = Object.entries(find?.match ?? {}).filter(([, given]) => isKeep(given));
   const both = Object.keys(fields).filter((name) => find !== undefined && Object.hasOwn(find.match, name));
   return [
-    ...kept.map(([name]): Mistake => [['find', 'match', name], 'this value identifies the object, so it cannot be `keep`']),
-    ...both.map((name): Mistake => [['fields', name], 'this field is also in `find.match`: remove one of them']),
+    ...kept.map(([name]): ParamIssue => [['find', 'match', name], 'this value identifies the object, so it cannot be `keep`']),
+    ...both.map((name): ParamIssue => [['fields', name], 'this field is also in `find.match`: remove one of them']),
   ];
 }
 
 /** Returns the line's declared outputs, so that `from` references can be validated without calling the API. */
 export function outputsFor(line: Params): Record<string, OutputSpec> {
-  const judged = z.record(z.string(), output).safeParse(line['outputs'] ?? {});
-  if (!judged.success) return {};
+  const parsed = z.record(z.string(), output).safeParse(line['outputs'] ?? {});
+  if (!parsed.success) return {};
   return Object.fromEntries(
-    Object.entries(judged.data).map(([name, given]): [string, OutputSpec] => {
+    Object.entries(parsed.data).map(([name, given]): [string, OutputSpec] => {
       const { path: from, sensitive, once } = typeof given === 'string' ? { path: given } : given;
       const marks = { ...(sensitive || once ? { sensitive: true } : {}), ...(once ? { once: true } : {}) };
       return [name, { available: 'immediate', ...marks, about: `The field ${from}.` }];

@@ -11,7 +11,7 @@ import { sameJson } from '../value-tree.ts';
  * Stored in the ledger so that the object can be found, compared and deleted without the plan. Paths are expanded except for `{id}`. `fields`
  * has names only, no values.
  */
-const recalled = z.strictObject({
+const recallSchema = z.strictObject({
   find: z
     .strictObject({ path: z.string(), list_path: z.string(), match: z.record(z.string(), scalar), next: z.string().optional(), cursor_param: z.string() })
     .optional(),
@@ -23,12 +23,12 @@ const recalled = z.strictObject({
   gone: z.array(z.number()),
 });
 
-export type ResourceRecall = z.infer<typeof recalled>;
+export type ResourceRecall = z.infer<typeof recallSchema>;
 
 /** Parses the stored lookup data. @throws LockkeeperError INTENT_UNRESOLVED if it is missing or in an unknown format, rather than guessing what to delete. */
-export function recallOf(kept: Recall | undefined, key: string): ResourceRecall {
-  const judged = recalled.safeParse(kept);
-  if (judged.success) return judged.data;
+export function recallOf(stored: Recall | undefined, key: string): ResourceRecall {
+  const parsed = recallSchema.safeParse(stored);
+  if (parsed.success) return parsed.data;
   throw new LockkeeperError({ code: 'INTENT_UNRESOLVED', message: `The ledger has no usable lookup data for ${key}.`, details: { key } });
 }
 
