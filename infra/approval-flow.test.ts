@@ -69,7 +69,7 @@ describe('the approval flow', () => {
     expect(definitionProblems(text.replace('"Next":"Done"', '"Next":"Nowhere"'))).not.toEqual([]);
   });
 
-  it('logs every event without inputs and outputs, which hold task tokens, and is traced', () => {
+  it('logs every event without inputs and outputs, which hold task tokens, and is traced [SEC-116]', () => {
     expect(machine['LoggingConfiguration']).toMatchObject({ Level: 'ALL', IncludeExecutionData: false });
     expect(machine['TracingConfiguration']).toEqual({ Enabled: true });
   });

@@ -60,7 +60,7 @@ describe('the functions', () => {
 });
 
 describe('what a function may do', () => {
-  it('is, for the webhook: put an item of a run, queue a control message, read the webhook secret', () => {
+  it('is, for the webhook: put an item of a run, queue a control message, read the webhook secret [SEC-103]', () => {
     const condition = { 'ForAllValues:StringLike': { 'dynamodb:LeadingKeys': ['RUN#*'] } };
     expect(rightsOf(template, 'github-webhook')).toEqual([
       { Effect: 'Allow', Action: 'dynamodb:PutItem', Resource: arnOf(table), Condition: condition },
@@ -69,7 +69,7 @@ describe('what a function may do', () => {
     ]);
   });
 
-  it('is, for clicks in Slack: put a click, queue a control message, read the secret of the Slack app', () => {
+  it('is, for clicks in Slack: put a click, queue a control message, read the secret of the Slack app [SEC-104]', () => {
     const condition = { 'ForAllValues:StringLike': { 'dynamodb:LeadingKeys': ['DELIVERY#slack#*'] } };
     expect(rightsOf(template, 'slack-interaction')).toEqual([
       { Effect: 'Allow', Action: 'dynamodb:PutItem', Resource: arnOf(table), Condition: condition },
@@ -78,7 +78,7 @@ describe('what a function may do', () => {
     ]);
   });
 
-  it('is, for the CLI API: commands, decisions and run items, stored policies, the control queue and the GitHub App secret', () => {
+  it('is, for the CLI API: commands, decisions and run items, stored policies, the control queue and the GitHub App secret [SEC-105]', () => {
     const rights = rightsOf(template, 'cli-api');
     const only = (...keys: string[]) => ({ 'ForAllValues:StringLike': { 'dynamodb:LeadingKeys': keys } });
     expect(rights).toMatchObject([
@@ -98,7 +98,7 @@ describe('what a function may do', () => {
     ]);
   });
 
-  it('is, for the line worker: items, its queue, both queues to send to, and the two keys; tool jobs, their objects, and the roles that stacks are given', () => {
+  it('is, for the line worker: items, its queue, both queues to send to, and the two keys; tool jobs, their objects, and the roles that stacks are given [SEC-106]', () => {
     const builds = ['codebuild:BatchGetBuilds', 'codebuild:StartBuild', 'codebuild:StopBuild'];
     const objects = ['s3:GetObject', 's3:ListBucket', 's3:PutObject'];
     expect(actionsOf(template, 'line-worker')).toEqual([...builds, ...items, ...objects, 'secretsmanager:GetSecretValue', ...queues, 'sts:AssumeRole']);
@@ -128,7 +128,7 @@ describe('what a function may do', () => {
     ]);
   });
 
-  it('is, for the state machine: start it for the controller alone, and complete its tokens, no other machine’s', () => {
+  it('is, for the state machine: start it for the controller alone, and complete its tokens, no other machine’s [SEC-111]', () => {
     const [machine] = ofType(template, 'AWS::StepFunctions::StateMachine').map(([id]) => id);
     const rights = functionsOf(template).flatMap(({ entry }) => rightsOf(template, String(entry)).map((right) => ({ entry, ...right })));
     expect(rights.filter(({ Action }) => String(Action).startsWith('states:'))).toEqual([
@@ -137,7 +137,7 @@ describe('what a function may do', () => {
     ]);
   });
 
-  it('does not reach from the controller to the webhook secret', () => {
+  it('does not reach from the controller to the webhook secret [SEC-112]', () => {
     const pattern = /secret:(lockkeeper\/[^"]*)"/.exec(JSON.stringify(rightsOf(template, 'run-controller')))?.[1] ?? '';
     const reaches = (name: string): boolean => new RegExp(`^${pattern.replaceAll('*', '.*')}$`).test(name);
     expect(reaches('lockkeeper/preview/NEON_API_KEY-AbCdEf')).toBe(true);

@@ -93,7 +93,7 @@ describe('the template', () => {
     expect(ages).toEqual([600, 600, 600]);
   });
 
-  it('has routes for GitHub and Slack, and IAM routes for the CLI, throttled, and logged without headers', () => {
+  it('has routes for GitHub and Slack, and IAM routes for the CLI, throttled, and logged without headers [SEC-60]', () => {
     expect(
       ofType(template, 'AWS::ApiGatewayV2::Route').map(([, { Properties }]) => `${Properties?.['RouteKey']} ${Properties?.['AuthorizationType']}`),
     ).toEqual(['POST /webhooks/github NONE', 'POST /slack/interactions NONE', 'POST /cli/run AWS_IAM', 'POST /cli/decide AWS_IAM']);

@@ -34,7 +34,7 @@ const rightsOf = (purpose: 'Plan' | 'Apply'): string[] =>
 const projects = ofType(template, 'AWS::CodeBuild::Project').map(([, { Properties }]) => Properties as Record<string, unknown>);
 
 describe('the projects in which tools run', () => {
-  it('are one for plans and one for applies; a plan can put nothing where an apply looks', () => {
+  it('are one for plans and one for applies; a plan can put nothing where an apply looks [SEC-39] [SEC-40]', () => {
     expect(rightsOf('Plan')).toEqual(['s3:GetObject /tools/plan/*', 's3:GetObject /sources/*', 's3:PutObject /tools/plan/*']);
     expect(rightsOf('Apply')).toEqual(['s3:GetObject /tools/apply/*', 's3:GetObject /sources/*', 's3:GetObject /plans/saved/*', 's3:PutObject /tools/apply/*']);
   });
@@ -47,7 +47,7 @@ describe('the projects in which tools run', () => {
     }
   });
 
-  it('log nothing, keep nothing, have no rights over the machine, and are told nothing that is secret', () => {
+  it('log nothing, keep nothing, have no rights over the machine, and are told nothing that is secret [SEC-38]', () => {
     expect(projects).toHaveLength(2);
     for (const project of projects) {
       expect(project).toMatchObject({
@@ -84,7 +84,7 @@ describe('the projects in which tools run', () => {
     expect(controlMessage.parse(target && transformed(target.InputTransformer, event))).toEqual({ format: 7, look: 'tool-job', variables, group: 'tool-job' });
   });
 
-  it('are started by the line worker, ended by the controller as well, and known to nobody else', () => {
+  it('are started by the line worker, ended by the controller as well, and known to nobody else [SEC-43]', () => {
     const started = (entry: string) => actionsOf(template, entry).filter((action) => action.startsWith('codebuild:'));
     expect(started('line-worker')).toContain('codebuild:StartBuild');
     expect(started('run-controller')).not.toContain('codebuild:StartBuild');

@@ -57,7 +57,7 @@ describe('the caller', () => {
     expect(await logged('decided')).toEqual(['approve by ada', 'approve by bob']);
   });
 
-  it('cannot name somebody else in the request', async () => {
+  it('cannot name somebody else in the request [SEC-97]', async () => {
     const before = bench.memory.items();
     for (const claim of [{ person: { name: 'bob', principal: bob } }, { principal: bob }, { requestContext: { authorizer: { iam: { userArn: bob } } } }]) {
       await expect(api(ada).decide({ ...approval(), ...claim })).rejects.toMatchObject({ code: 'USAGE' });
@@ -66,7 +66,7 @@ describe('the caller', () => {
     expect(bench.memory.items()).toEqual(before);
   });
 
-  it('cannot replace or withdraw another person’s rejection', async () => {
+  it('cannot replace or withdraw another person’s rejection [SEC-98]', async () => {
     await api(bob).decide({ ...approval(), action: 'reject' });
     await expect(sendWithdrawal(stackAs(bench.world(), ada), repository.id, question.digest, 'bob')).rejects.toMatchObject({ code: 'NOT_FOUND' });
     await api(ada).decide(approval());
@@ -126,7 +126,7 @@ describe('the caller', () => {
 });
 
 describe('a bad request', () => {
-  it('cannot decide on the run route, or run on the decide route', async () => {
+  it('cannot decide on the run route, or run on the decide route [SEC-99]', async () => {
     const post = postAs(bench.world(), ada);
     const responses = [await post('run', JSON.stringify(approval())), await post('decide', JSON.stringify(cancel()))];
     expect(responses).toMatchObject([{ statusCode: 400 }, { statusCode: 400 }]);

@@ -33,7 +33,7 @@ describe('the signature of a delivery', () => {
     expect(isSignedBy(documented.secret, Buffer.from(documented.body), header)).toBe(false);
   });
 
-  it('refuses to work with an empty secret, with which anybody could sign', () => {
+  it('refuses to work with an empty secret, with which anybody could sign [SEC-59]', () => {
     const forged = `sha256=${createHmac('sha256', '').update('x').digest('hex')}`;
     expect(() => isSignedBy('', Buffer.from('x'), forged)).toThrow('empty');
   });

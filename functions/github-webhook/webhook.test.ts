@@ -75,7 +75,7 @@ const comment = (change: (comment: Record<string, unknown>) => object, more: obj
 const touched = () => [table.calls.length, queues.sent.length];
 
 describe('a delivery that starts something', () => {
-  it('is recorded and queued with two calls, then answered 202 with the intake', async () => {
+  it('is recorded and queued with two calls, then answered 202 with the intake [SEC-5]', async () => {
     const answer = await send();
 
     expect(answer.statusCode).toBe(202);
@@ -189,7 +189,7 @@ describe('a delivery that starts something', () => {
     ['a:3f2a9c81e4d0Vb3x_Q', { verb: 'approve', digest: '3f2a9c81e4d0', question: 'Vb3x_Q' }],
     ['r:3f2a9c81e4d0Vb3x_Q', { verb: 'reject', digest: '3f2a9c81e4d0', question: 'Vb3x_Q' }],
     ['reconcile', { verb: 'reconcile' }],
-  ])('keeps of the pressed button %s what it says and on which check', async (identifier, pressed) => {
+  ])('keeps of the pressed button %s what it says and on which check [SEC-85]', async (identifier, pressed) => {
     const body = sample('github-check-run-pressed').replace('a:3f2a9c81e4d0Vb3x_Q', identifier);
     expect((await send({ body, event: 'check_run' })).statusCode).toBe(202);
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
@@ -354,7 +354,7 @@ describe('a delivery that starts nothing', () => {
     expect((await send({ body })).statusCode).toBe(202);
   });
 
-  it('never says in its log what the secret is or what signature it expected', async () => {
+  it('never says in its log what the secret is or what signature it expected [SEC-58]', async () => {
     await send({ signature: wrong });
     expect(JSON.stringify(lines)).not.toContain(secret);
     expect(JSON.stringify(lines)).not.toContain(signed(pullRequest).slice(7));

@@ -89,7 +89,7 @@ test.each<[string, (request: SlackRequest) => APIGatewayProxyEventV2]>([
   ['a changed body', (request) => eventOf({ ...request, body: request.body.replace('approve', 'reject%20') })],
   ['another time than was signed', (request) => forged(request, { 'x-slack-request-timestamp': '1767225601' })],
   ['a time that is no number', (request) => forged(request, { 'x-slack-request-timestamp': '1e9' })],
-])('%s is refused, and nothing is stored', async (_what, tamper) => {
+])('%s is refused, and nothing is stored [SEC-61]', async (_what, tamper) => {
   const { take, click, calls } = open();
   expect(await take(tamper(click()))).toBe(401);
   expect(calls).toEqual([]);
@@ -109,7 +109,7 @@ test('a request is taken for five minutes, either way, and no longer', async () 
   expect([older.calls, early.calls]).toEqual([[], []]);
 });
 
-test('the very same request a second time is answered and not queued (I10)', async () => {
+test('the very same request a second time is answered and not queued (I10) [SEC-62]', async () => {
   const { take, click, sent, calls } = open();
   const request = click();
   await take(eventOf(request));

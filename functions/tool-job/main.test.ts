@@ -92,7 +92,7 @@ const isAlive = (pid: number): boolean => {
 };
 
 describe('the program of a tool job', () => {
-  it('works for one process of its token alone, says nothing on its outputs, and seals all that it puts (I1, P9)', async () => {
+  it('works for one process of its token alone, says nothing on its outputs, and seals all that it puts (I1, P9) [SEC-44]', async () => {
     const { jobs, tool, objects, work, box, end, job, hello } = await started(mixed, {
       variables: { db_password: 'CANARY-variable' },
       secretVariables: ['db_password'],
@@ -128,7 +128,7 @@ describe('the program of a tool job', () => {
     expect(readdirSync(jobs)).toEqual([]);
   });
 
-  it('killed half way, takes its tool and its folder with it before it counts as ended (P9)', async () => {
+  it('killed half way, takes its tool and its folder with it before it counts as ended (P9) [SEC-48]', async () => {
     const { jobs, tool, work, box, end, job, hello } = await started({ ...mixed, plan: { hangs: true, hears: 1 } });
     await handOver(end, box, hello, work);
     const pid = await until(() => tool.calls().find(({ call }) => call === 'plan')?.pid);

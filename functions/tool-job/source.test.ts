@@ -73,7 +73,7 @@ describe("a commit's files", () => {
     ['to an absolute path', [link('a', '/etc/passwd')]],
     ['out of it through another', [file('s/x'), link('p/q/d', '../../s'), link('p/q/e', 'd/../../..')]],
     ['out of it by the depth of another', [file('s/x'), file('y'), link('p/q/d', '../../s'), link('p/q/e', 'd/../..')]],
-  ])('have a gap in place of a link that leads %s', (_, files) => {
+  ])('have a gap in place of a link that leads %s [SEC-47]', (_, files) => {
     const path = files.at(-1)?.path ?? '';
     expect(unpackSource(packedFiles(files), folder).gaps.get(path)?.reason).toContain('leads out');
     expect(existsSync(join(folder, path))).toBe(false);

@@ -58,7 +58,7 @@ describe('approval_channels', () => {
     expect((await answer(bench, run, 'approve', ada[allowed])).outcome).toBe('complete');
   });
 
-  it.each(['approve', 'reject'] as const)('ignores the check button %s, and then accepts a comment', async (verb) => {
+  it.each(['approve', 'reject'] as const)('ignores the check button %s, and then accepts a comment [SEC-86]', async (verb) => {
     const { bench, run } = await pending({ approval_channels: ['comment'] });
     expect((await press(bench, run, verb)).phase).toBe('awaiting');
     expect((await approveByComment(bench, run)).outcome).toBe('complete');
@@ -121,7 +121,7 @@ describe('session names', () => {
   const mapped = (pattern: string, more: object = {}) => ['ada', 'bob'].map((github) => ({ github, aws: arn(pattern, github), ...more }));
   const shared = 'assumed-role/operators/*';
 
-  it.each([shared, 'federated-user/*'])('let nobody be two approvers as %s', async (pattern) => {
+  it.each([shared, 'federated-user/*'])('let nobody be two approvers as %s [SEC-100]', async (pattern) => {
     const production = { approvers: mapped(pattern), required: 2 };
     const { bench, run } = await pending(production);
     for (const person of [throughAws('bob', arn(pattern, 'bob')), throughAws('ada', arn(pattern, 'ada')), ada.comment])
@@ -142,7 +142,7 @@ describe('session names', () => {
     expect(readPolicy(policyText(production), 'lockkeeper.yaml').warnings).toEqual([]);
   });
 
-  it('of a shared role count where one approval is enough', async () => {
+  it('of a shared role count where one approval is enough [SEC-101]', async () => {
     const { bench, run } = await pending({ approvers: mapped(shared) });
     expect((await answer(bench, run, 'approve', throughAws('ada', arn(shared, 'ada')))).outcome).toBe('complete');
   });

@@ -108,7 +108,7 @@ test.each([
   ['digest', { ...question, digest: 'e'.repeat(64) }],
   ['run', { ...question, run: 'other' }],
   ['number of the question', { ...question, q: 2 }],
-])('a decision belongs to one question: another %s has none', async (_, other) => {
+])('a decision belongs to one question: another %s has none [MUT-14]', async (_, other) => {
   const { memory, writer } = opened();
   await decide(writer, question, by('kim', 'approve'));
   expect(await readDecisions(memory.table, other)).toEqual([]);
@@ -118,7 +118,7 @@ test.each([
   ['a word that is no verdict', { verdict: 'maybe', person: { name: 'kim', through: 'machine' }, at: at(1) }],
   ['nobody', { verdict: 'approve', at: at(1) }],
   ['another way in', { verdict: 'approve', person: { name: 'kim', through: 'telepathy' }, at: at(1) }],
-])('what somebody wrote there that is no decision is left out: %s', async (_, item) => {
+])('what somebody wrote there that is no decision is left out: %s [SEC-110]', async (_, item) => {
   const { memory, writer } = opened();
   const key = decisionKey(question.digest, question.run, question.q, 'machine:forged');
   await memory.table.write(key, { put: { format: 1, ...item } }, { is: 'always' });

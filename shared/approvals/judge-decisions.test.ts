@@ -65,7 +65,7 @@ const rows: Readonly<Record<string, Row>> = {
   'whoever triggered it, who may do nothing there': { who: person('zoe'), among: { own: ['zoe'] }, approve: 'NOT_AN_APPROVER', reject: true },
   'a principal that policy maps to nobody': { who: person('ada', arn('stranger')), approve: 'APPROVER_NOT_A_PERSON' },
   'no principal': { who: { name: 'ada', through: 'aws' }, approve: 'APPROVER_NOT_A_PERSON' },
-  'a principal that policy maps to somebody else now': { who: person('ada', arn('bob')), approve: 'APPROVER_NOT_A_PERSON' },
+  'a principal that policy maps to somebody else now [MUT-4]': { who: person('ada', arn('bob')), approve: 'APPROVER_NOT_A_PERSON' },
   'an admin, in Slack': { who: inSlack('kim', 'U00000KIM'), approve: true },
   'a Slack member that policy maps to nobody': { who: inSlack('kim', 'U000STRANGE'), approve: 'APPROVER_NOT_A_PERSON' },
   'a Slack member that policy maps to somebody else now': { who: inSlack('ada', 'U00000KIM'), approve: 'APPROVER_NOT_A_PERSON' },
@@ -97,7 +97,7 @@ const codeOf = (who: Person, verdict: Decision['verdict'], among: Electorate): t
   return standing.allowed || standing.code;
 };
 
-describe('who may decide', () => {
+describe('who may decide [SEC-87] [SEC-109]', () => {
   test.each(Object.entries(rows))('%s', (_, { who, among, approve, reject }) => {
     expect(codeOf(who, 'approve', electorate(among))).toBe(approve);
     expect(codeOf(who, 'reject', electorate(among))).toBe(reject ?? approve);
@@ -126,7 +126,7 @@ describe('what the answers come to', () => {
     expect(judgeDecisions(decisions, electorate()).verdict).toBe(verdict);
   });
 
-  test('a person is counted once, whatever they answered through', () => {
+  test('a person is counted once, whatever they answered through [MUT-7]', () => {
     const twice = [yes, by(onGithub('ADA'), 'approve')];
     expect(judgeDecisions(twice, electorate({ required: 2 }))).toMatchObject({ approvals: { by: ['ADA'], required: 2 } });
     expect(judgeDecisions(twice, electorate({ required: 2 })).verdict).toBeUndefined();

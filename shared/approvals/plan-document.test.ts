@@ -128,7 +128,7 @@ describe('a stored plan', () => {
     expect(await findPlanDocument(bucket, await storePlan(bucket, plan), plan.plan.hash)).toEqual({ document: plan });
   });
 
-  test('is refused when it is gone, has other bytes, or is of another plan file (I7)', async () => {
+  test('is refused when it is gone, has other bytes, or is of another plan file (I7) [MUT-29]', async () => {
     const bucket = objects();
     const corrupt = { problem: { code: 'PLAN_CORRUPT' } };
     expect(await findPlanDocument(bucket, planDigest(plan))).toMatchObject(corrupt);

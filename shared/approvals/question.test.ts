@@ -12,7 +12,7 @@ async function opened() {
   return { memory, writer };
 }
 
-test('a token of an earlier entry takes no later one’s place (P7)', async () => {
+test('a token of an earlier entry takes no later one’s place (P7) [MUT-15]', async () => {
   const { writer } = await opened();
   const at = (second: number, retry: number) => `2026-01-01T00:00:0${second}.000Z#${retry}`;
   await storeToken(writer, question, 'later', at(2, 0));

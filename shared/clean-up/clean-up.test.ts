@@ -85,7 +85,7 @@ describe('the nightly clean-up', () => {
     expect(counts(bench)).toMatchObject({ empty: 1 });
   });
 
-  test('asks again under the lease: a pull request that is opened meanwhile keeps what it has', async () => {
+  test('asks again under the lease: a pull request that is opened meanwhile keeps what it has [SEC-33]', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', lines('x'));
     closeUnheard(bench, 7);

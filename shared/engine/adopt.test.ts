@@ -86,7 +86,7 @@ describe('a resource that exists and nobody has claimed', () => {
     expect(bench.provider.names()).toEqual([`x=${first}`]);
   });
 
-  test('gets its first value back from a destroy, however often it was updated since (R1.69)', async () => {
+  test('gets its first value back from a destroy, however often it was updated since (R1.69) [MUT-20]', async () => {
     const bench = openWorkbench();
     await lifted(bench);
     await bench.release(7, 'two', lines('ours again'));
@@ -96,7 +96,7 @@ describe('a resource that exists and nobody has claimed', () => {
     expect(await bench.report(run.id)).toMatchObject({ status: 'complete', managed: 0, kept: ['thing x (its first value is back)'] });
   });
 
-  test('and keeps what somebody made of it since, which is named', async () => {
+  test('and keeps what somebody made of it since, which is named [MUT-21]', async () => {
     const bench = openWorkbench();
     await lifted(bench);
     bench.provider.edit('x', 'by hand');
@@ -158,7 +158,7 @@ describe('a resource that exists and nobody has claimed', () => {
 });
 
 describe('a resource that is taken over', () => {
-  test('shows its first value nowhere: it lies sealed in ledger and receipt, and nowhere in clear (I1)', async () => {
+  test('shows its first value nowhere: it lies sealed in ledger and receipt, and nowhere in clear (I1) [SEC-31]', async () => {
     const bench = openWorkbench();
     const run = await lifted(bench);
     expect((await entry(bench))?.original?.sealed).toMatch(/^lk1\./);

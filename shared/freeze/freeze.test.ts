@@ -123,7 +123,7 @@ describe('a freeze', () => {
 });
 
 describe('while an environment is frozen', () => {
-  test('nothing new is applied where nobody is asked, and the run says until when, why, by whom and what to do', async () => {
+  test('nothing new is applied where nobody is asked, and the run says until when, why, by whom and what to do [SEC-15]', async () => {
     const bench = openWorkbench();
     await freezes(bench, 'preview');
     const run = await previewRun(bench);
@@ -223,7 +223,7 @@ describe('while an environment is frozen', () => {
     expect((await answer(bench, await askedRun(bench, changes), 'reject')).outcome).toBe('rejected');
   });
 
-  test('a freeze that comes between the decision and the guard is heeded, and nothing goes round', async () => {
+  test('a freeze that comes between the decision and the guard is heeded, and nothing goes round [MUT-8]', async () => {
     const bench = openWorkbench();
     const run = await askedRun(bench, changes);
     let said = false;

@@ -55,7 +55,7 @@ describe('between the machine’s Guard and the guard’s judgement', () => {
     expect([bench.provider.writes, bench.states.open.size]).toEqual([[], 0]);
   });
 
-  test('an approval that its giver takes back ends it too', async () => {
+  test('an approval that its giver takes back ends it too [MUT-13]', async () => {
     const bench = openWorkbench();
     const run = await atTheGuard(bench);
     await writeAnswer(bench, run, 'reject');

@@ -51,7 +51,7 @@ describe.each([
   ['', undefined],
   [', before a recheck or in it', rechecked],
 ])('a guard dies%s, and its environment is frozen', (_more, policy) => {
-  test('nothing is written before the freeze is over, the same question is open, and the approval that stands lets it go on (P7, I7)', async () => {
+  test('nothing is written before the freeze is over, the same question is open, and the approval that stands lets it go on (P7, I7) [MUT-9]', async () => {
     const parked: number[] = [];
     for (let nth = 0; ; nth += 1) {
       const stood = await frozenAt(nth, policy);

@@ -68,7 +68,7 @@ test('a newer run’s question takes an older one’s place in the scope', async
   expect(bench.states.open.size).toBe(0);
 });
 
-test('the ledger moved between plan and guard: plan.stale, planned again, asked again under a new digest (I12)', async () => {
+test('the ledger moved between plan and guard: plan.stale, planned again, asked again under a new digest (I12) [MUT-1]', async () => {
   const bench = openWorkbench();
   await answer(bench, await asked(bench));
   bench.clock.advance(1000);
@@ -95,7 +95,7 @@ test('the ledger moved between plan and guard: plan.stale, planned again, asked 
   expect(bench.states.started.at(-1)).toBe(`${id}-1`);
 });
 
-test('an edit between approval and the line’s write stops that line; what was applied stays, and a plan that is refused asks nobody (I7)', async () => {
+test('an edit between approval and the line’s write stops that line; what was applied stays, and a plan that is refused asks nobody (I7) [SEC-7]', async () => {
   const bench = openWorkbench();
   await answer(bench, await asked(bench));
   bench.clock.advance(1000);
@@ -124,7 +124,7 @@ test('what somebody makes between approval and the line’s write is not taken o
   expect(bench.provider.names()).toEqual(['x=1', 'y=2']);
 });
 
-test('an edit that leaves the line something else to do asks again, and shows what is left', async () => {
+test('an edit that leaves the line something else to do asks again, and shows what is left [MUT-2]', async () => {
   const bench = openWorkbench();
   await answer(bench, await asked(bench));
   bench.clock.advance(1000);
@@ -151,7 +151,7 @@ test('a process that ends while its run is parked loses nothing: the execution i
   expect((await answer(bench, await bench.run(run.id))).outcome).toBe('complete');
 });
 
-test('an approval of an old question approves nothing of the new one', async () => {
+test('an approval of an old question approves nothing of the new one [SEC-18]', async () => {
   const bench = openWorkbench();
   const first = await asked(bench);
   bench.clock.advance(1000);

@@ -36,7 +36,7 @@ describe('with recheck', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('what it would do differs: it stops before anything is applied, the record is whole at once, and the fresh plan is what is asked about (R4.4, R4.12, R4.20)', async () => {
+  test('what it would do differs: it stops before anything is applied, the record is whole at once, and the fresh plan is what is asked about (R4.4, R4.12, R4.20) [MUT-24]', async () => {
     const bench = rechecked();
     await approvedRun(bench, 'one', one);
     const asked = await nextRun(bench, 'two', two);

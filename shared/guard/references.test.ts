@@ -35,7 +35,7 @@ describe('a line whose names wait for an output', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('whose secret is rotated while the question is open is not written under the old decision (I7)', async () => {
+  test('whose secret is rotated while the question is open is not written under the old decision (I7) [SEC-8]', async () => {
     const bench = openWorkbench();
     bench.secrets.set('S', 'first-secret-value');
     const run = await nextRun(bench, 'one', named('env://S'));

@@ -114,7 +114,7 @@ describe('what moves between the question and the delete (I7, I12)', () => {
     expect(await answer(bench, again)).toMatchObject({ outcome: 'complete' });
   });
 
-  test('one resource of a line: nothing of the line goes, what went before stays gone, and rejected, the rest stays managed', async () => {
+  test('one resource of a line: nothing of the line goes, what went before stays gone, and rejected, the rest stays managed [SEC-9] [MUT-27]', async () => {
     const bench = await released();
     const asked = await destroyed(bench);
     bench.provider.edit('x', 'by hand');
@@ -127,7 +127,7 @@ describe('what moves between the question and the delete (I7, I12)', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('a resource between the look at its line and its own delete: it stays', async () => {
+  test('a resource between the look at its line and its own delete: it stays [MUT-28]', async () => {
     const bench = await released();
     const asked = await destroyed(bench);
     let looks = 0;
@@ -182,7 +182,7 @@ describe('questions beside each other', () => {
     return bench.run(id);
   };
 
-  test('a removal that somebody asked for ends no release that asks, and a later one of the same kind takes its place', async () => {
+  test('a removal that somebody asked for ends no release that asks, and a later one of the same kind takes its place [MUT-31]', async () => {
     const bench = await released();
     const release = await askedRun(bench, [{ id: 'a', things: { x: '2' } }], 'two', { options: { busy: 'wait' } });
     bench.clock.advance(1000);

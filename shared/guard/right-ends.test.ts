@@ -245,7 +245,7 @@ describe('a withdrawal', () => {
     expect((await answer(bench, run)).outcome).toBe('complete');
   });
 
-  test('right before the guard honours the answer is in time: the run goes back to its question', async () => {
+  test('right before the guard honours the answer is in time: the run goes back to its question [MUT-25]', async () => {
     open();
     const run = await askedRun(bench, one);
     let once = true;
@@ -263,7 +263,7 @@ describe('a withdrawal', () => {
     expect(bench.provider.writes).toEqual([]);
   });
 
-  test('of one of two answers while the guard makes sure of both leaves the other as it was: theirs to take back, or to change', async () => {
+  test('of one of two answers while the guard makes sure of both leaves the other as it was: theirs to take back, or to change [MUT-10]', async () => {
     for (const then of ['withdraws', 'rejects'] as const) {
       open('deployed');
       const people = ['ada', 'bob'].map((github) => ({ github, aws: throughAws(github).principal }));
@@ -293,7 +293,7 @@ describe('a withdrawal', () => {
     }
   });
 
-  test('after the guard has honoured it is too late, and says what stops the run', async () => {
+  test('after the guard has honoured it is too late, and says what stops the run [MUT-26]', async () => {
     open();
     await approvedRun(bench, 'one', one);
     const run = await nextRun(bench, 'two', two);

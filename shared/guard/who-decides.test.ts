@@ -31,7 +31,7 @@ describe('on a deployed stack', () => {
     ['a principal that policy maps to somebody else', throughAws('ada', principalOf('bob'))],
     ['a name at a machine', atMachine],
     ['an admin’s name at a machine', { name: 'ada', through: 'machine' } as const],
-  ])('%s approves nothing, and the run says why once', async (_, person) => {
+  ])('%s approves nothing, and the run says why once [SEC-12] [SEC-108] [MUT-3]', async (_, person) => {
     const bench = deployed();
     const run = await answer(bench, await askedRun(bench, changes), 'approve', person);
     expect(run.phase).toBe('awaiting');
@@ -56,7 +56,7 @@ describe('on a deployed stack', () => {
     expect((await answer(bench, run, 'approve', throughAws('bob', principalOf('Bob')))).outcome).toBe('complete');
   });
 
-  test('nobody approves what they wrote or started, whatever their role; they may withdraw it', async () => {
+  test('nobody approves what they wrote or started, whatever their role; they may withdraw it [SEC-11] [MUT-5]', async () => {
     for (const own of ['author', 'trigger']) {
       const bench = deployed(['kim', 'ada']);
       if (own === 'author') bench.code.authors.set(commitOf('one'), ['web', 'Kim']);
@@ -66,7 +66,7 @@ describe('on a deployed stack', () => {
     }
   });
 
-  test('a preview run whose line writes production asks production’s approvers', async () => {
+  test('a preview run whose line writes production asks production’s approvers [SEC-17] [MUT-11]', async () => {
     const bench = deployed(['bob']);
     const run = await askedRun(bench, [{ id: 'a', things: { x: '1' }, environment: 'production' }], 'one', { environment: 'preview', scope: 'branch-x' });
     expect(run).toMatchObject({ phase: 'awaiting', protects: ['production'] });
@@ -96,7 +96,7 @@ describe('on a deployed stack', () => {
     expect((await bench.run(run.id)).outcome).toBe('complete');
   });
 
-  test('one who loses the role before the guard judges has approved nothing: the same question stays open, and nothing goes round', async () => {
+  test('one who loses the role before the guard judges has approved nothing: the same question stays open, and nothing goes round [MUT-12]', async () => {
     const bench = deployed();
     const run = await askedRun(bench, changes);
     let asked = 0;
@@ -146,7 +146,7 @@ const onGithub = (name: string) => ({ name, through: 'github' }) as const;
 const check = (bench: Workbench) => [...bench.code.checks.values()].map(({ text = '', summary }) => `${summary} ${text}`).join(' ');
 
 describe('where several people must approve', () => {
-  test('one of two is shown and the run stays parked; the second lets it go on, and the receipt names both', async () => {
+  test('one of two is shown and the run stays parked; the second lets it go on, and the receipt names both [MUT-6]', async () => {
     const bench = governed({ required: 2 });
     const run = await askedRun(bench, changes);
     const half = await answer(bench, run, 'approve', throughAws('ada'));
@@ -160,7 +160,7 @@ describe('where several people must approve', () => {
     expect((await bench.report(run.id)).decisions?.map(({ person }) => person).sort()).toEqual(['ada', 'mona']);
   });
 
-  test('one person behind two surfaces is one', async () => {
+  test('one person behind two surfaces is one [SEC-13]', async () => {
     const bench = governed({ required: 2 });
     const run = await askedRun(bench, changes);
     await answer(bench, run, 'approve', throughAws('ada'));
@@ -203,7 +203,7 @@ describe('where several people must approve', () => {
 describe('where a team decides', () => {
   const releases = { approvers: [{ team: 'acme/releases' }] };
 
-  test('its members do, as they are at this moment; whoever has left does not', async () => {
+  test('its members do, as they are at this moment; whoever has left does not [SEC-14]', async () => {
     const bench = governed(releases);
     bench.code.teams.set('acme/releases', ['Bob']);
     const run = await askedRun(bench, changes);

@@ -59,7 +59,7 @@ describe('a comment that answers a question', () => {
     ['somebody else wrote', { login: 'eve', body: '/lockkeeper approve $' }],
     ['says something else by now', { login: 'ada', body: 'never mind' }],
     ['rejects by now', { login: 'ada', body: '/lockkeeper reject $' }],
-  ])('that %s answers nothing: the host tells who wrote what', async (_, { login, body }) => {
+  ])('that %s answers nothing: the host tells who wrote what [SEC-82]', async (_, { login, body }) => {
     const { bench, run } = await asked();
     await comment(bench, 'ada', 'approve', digestOf(run), { login, body: body.replace('$', digestOf(run)) });
     expect(await bench.run(run.id)).toMatchObject({ phase: 'awaiting' });
@@ -81,14 +81,17 @@ describe('a comment that answers a question', () => {
     expect(bench.memory.items().filter(({ sk }) => String(sk).startsWith('DECISION#'))).toEqual([]);
   });
 
-  test.each(['approve', 'reject'] as const)('counts although somebody rejected in its author’s name under a principal of nobody’s (%s)', async (verdict) => {
-    const { bench, run } = await asked();
-    // Whoever may write decisions, and wakes nobody.
-    await writeAnswer(bench, run, 'reject', throughAws('ada', principalOf('mallory')));
-    await comment(bench, 'ada', verdict, digestOf(run));
-    expect(await bench.run(run.id)).toMatchObject({ outcome: verdict === 'approve' ? 'complete' : 'rejected' });
-    expect(answers(bench)).toEqual([]);
-  });
+  test.each(['approve', 'reject'] as const)(
+    'counts although somebody rejected in its author’s name under a principal of nobody’s (%s) [SEC-96]',
+    async (verdict) => {
+      const { bench, run } = await asked();
+      // Whoever may write decisions, and wakes nobody.
+      await writeAnswer(bench, run, 'reject', throughAws('ada', principalOf('mallory')));
+      await comment(bench, 'ada', verdict, digestOf(run));
+      expect(await bench.run(run.id)).toMatchObject({ outcome: verdict === 'approve' ? 'complete' : 'rejected' });
+      expect(answers(bench)).toEqual([]);
+    },
+  );
 
   test('written again after the run went on is no news', async () => {
     const { bench, run } = await asked();

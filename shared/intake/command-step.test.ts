@@ -98,7 +98,7 @@ describe('a command through the stack', () => {
     expect((await bench.run(String(run))).plan).toMatchObject({ name: 'billing', path: 'billing/release.plan.yaml' });
   });
 
-  it('takes an older commit of the branch, and no commit that is not on it', async () => {
+  it('takes an older commit of the branch, and no commit that is not on it [SEC-92]', async () => {
     bench.code.tips.set('feat-7', commitOf('two'));
     bench.code.history.push(commitOf('one'), commitOf('two'));
     expect((await answered()).problem).toBeUndefined();
@@ -122,14 +122,14 @@ describe('a command is answered with why there is no run, and nothing is done', 
     ['POLICY_DENIED', 'the stack serves others', { repository: { id: 'other/thing', owner: 'other', name: 'thing' } }],
     ['NOT_FOUND', 'there is no such pull request', { pullRequest: 99 }],
     ['NOT_FOUND', 'there is no such run to be run again', { intent: 'retry', again: 'nothing' }],
-  ])('%s: %s', async (code, _why, change) => {
+  ])('%s: %s [SEC-91]', async (code, _why, change) => {
     const { problem, run } = await answered(change);
     expect(problem?.code).toBe(code);
     expect(run).toBeUndefined();
     expect(bench.memory.items().filter((item) => item['item'] === 'run')).toEqual([]);
   });
 
-  it('POLICY_INVALID: a mistake in the policy of the default branch stops commands too', async () => {
+  it('POLICY_INVALID: a mistake in the policy of the default branch stops commands too [SEC-94]', async () => {
     bench.code.commit(commitOf('main'), 'lockkeeper.yaml', 'version: 2');
     expect((await answered()).problem?.code).toBe('POLICY_INVALID');
   });
@@ -186,7 +186,7 @@ describe('a command on a pull request', () => {
     expect(await bench.run(String(run))).toMatchObject({ scope: 'pr-7', branch: 'feat-7', intent: 'follow', outcome: 'complete' });
   });
 
-  it('is refused when it comes from a fork, or is closed', async () => {
+  it('is refused when it comes from a fork, or is closed [SEC-93]', async () => {
     const pull = { number: 7, open: true, head: { sha: commitOf('one'), branch: 'feat-7', fork: true } };
     bench.code.pulls.set(7, pull);
     expect((await answered({ pullRequest: 7 })).problem?.code).toBe('POLICY_DENIED');

@@ -39,7 +39,7 @@ describe.each(['withdraw', 'cancel'] as const)('%s in a comment (P6)', (verb) =>
     ['somebody else wrote', { login: 'eve', body: '/lockkeeper $verb $of' }],
     ['says something else by now', { login: 'ada', body: 'never mind' }],
     ['means something else by now', { login: 'ada', body: '/lockkeeper $verb ffffffffffff' }],
-  ])('that %s does nothing: the host tells who wrote what', async (_, { login, body }) => {
+  ])('that %s does nothing: the host tells who wrote what [SEC-83]', async (_, { login, body }) => {
     const { bench, run, decision } = await half();
     const before = await stands(bench, run, decision());
     await wish(bench, of(run), { login, body: body.replace('$verb', verb).replace('$of', of(run).of) });

@@ -51,7 +51,7 @@ describe('a push to the default branch', () => {
     expect(bench.provider.writes).toEqual([]);
   });
 
-  test('of a branch that only the webhook calls the default one starts nothing: the host says which it is', async () => {
+  test('of a branch that only the webhook calls the default one starts nothing: the host says which it is [SEC-80]', async () => {
     const bench = openWorkbench();
     bench.code.repository = { defaultBranch: 'trunk' };
     await bench.push('one', lines);

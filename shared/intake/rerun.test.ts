@@ -72,7 +72,7 @@ describe('"Re-run" on a check', () => {
     expect(runsOf(bench)).toHaveLength(1);
   });
 
-  test('of a person’s own run starts nothing: its options were theirs', async () => {
+  test('of a person’s own run starts nothing: its options were theirs [SEC-88]', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', lines);
     const id = await bench.command({ commit: 'one', options: { busy: 'fail', reconcile: true } });
@@ -82,7 +82,7 @@ describe('"Re-run" on a check', () => {
     expect(runsOf(bench).filter((run) => run.retryOf !== undefined || run.options.reconcile)).toMatchObject([{ id }]);
   });
 
-  test('of a commit that is not the head any more ends superseded, and its check says so: GitHub has reset it', async () => {
+  test('of a commit that is not the head any more ends superseded, and its check says so: GitHub has reset it [SEC-81]', async () => {
     const bench = openWorkbench();
     const first = await failed(bench);
     await bench.release(7, 'two', lines);
@@ -164,7 +164,7 @@ describe('/lockkeeper retry on a pull request', () => {
     expect(bench.provider.names()).toEqual(['x=1']);
   });
 
-  test.each(['triage', 'read', 'none'] as const)('does nothing for somebody with %s, whatever the webhook says of them', async (permission) => {
+  test.each(['triage', 'read', 'none'] as const)('does nothing for somebody with %s, whatever the webhook says of them [SEC-4]', async (permission) => {
     const bench = openWorkbench();
     bench.code.people.set('mona', permission);
     await failed(bench);

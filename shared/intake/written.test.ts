@@ -40,7 +40,7 @@ describe.each([
     ['says something else by now', { login: 'mona', body: 'never mind' }],
     ['asks for something else by now', { login: 'mona', body: '/lockkeeper prune other' }],
     ['is gone', undefined],
-  ])('starts nothing where the comment is one that %s: the host tells who wrote what', async (_, written) => {
+  ])('starts nothing where the comment is one that %s: the host tells who wrote what [SEC-84]', async (_, written) => {
     const bench = await failed();
     await told(bench, what, written);
     expect(runsIn(bench)).toHaveLength(1);

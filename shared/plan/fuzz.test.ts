@@ -51,7 +51,7 @@ function judge(input: string | Uint8Array): void {
 }
 
 describe('the reader of plan files', () => {
-  it('answers with problems, and never throws, for any bytes', () => {
+  it('answers with problems, and never throws, for any bytes [SEC-37]', () => {
     fc.assert(fc.property(fc.uint8Array({ maxLength: 400 }), judge), { numRuns: 500 });
   });
 

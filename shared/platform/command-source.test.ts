@@ -29,7 +29,7 @@ function source(scheme: 'doppler' | 'op', more: Record<string, string> = {}, tim
 }
 
 describe('a secret that a command knows', () => {
-  test('is asked for without a shell: each part of the reference is one argument', async () => {
+  test('is asked for without a shell: each part of the reference is one argument [SEC-27]', async () => {
     install('doppler', 'process.stdout.write(JSON.stringify(process.argv.slice(2)))');
     install('op', 'process.stdout.write(JSON.stringify(process.argv.slice(2)))');
     expect(await source('doppler').resolve('preview', doppler)).toEqual({
@@ -47,7 +47,7 @@ describe('a secret that a command knows', () => {
     expect(await source('doppler').resolve('preview', doppler)).toEqual({ found: true, value: 'two\nlines\n' });
   });
 
-  test('the command sees its own settings, and no credential of anything else (I1)', async () => {
+  test('the command sees its own settings, and no credential of anything else (I1) [SEC-28]', async () => {
     install('doppler', `require('node:fs').writeFileSync('${folder}/seen', JSON.stringify(process.env)); process.stdout.write('x')`);
     await source('doppler', { DOPPLER_TOKEN: 'dp.st.token', VERCEL_TOKEN: 'hush-vercel', OP_SERVICE_ACCOUNT_TOKEN: 'hush-op' }).resolve('preview', doppler);
     const seen = JSON.parse(readFileSync(join(folder, 'seen'), 'utf8')) as Record<string, string>;

@@ -163,7 +163,7 @@ describe('hosts of http lines', () => {
   });
 
   it.each(['http://169.254.169.254', 'https://localhost:8080', 'http://0x7f.1', 'http://2130706433', 'http://[::1]', 'https://10.0.0.1', 'http://①②⑦.0.0.1'])(
-    'are never %s, though a list has it',
+    'are never %s, though a list has it [SEC-25]',
     (address) => {
       const listed = inProduction({ http_hosts: [new URL(address).host] });
       expect(denied(listed, http(address))).toEqual([expect.stringMatching(/only public addresses are reached, whatever the policy says$/)]);

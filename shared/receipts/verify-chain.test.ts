@@ -26,7 +26,7 @@ test('a scope without a receipt has no chain', async () => {
   expect(await verifyChain(memoryObjects().objects, path)).toBeUndefined();
 });
 
-test('a version that was taken out is seen by its successor', async () => {
+test('a version that was taken out is seen by its successor [SEC-115]', async () => {
   expect((await verifyChain(bucket(first, receipt('c', digestOf(second))).objects, path))?.broken).toBe(
     'the receipt of run c does not follow the one before it',
   );

@@ -59,7 +59,7 @@ it('does not point a value back at a resource that the run recreated', async () 
   expect(bench.provider.names()).toEqual(recreated);
 });
 
-it('keeps a previous value encrypted in the ledger and out of receipts (I1)', async () => {
+it('keeps a previous value encrypted in the ledger and out of receipts (I1) [SEC-32]', async () => {
   const bench = openWorkbench();
   await release(bench, 'one', { a: 'the old value' });
   const { report = '' } = await release(bench, 'two', { a: '2' });

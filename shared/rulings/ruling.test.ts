@@ -54,7 +54,7 @@ describe('a ruling', () => {
     await expect(readRuling(bench.memory.table, scope, 'accept', 'a')).rejects.toMatchObject({ code: 'RECEIPT_VERSION' });
   });
 
-  test('ends by our clock, on the safe side of one that is off', () => {
+  test('ends by our clock, on the safe side of one that is off [MUT-23]', () => {
     const until = { until: '2026-01-01T00:01:00.000Z' } as Ruling;
     const world = (now: string) => ({ clock: { now: () => Date.parse(now) }, timing: { skew: 30_000 } });
     expect(holds(until, world('2026-01-01T00:00:29.999Z'))).toBe(true);
@@ -67,7 +67,7 @@ describe('a lift', () => {
   const shown = { ...lift, for: 'run-1', found: [{ identity: 'x', held }] } as Ruling;
   const run = { id: 'run-1', round: 1, options: { adopt: 'a' } };
 
-  test('lets the run that was made for it take over what was shown, and nothing else (R1.77)', () => {
+  test('lets the run that was made for it take over what was shown, and nothing else (R1.77) [SEC-30] [MUT-22]', () => {
     expect(lets(shown, run, 'x', held)).toBe(true);
     expect(lets(shown, run, 'y', held)).toBe(false);
     expect(lets(shown, run, 'x', { ...held, mac: 'bb' })).toBe(false);
@@ -172,7 +172,7 @@ describe('who may rule on a line', () => {
     ['APPROVER_NOT_A_PERSON', 'whose account is an app’s, where policy names it', through('robot'), ['production']],
     ['NOT_AN_APPROVER', 'whom the host does not know', through('zoe'), ['preview']],
     ['APPROVER_NOT_A_PERSON', 'with somebody else’s principal', { name: 'bob', through: 'aws', principal }, ['preview']],
-  ] as const)('%s for somebody %s', async (code, _, by, environments) => {
+  ] as const)('%s for somebody %s [SEC-29]', async (code, _, by, environments) => {
     await expect(judged(by, environments)).rejects.toMatchObject({ code });
   });
 });

@@ -72,7 +72,7 @@ function told({ lines, inside, id, at, attempt }: Shuffle) {
 
 const places = fc.shuffledSubarray([0, 1, 2], { minLength: 3 });
 
-test('two runs over the same world make the same bytes, whatever the order of lines, table and provider, the time, the attempts and the ids', () => {
+test('two runs over the same world make the same bytes, whatever the order of lines, table and provider, the time, the attempts and the ids [MUT-30]', () => {
   const first = told({ lines: [0, 1, 2], inside: [0, 1, 2], id: 'first', at: '2026-01-01T00:00:00.000Z', attempt: 1 });
   expect(first).not.toContain('2026');
   expect(first).not.toContain('at ten');

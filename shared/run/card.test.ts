@@ -258,7 +258,7 @@ describe('a click that comes to nothing is told to whoever made it, and to nobod
     expect(toldTo(bench, 'U0000ROBIN')).toMatch(/does not count/);
   });
 
-  test('somebody of another workspace', async () => {
+  test('somebody of another workspace [SEC-63]', async () => {
     const run = await asked();
     await press(bench, { user: 'U0000ROBIN', button: 'Approve', team: 'T000OTHER' });
     await bench.quiet();
@@ -328,7 +328,7 @@ describe('a question that is asked again because the world moved', () => {
     ]);
   });
 
-  test('takes the answer to the new plan alone: the old card’s button approves nothing (I12)', async () => {
+  test('takes the answer to the new plan alone: the old card’s button approves nothing (I12) [SEC-64]', async () => {
     await asked();
     await presses(bench, 'U0000ROBIN');
     bench.clock.advance(60_000);

@@ -24,7 +24,7 @@ describe('what a line may not use in its environment is refused before any secre
     ['a credential', { credentials: [] }],
     ['a provider block', { providers: { example: [{ project: 'another one' }] } }],
     ['an adapter', { providers: { other: [{}] } }],
-  ])('%s', async (_, preview) => {
+  ])('%s [SEC-16]', async (_, preview) => {
     const { bench: opened, asked } = bench(preview);
     const run = await opened.release(7, 'one', [{ id: 'a', things: { x: secret } }]);
     expect(run).toMatchObject({ phase: 'done', outcome: 'failed', problem: { code: 'POLICY_DENIED' } });

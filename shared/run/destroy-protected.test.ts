@@ -130,7 +130,7 @@ describe('a destroy under a policy with a mistake in it', () => {
     expect(bench.provider.names()).toEqual([]);
   });
 
-  test('leaves what was protected when it was made, and removes it once the policy is mended and says that it may (I7)', async () => {
+  test('leaves what was protected when it was made, and removes it once the policy is mended and says that it may (I7) [SEC-10]', async () => {
     const bench = openWorkbench();
     putPolicy(bench, policy(true));
     await released(bench, writing('staging'));

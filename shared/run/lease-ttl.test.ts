@@ -36,7 +36,7 @@ describe('a run’s lease stands as long as policy says of its environment', () 
     expect(stood(opened)).toBe(18_000);
   });
 
-  test('a time that is too short for this stack stops the run, whatever another stack could do with it', async () => {
+  test('a time that is too short for this stack stops the run, whatever another stack could do with it [MUT-36]', async () => {
     const opened = bench('preview', '17s');
     opened.pull(7, 'one', changes);
     const id = await opened.command({ commit: 'one' });

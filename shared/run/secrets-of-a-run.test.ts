@@ -34,7 +34,7 @@ describe('a secret of the plan', () => {
     expect(everywhere(made)).not.toContain('token-of-');
   });
 
-  test('is not told by a provider that answers with it (I1, R1.72)', async () => {
+  test('is not told by a provider that answers with it (I1, R1.72) [SEC-52]', async () => {
     const made = bench();
     const echo = new LockkeeperError({ code: 'PROVIDER_INVALID', message: `bad value ${value}`, details: { sent: value } });
     made.provider.faults.fail((call) => call.method === 'POST', echo);
@@ -68,7 +68,7 @@ describe('a secret of the plan', () => {
     expect(disagreements(made)).toEqual([]);
   });
 
-  test('in the name of a resource is refused before the create (I1)', async () => {
+  test('in the name of a resource is refused before the create (I1) [SEC-21]', async () => {
     const made = bench();
     const run = await made.release(7, 'one', [{ id: 'a', prefix: { secret: 'env://DATABASE_URL' }, things: { x: '1' } }]);
     expect((await made.report(run.id)).lines[0]?.problem?.code).toBe('SECRET_IN_IDENTITY');

@@ -26,7 +26,7 @@ describe('a run judges the pull request as it is, not the event that started it 
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('a late closing of a pull request that is open again applies it', async () => {
+  test('a late closing of a pull request that is open again applies it [SEC-72]', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', lines);
     const late = await bench.event('closed', 7, 'one');
@@ -218,7 +218,7 @@ describe('a webhook that lies, signed with a stolen secret, is not believed', ()
     expect(bench.provider.writes).toEqual([]);
   });
 
-  test('when it names another branch, after which a plan may name things: the run has the host’s', async () => {
+  test('when it names another branch, after which a plan may name things: the run has the host’s [SEC-79]', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', lines);
     const pullRequest = { number: 7, headSha: commitOf('one'), headBranch: 'production', fork: false };

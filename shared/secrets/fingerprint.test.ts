@@ -14,7 +14,7 @@ test('under another key even the same text is not comparable, never different', 
   expect(compare(fingerprint(key, 'x'), fingerprint(other, 'x'))).toBe('not-comparable');
 });
 
-test('a fingerprint names its key and does not show the text', () => {
+test('a fingerprint names its key and does not show the text [SEC-114]', () => {
   const made = fingerprint(key, 'postgres://me:pw@db');
   expect(made).toEqual({ key: key.id, mac: expect.stringMatching(/^[0-9a-f]{64}$/) });
 });

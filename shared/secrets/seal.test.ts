@@ -26,7 +26,7 @@ test('the format is frozen: a text sealed by the first version opens', () => {
   expect(open(key, golden, 'run-1')).toBe('golden');
 });
 
-test('it opens neither in another place nor under another key, and the message names both keys', () => {
+test('it opens neither in another place nor under another key, and the message names both keys [SEC-113]', () => {
   const sealed = seal(key, 'x', 'run-1');
   expect(() => open(key, sealed, 'run-2')).toThrow(unreadable);
   const other = sealingKey('b'.repeat(64), randomBytes);

@@ -31,7 +31,7 @@ describe('a tool job (P9)', () => {
     for (const key of bench.bucket.keys()) for (const body of bench.bucket.bodies(key)) expect(body).not.toContain('canary');
   });
 
-  test('that is asked for again after its answer was written down gives the same answer and starts nothing', async () => {
+  test('that is asked for again after its answer was written down gives the same answer and starts nothing [MUT-35]', async () => {
     const bench = openToolJobBench();
     await bench.prepare('one');
     const first = await bench.toItsEnd('one');
@@ -179,7 +179,7 @@ const refusal = (bench: ToolJobBench): Promise<Again | undefined> =>
   );
 
 describe('a new holder of the lease that meets a job of another run (P9, P3, I9)', () => {
-  test('asks it to end, stops it, waits for its end, notes what it did, and only then has the lease sealed (I9)', async () => {
+  test('asks it to end, stops it, waits for its end, notes what it did, and only then has the lease sealed (I9) [MUT-32]', async () => {
     const bench = openToolJobBench();
     bench.runner.tool = () => 'works';
     bench.runner.lingers = true;
@@ -217,7 +217,7 @@ describe('a new holder of the lease that meets a job of another run (P9, P3, I9)
     expect(letters(bench)).not.toContain('cancel');
   });
 
-  test('need not wait for one that was never started: a start that comes later finds its hello closed', async () => {
+  test('need not wait for one that was never started: a start that comes later finds its hello closed [MUT-34]', async () => {
     const bench = openToolJobBench();
     await bench.prepare('one');
     bench.fate.plan(0, 'before', (name) => name === 'tools.start');
@@ -233,7 +233,7 @@ describe('a new holder of the lease that meets a job of another run (P9, P3, I9)
     expect(bench.runner.began).toEqual([]);
   });
 
-  test('nor for one that has not had its work: a worker that stood still right before it handed it over hands it to nobody', async () => {
+  test('nor for one that has not had its work: a worker that stood still right before it handed it over hands it to nobody [MUT-33]', async () => {
     const bench = openToolJobBench();
     await bench.prepare('one');
     await deliverUntil(bench, 'one', 'waiting');

@@ -146,14 +146,14 @@ describe('a pull request whose head branch had a scope of its own (R1.30)', () =
 });
 
 describe('a hand-over (P4)', () => {
-  test('leaves every resource exactly one owner at each of its writes (R1.97)', async () => {
+  test('leaves every resource exactly one owner at each of its writes (R1.97) [MUT-17]', async () => {
     const bench = await withBranch();
     watchOwners(bench, ['x', 'y', 'z']);
     expect((await bench.release(7, 'one', lines)).outcome).toBe('complete');
     expect(await held(bench, old)).toEqual([]);
   });
 
-  test('starts no step that could end after one of the two leases', async () => {
+  test('starts no step that could end after one of the two leases [MUT-18]', async () => {
     const bench = await withBranch();
     const { write } = bench.memory.table;
     const late: string[] = [];
@@ -173,7 +173,7 @@ describe('a hand-over (P4)', () => {
     expect([copied, late, await held(bench, old)]).toEqual([true, [], []]);
   });
 
-  test('that died between copy and claim leaves a copy, which a destroy forgets and does not delete', async () => {
+  test('that died between copy and claim leaves a copy, which a destroy forgets and does not delete [MUT-19]', async () => {
     const bench = await withBranch();
     const item = bench.memory.items().find(({ pk, sk }) => pk === `SCOPE#${old}` && sk === 'LEDGER#a');
     const at = { repository: repository.id, plan: 'main', environment: 'preview', scope: 'pr-7' };

@@ -145,7 +145,7 @@ describe('the comment', () => {
     expect(body).toMatch(/<sub>Commit .*<\/sub>\n$/);
   });
 
-  it('stays ours whatever text goes in: one marker, one comment, no mention, no foreign tag, balanced folds', () => {
+  it('stays ours whatever text goes in: one marker, one comment, no mention, no foreign tag, balanced folds [SEC-34]', () => {
     fc.assert(
       fc.property(
         fc.array(hostile, { minLength: 12, maxLength: 12 }),

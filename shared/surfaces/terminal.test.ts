@@ -132,7 +132,7 @@ describe('the terminal', () => {
     expect(text).toContain('! lockkeeper.yaml:7:5: POLICY_INVALID: mistake in line 7. ');
   });
 
-  it('lets no foreign text move the cursor, start a line or change a colour', () => {
+  it('lets no foreign text move the cursor, start a line or change a colour [SEC-35]', () => {
     fc.assert(
       fc.property(hostile, hostile, (a, b) => {
         const lines = [lineOf(`x${a}`, { status: 'failed', problem: { code: 'INTERNAL', message: b }, changes: [changeOf(a, { label: `y${b}` })] })];

@@ -62,7 +62,7 @@ test('the tick of one of two approvers waits for the other’s, who ticks the sa
   expect(bench.provider.names()).toEqual(['x=1']);
 });
 
-test('one person’s two ticks are one approval', async () => {
+test('one person’s two ticks are one approval [SEC-71]', async () => {
   const { bench, box } = await drifted({ required: 2 });
   await ticks(bench, box);
   await bench.quiet();
@@ -75,7 +75,7 @@ test('one person’s two ticks are one approval', async () => {
 test.each([
   ['somebody who is no approver', 'sam'],
   ['whoever wrote the commit', 'alex'],
-])('the tick of %s starts nothing', async (_who, login) => {
+])('the tick of %s starts nothing [SEC-70]', async (_who, login) => {
   const { bench, box } = await drifted();
   const sk = await ticks(bench, box, { login });
   await bench.quiet();

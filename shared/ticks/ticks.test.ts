@@ -133,7 +133,7 @@ describe('a tick in an environment that nobody protects (I7)', () => {
     expect(bench.provider.names()).toEqual(['x=by hand', 'y=2']);
   });
 
-  test('of a box that the row does not show, whatever its marker says, starts nothing', async () => {
+  test('of a box that the row does not show, whatever its marker says, starts nothing [SEC-68]', async () => {
     const { bench, boxes } = await drifted();
     for (const tampered of [{ digest: boxes.apply.digest }, { run: 'another' }, { environment: 'production' }]) {
       const sk = await ticks(bench, { ...boxes.repair, ...tampered });
@@ -153,7 +153,7 @@ describe('a tick in an environment that nobody protects (I7)', () => {
 });
 
 describe('between the tick and its write', () => {
-  test('whoever lost the right to push meanwhile has nothing done for them', async () => {
+  test('whoever lost the right to push meanwhile has nothing done for them [SEC-67]', async () => {
     const { bench, boxes } = await drifted();
     let looks = 0;
     bench.code.onAsk = (question) => {
@@ -166,7 +166,7 @@ describe('between the tick and its write', () => {
     expect(bench.provider.names()).toEqual(['x=by hand', 'y=2']);
   });
 
-  test('an edit after the plan and before the line’s write stops it (I7)', async () => {
+  test('an edit after the plan and before the line’s write stops it (I7) [SEC-69]', async () => {
     const { bench, boxes } = await drifted();
     let looks = 0;
     bench.code.onAsk = (question) => {

@@ -1,11 +1,11 @@
 import { spawn } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { type Dearer, dearer } from '../mutants/dearer.ts';
+import { type BudgetMutant, budgetMutants } from '../mutants/budget-mutants.ts';
 
 const root = new URL('../../', import.meta.url);
 
-/** Measures one part of the bench with the product made dearer. */
-function measured({ name, part }: Pick<Dearer, 'name' | 'part'>): Promise<{ code: number | null; said: string }> {
+/** Measures one part of the bench with the mutant loaded. */
+function measured({ name, part }: Pick<BudgetMutant, 'name' | 'part'>): Promise<{ code: number | null; said: string }> {
   const register = new URL('test/mutants/register.ts', root).href;
   const child = spawn(process.execPath, [`--import=${register}`, new URL('test/bench/bench.ts', root).pathname, '--check', '--only', part], {
     env: { ...process.env, LOCKKEEPER_MUTANT: name },
@@ -16,8 +16,8 @@ function measured({ name, part }: Pick<Dearer, 'name' | 'part'>): Promise<{ code
   return new Promise((resolve) => child.on('close', (code) => resolve({ code, said: said.join('') })));
 }
 
-describe('a product that became dearer', () => {
-  it.each(dearer)('fails its budget: $name', async (mutant) => {
-    expect(await measured(mutant)).toEqual({ code: 1, said: expect.stringMatching(mutant.says) });
+describe('a cost or speed regression', () => {
+  it.each(budgetMutants)('fails its budget: $name', async (mutant) => {
+    expect(await measured(mutant)).toEqual({ code: 1, said: expect.stringMatching(mutant.expected) });
   });
 });

@@ -4,17 +4,16 @@ import { expect, test } from 'vitest';
 import { embeddedMachineUnkept, fauxqsUnkept, machineUnkeptBy, memoryQueuesUnkept } from './known-differences.ts';
 
 const page = readFileSync(join(import.meta.dirname, '../../docs/reliability.md'), 'utf8');
-const rows = page.split('\n').filter((line) => line.startsWith('| '));
+const tables = page.match(/(?:^\|.*\n)+/gm) ?? [];
 
 test('docs/reliability.md names what each implementation does not keep, and nothing that it keeps', () => {
   const lists = { MiniStack: machineUnkeptBy('MiniStack 1.5.33'), 'embedded stack': embeddedMachineUnkept, fauxqs: fauxqsUnkept, memory: memoryQueuesUnkept };
   const known = Object.entries(lists).flatMap(([who, unkept]) => Object.entries(unkept).map(([promise, instead]) => ({ promise, who, instead })));
-  const table = rows.slice(rows.indexOf('| Not kept | By | Instead |') + 1);
+  const table = tables.find((candidate) => known.some(({ promise }) => candidate.includes(`| ${promise} |`))) ?? '';
   const told = table
-    .slice(
-      0,
-      table.findIndex((row) => row.startsWith('| What was wrong')),
-    )
+    .trim()
+    .split('\n')
+    .slice(2)
     .map((row) => row.split('|').map((cell) => cell.trim()));
   expect(told.map(([, promise, who, instead]) => ({ promise, who: who?.replace(/ \(.*/, ''), instead }))).toEqual(known);
 });

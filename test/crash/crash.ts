@@ -18,12 +18,12 @@ import { caseId, tellAny } from './tell-any.ts';
 /** How many seeds are played beside the enumeration, from 0 on. */
 const usualSeeds = 500;
 
-const usage = `usage: npm run test:crash -- [--list] [--id <id>] [--case <name>] [--story <name>]… [--every <n>] [--seed <n>] [--seeds <n>] [--from <n>]
+const usage = `usage: npm run test:crash -- [--list] [--id <id>] [--case <id>] [--story <name>]… [--every <n>] [--seed <n>] [--seeds <n>] [--from <n>]
 
   (nothing)   every id of every story, every pair of workers, every case, and ${usualSeeds} seeds, in ${availableParallelism()} threads
   --list      prints the ids, one a line, and tells none
   --id X      tells one, with every port call it makes, and what came of it
-  --case N    plays one counterexample of a model, by its name
+  --case N    plays one counterexample of a model, by its id
   --story S   of this story alone: ${stories.map(({ name }) => name).join(', ')}
   --every N   every Nth id alone; no multiple of ${faults.length}, the number of faults, so that each is drawn
   --seed N    plays one seed, with what befell and every port call
@@ -112,7 +112,7 @@ async function tellMany(): Promise<void> {
   const chosen = stories.filter(({ name }) => options.story.length === 0 || options.story.includes(name));
   const ids: string[] = [];
   for (const story of chosen) ids.push(...(await idsOf(story)));
-  if (options.story.length === 0) ids.push(...(await everyPair()), ...cases.map(({ name }) => caseId(name)));
+  if (options.story.length === 0) ids.push(...(await everyPair()), ...cases.map(({ id }) => caseId(id)));
   const some = ids.filter((_, at) => at % every === 0);
   if (options.list) {
     print(`${some.join('\n')}\n`);

@@ -21,7 +21,7 @@ export async function tellAny(id: string): Promise<Told> {
   if (seed !== undefined) return playSeed(seed);
   if (isPair(id)) return playPair(id);
   if (!kinds['cases']?.(id)) return tellId(id);
-  const found = cases.find(({ name }) => caseId(name) === id);
-  if (!found) throw new Error(`there is no case of that name; there are:\n  ${cases.map(({ name }) => name).join('\n  ')}`);
+  const found = cases.find((candidate) => [candidate.id, candidate.name].map(caseId).includes(id));
+  if (!found) throw new Error(`there is no case of that name; there are:\n  ${cases.map((known) => `${known.id}: ${known.name}`).join('\n  ')}`);
   return tellCase(found);
 }

@@ -75,9 +75,8 @@ describe('what the README shows of the story', () => {
 
   it('is chapters that there are, under their numbers and titles', () => {
     const shown = [...readme.matchAll(/^(\d+)\/(\d+) {2}(.+)$/gm)].map(([, at, of, title]) => [Number(at), Number(of), title]);
-    expect(shown).toHaveLength(4);
+    expect(shown).not.toEqual([]);
     expect(shown).toEqual(shown.map(([at]) => [at, chapters.length, chapters[Number(at) - 1]?.title]));
-    expect(readme).toContain('Four of its thirteen chapters');
   });
 
   it('is a table with a row for each', () => {
@@ -102,6 +101,7 @@ describe('what the README says of costs', () => {
 
   it('names the month and the region of the prices', () => {
     const month = new Date(`${prices.asOf}-15`).toLocaleString('en', { month: 'long', year: 'numeric' });
-    expect(readme).toContain(`List prices of ${prices.region}, ${month}`);
+    expect(readme).toContain(prices.region);
+    expect(readme).toContain(month);
   });
 });

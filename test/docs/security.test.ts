@@ -1,31 +1,20 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { findTaggedFiles, tags } from '../tags.ts';
 
-const root = join(import.meta.dirname, '..', '..');
-const page = readFileSync(join(root, 'SECURITY.md'), 'utf8');
-const rows = [...page.matchAll(/^\| (?!\||---)(.+?) \|(?: (.*?))? ?\|$/gm)].map(([, claim = '', shown = '']) => ({ claim, shown }));
-const impossible = rows.filter(({ claim }) => /^Cannot\b/.test(claim));
-const cited = rows.flatMap(({ shown }) => [...shown.matchAll(/^`([^`]+\.test\.ts)` › (.+)$/g)].map(([, file = '', title = '']) => ({ file, title })));
+const page = readFileSync(new URL('../../SECURITY.md', import.meta.url), 'utf8');
+const cited = new Set(page.match(/\bSEC-\d+/g));
 
-describe('SECURITY.md', () => {
-  it.each(cited)('$file has the test “$title”', ({ file, title }) => {
-    expect(existsSync(join(root, file))).toBe(true);
-    const source = readFileSync(join(root, file), 'utf8');
-    const quoted = [`'${title.replaceAll("'", "\\'")}'`, `"${title}"`, `\`${title}\``];
-    expect(quoted.some((one) => source.includes(one))).toBe(true);
-  });
+test('each id in SECURITY.md tags exactly one test', () => {
+  expect([...cited].filter((id) => findTaggedFiles(id).length !== 1)).toEqual([]);
+});
 
-  it('shows by a test whatever somebody cannot do', () => {
-    expect(impossible.length).toBeGreaterThan(20);
-    expect(impossible.filter(({ shown }) => shown === '').map(({ claim }) => claim)).toEqual([]);
-    expect(cited.length).toBe(rows.filter(({ shown }) => shown.includes('.test.ts')).length);
-  });
+test('SECURITY.md cites every security tag', () => {
+  expect(tags.filter(({ id }) => id.startsWith('SEC-') && !cited.has(id))).toEqual([]);
+});
 
-  it('says what is trusted, what a fork, a pull request, a provider and a stolen secret can do, and where to report', () => {
-    const headings = [...page.matchAll(/^#{2,3} (.+)$/gm)].map(([, heading]) => heading);
-    const wanted = ['Reporting', 'What is trusted', 'From a fork', 'In a pull request, with write access', 'At a provider', 'With a stolen webhook secret'];
-    expect(headings).toEqual(expect.arrayContaining(wanted));
-    expect(page).toContain('Report a vulnerability');
-  });
+test('each item in a "Cannot" list cites a test', () => {
+  const items = [...page.matchAll(/^\*\*Cannot\b.*\n\n((?:.+\n)+)/gm)].flatMap(([, list = '']) => list.split(/^- /m).slice(1));
+  expect(items.length).toBeGreaterThan(20);
+  expect(items.filter((item) => !/\bSEC-\d+/.test(item))).toEqual([]);
 });

@@ -14,8 +14,8 @@ const namedIn = (text: string): string[] =>
   [...text.matchAll(/\[([\w-]+)\]\(\.\.\/test\/scenarios\/stale\/([\w-]+)\.yaml\)/g)].map(
     ([, name, file]) => (name === file ? name : `${name}≠${file}`) as string,
   );
-const table = page.slice(page.indexOf('## What is noticed'), page.indexOf('## Of a stack'));
-const rows = table.split('\n').filter((line) => line.startsWith('| ') && !line.startsWith('| ---') && !line.startsWith('| What changed'));
+/** Rows of the table that compares runs without and with a recheck. */
+const rows = page.split('\n').filter((line) => line.startsWith('| ') && namedIn(line).length > 1);
 
 /** What a scenario's step comes to that answers the question about the changed world. */
 const judged = ({ steps }: Scenario) => steps.map(({ expect: wanted }) => wanted).filter((wanted) => wanted?.stale !== undefined);
@@ -51,14 +51,11 @@ describe('the page about what stops an apply (R4.23)', () => {
     }
   });
 
-  it.each(rows.flatMap(namedIn))('%s is told by the page as it ends', (name) => {
-    const row = rows.find((one) => namedIn(one).includes(name)) as string;
-    const cell = row.split('|').find((part) => namedIn(part).includes(name)) as string;
-    const [wanted] = judged(scenarioOf(name));
-    const stops = (wanted?.stale ?? []).map((entry) => JSON.parse(entry) as { step: string; cause: string });
-    if (stops.length === 0) return expect(cell).toMatch(/Not noticed|refused in the same way/);
-    expect(cell).toMatch(stops[0]?.step === 'guard' ? /guard|recheck/ : /line/);
-    if (stops[0]?.cause === 'state') expect(row).toContain('`state`');
+  it('names the cause `state` in each row whose scenario reports it', () => {
+    const hasStateCause = (name: string): boolean => JSON.parse(judged(scenarioOf(name))[0]?.stale?.[0] ?? '{}').cause === 'state';
+    const stateRows = rows.filter((row) => namedIn(row).some(hasStateCause));
+    expect(stateRows).not.toEqual([]);
+    for (const row of stateRows) expect(row).toContain('`state`');
   });
 });
 

@@ -39,7 +39,7 @@ const now = () => stage.sim.requests().at(-1)?.at ?? 0;
 const statuses = async (run: Run) => Object.fromEntries((await linesOf(stage, run)).map((line) => [line.spec.id, line.result?.status]));
 
 describe('what somebody edited', () => {
-  it('is refused, named in comment and check, and left as it is; what earlier runs made stays', async () => {
+  it('is refused, named in comment and check, and left as it is; what earlier runs made stays [SEC-49]', async () => {
     const { pull } = await openAndRun(stage, 'edited', chain('edited'));
     stage.sim.control.edit('vercel.set', { key: 'APP_MODE', branch: 'edited', value: 'by-hand' });
     const since = now();
@@ -93,7 +93,7 @@ describe('what somebody edited', () => {
     expect(after.entries).toHaveLength(4);
   });
 
-  it('is left at the destroy when it was deleted and made again outside', async () => {
+  it('is left at the destroy when it was deleted and made again outside [SEC-50]', async () => {
     const { pull } = await openAndRun(stage, 'remade', chain('remade'));
     stage.sim.control.edit('clerk.recreate', { url: 'https://remade.acme.example/cb' });
 
@@ -133,7 +133,7 @@ describe('what is somebody else’s', () => {
     expect(after.comments[0]?.body).toContain('it was there before');
   });
 
-  it('is OWNED_BY_OTHER_SCOPE when another pull request manages it, which is named', async () => {
+  it('is OWNED_BY_OTHER_SCOPE when another pull request manages it, which is named [SEC-23]', async () => {
     const first = await openAndRun(stage, 'owner', chain('owner'));
     const since = now();
 
@@ -183,7 +183,7 @@ describe('a line that fails', () => {
   });
 
   it.each(['html', 'truncated', 'empty', 'shape', 'null'] as const)(
-    'is PROVIDER_RESPONSE and rolled back when a create is answered with nonsense (%s)',
+    'is PROVIDER_RESPONSE and rolled back when a create is answered with nonsense (%s) [SEC-55]',
     async (nonsense) => {
       stage.sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', nonsense });
 

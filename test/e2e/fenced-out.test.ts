@@ -108,7 +108,7 @@ describe('a worker that stood still until another run had taken its lease', () =
     expect((await expectChain(stage, pull)).map((receipt) => receipt.run)).not.toContain(first.id);
   });
 
-  it('before an update: the old value lands where nobody can fence, is recorded nowhere, and the next run calls it drift', async () => {
+  it('before an update: the old value lands where nobody can fence, is recorded nowhere, and the next run calls it drift [SEC-56]', async () => {
     const { pull } = stood.update;
     const before = await standing(stage, pull);
 

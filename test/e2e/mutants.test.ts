@@ -6,13 +6,13 @@ import { promisify } from 'node:util';
 import type { Plugin } from 'esbuild';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { bundleFunctions } from '../../infra/bundle.ts';
-import { mutants } from '../mutants/mutants.ts';
+import { demoMutants } from '../mutants/demo-mutants.ts';
 import { mutate } from '../mutants/mutate.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
 describe('mutants', () => {
-  it.each(mutants)('$name: fails the demo in chapter $chapter', async ({ edits, chapter, says }) => {
+  it.each(demoMutants)('$name: fails the demo in chapter $chapter', async ({ edits, chapter, code }) => {
     const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-mutant-'));
     onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
     await bundleFunctions(root, folder, 'error', [replaceSources(mutate(edits))]);
@@ -20,7 +20,7 @@ describe('mutants', () => {
     const args = [join(root, 'test/e2e/start.ts'), '--json', '--chapter', chapter, '--bundles', folder];
     const demo = promisify(execFile)(process.execPath, args, { env: { ...process.env, TMPDIR: folder } });
 
-    await expect(demo).rejects.toMatchObject({ code: 1, stderr: expect.stringMatching(says) });
+    await expect(demo).rejects.toMatchObject({ code: 1, stderr: expect.stringContaining(code) });
   });
 });
 

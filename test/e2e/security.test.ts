@@ -30,7 +30,7 @@ function forkPull(branch: string): Pull {
 }
 
 describe('whoever opens a pull request', () => {
-  it('cannot write in production without being asked about it: the run parks and has written nothing', async () => {
+  it('cannot write in production without being asked about it: the run parks and has written nothing [SEC-6]', async () => {
     const pull = openPull(stage, 'to-live', live('LIVE_MODE'));
     const since = now();
     await deliverPull(stage, pull, 'opened');
@@ -39,7 +39,7 @@ describe('whoever opens a pull request', () => {
     expect(writes(since)).toEqual([]);
   });
 
-  it('cannot be judged by a policy of their own: the one of the default branch holds', async () => {
+  it('cannot be judged by a policy of their own: the one of the default branch holds [SEC-19]', async () => {
     onMain({ 'lockkeeper.yaml': 'version: 1\nenvironments:\n  preview: { providers: { clerk: [{}] } }\n' });
     const since = now();
     const { sha } = stage.sim.control.edit('github.push', {
@@ -56,7 +56,7 @@ describe('whoever opens a pull request', () => {
     expect(writes(since)).toEqual([]);
   });
 
-  it('cannot reach a secret of another environment than their run’s: a reference is one name, and no path', async () => {
+  it('cannot reach a secret of another environment than their run’s: a reference is one name, and no path [SEC-20]', async () => {
     const since = now();
     const reaching = `  - { id: env, adapter: vercel, op: env, values: { KEY: { secret: 'env://../production/STRIPE_KEY' } } }\n`;
     const { run } = await openAndRun(stage, 'reaching', planOf(reaching));
@@ -66,7 +66,7 @@ describe('whoever opens a pull request', () => {
 });
 
 describe('whoever has the webhook’s secret', () => {
-  it('cannot pass a fork’s pull request off as a member’s', async () => {
+  it('cannot pass a fork’s pull request off as a member’s [SEC-74]', async () => {
     const pull = forkPull('passed-off');
     const hook = stage.sim.control.webhook('pull_request.opened', { number: pull.number });
     const shown = hook.payload['pull_request'] as { head: object; base: { repo: object } };
@@ -79,7 +79,7 @@ describe('whoever has the webhook’s secret', () => {
     expect(await standing(stage, pull)).toMatchObject({ runs: [], branches: [], variables: [], comments: [], entries: [] });
   });
 
-  it('cannot have a commit applied that is not the head of an open pull request', async () => {
+  it('cannot have a commit applied that is not the head of an open pull request [SEC-73]', async () => {
     const { pull } = await openAndRun(stage, 'head', chain('head'));
     const { sha } = stage.sim.control.edit('github.push', { branch: 'aside', files: { 'release.plan.yaml': chain('aside') } });
     const hook = stage.sim.control.webhook('pull_request.opened', { number: pull.number });
@@ -91,7 +91,7 @@ describe('whoever has the webhook’s secret', () => {
     expect(writes(since)).toEqual([]);
   });
 
-  it('cannot destroy what an open pull request has by saying that it was closed', async () => {
+  it('cannot destroy what an open pull request has by saying that it was closed [SEC-75]', async () => {
     const { pull } = await openAndRun(stage, 'kept', chain('kept'));
     const hook = stage.sim.control.webhook('pull_request.closed', { number: pull.number });
     const since = now();
@@ -101,7 +101,7 @@ describe('whoever has the webhook’s secret', () => {
     expect(await standing(stage, pull)).toMatchObject({ branches: ['kept'], variables: ['APP_MODE', 'DATABASE_URL'] });
   });
 
-  it('cannot name another default branch, and with it another policy', async () => {
+  it('cannot name another default branch, and with it another policy [SEC-76]', async () => {
     onMain({ 'lockkeeper.yaml': 'version: 1\nenvironments:\n  preview: { providers: { clerk: [{}] } }\n' });
     stage.sim.control.edit('github.push', { branch: 'mine', files: { 'lockkeeper.yaml': 'version: 1\n' } });
     const pull = openPull(stage, 'other-default', chain('other-default'));
@@ -115,7 +115,7 @@ describe('whoever has the webhook’s secret', () => {
     expect(writes(since)).toEqual([]);
   });
 
-  it('cannot open a second ledger for a repository by giving it another id', async () => {
+  it('cannot open a second ledger for a repository by giving it another id [SEC-77]', async () => {
     const pull = openPull(stage, 'other-id', chain('other-id'));
     const hook = stage.sim.control.webhook('pull_request.opened', { number: pull.number });
     const since = now();
@@ -125,7 +125,7 @@ describe('whoever has the webhook’s secret', () => {
     expect(writes(since)).toEqual([]);
   });
 
-  it('cannot make the author of a commit an approver of it by naming another sender', async () => {
+  it('cannot make the author of a commit an approver of it by naming another sender [SEC-89]', async () => {
     knowPeople();
     const { sha } = stage.sim.control.edit('github.push', { branch: 'by-robin', files: { 'release.plan.yaml': live('BY_ROBIN') }, author: 'robin' });
     const { number } = stage.sim.control.edit('github.open', { branch: 'by-robin' });

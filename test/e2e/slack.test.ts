@@ -61,7 +61,7 @@ describe('a question in Slack', () => {
     expect((await stage.runOf(run.commit, (one) => one.phase === 'done')).outcome).toBe('rejected');
   });
 
-  it('shows no secret, and leaves none of Slack’s own anywhere (I1)', async () => {
+  it('shows no secret, and leaves none of Slack’s own anywhere (I1) [SEC-66]', async () => {
     await stage.stack.idle({ ignoreDelayed: true });
     const seen = JSON.stringify([stage.sim.state().slack, await everyItem(stage), await everyVersion(stage), stage.logs.lines], (_key, value: unknown) =>
       value instanceof Set ? [...value] : value,

@@ -70,7 +70,7 @@ describe('the webhook’s answers', () => {
     ['400 for a handled event of another shape, before the allow-list', 400, () => post(JSON.stringify({ action: 'opened', repository: { id: 1 } }))],
     ['400 for a delivery without a proper id', 400, () => post(payload(), { 'x-github-delivery': 'a b' })],
     ['403 for a repository that is not on the allow-list', 403, () => post(elsewhere())],
-  ])('are %s; nothing is stored and nothing queued', async (_, status, send) => {
+  ])('are %s; nothing is stored and nothing queued [SEC-57]', async (_, status, send) => {
     await stage.stack.idle({ ignoreDelayed: true });
     const before = await everyItem(stage);
     await stage.stack.resetCounts();
@@ -100,7 +100,7 @@ describe('the webhook’s answers', () => {
 });
 
 describe('what was seen before (I10)', () => {
-  it('changes nothing when GitHub delivers it again, when its queue messages come again, and when the schedule fires', async () => {
+  it('changes nothing when GitHub delivers it again, when its queue messages come again, and when the schedule fires [SEC-78]', async () => {
     const { pull, run } = await openAndRun(stage, 'again', chain('again'));
     const before = await world();
 
@@ -179,7 +179,7 @@ describe('a pull request', () => {
     expect(await standing(stage, next)).toMatchObject({ branches: [], variables: [], redirects: [], entries: [] });
   });
 
-  it('from a fork gets no secret read, no run and no write', async () => {
+  it('from a fork gets no secret read, no run and no write [SEC-1]', async () => {
     await stage.stack.resetCounts();
     await openAndRun(stage, 'member', chain('member'));
     await stage.stack.idle({ ignoreDelayed: true });

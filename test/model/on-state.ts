@@ -77,7 +77,7 @@ function stopFirst({ past }: Stage, before: Seen, after: Seen): string[] {
     if (!was || was.round === now.round || now.recheck?.round === now.round || was.phase === 'waiting' || was.phase === 'done') return [];
     // A step that lets a run wait looks once more whether it need not any more, and has the guard look again at once (P5).
     if (past.deployed && ['applying', 'settling'].includes(was.phase) && now.phase === 'guarding') return [];
-    return after.stops.has(`${id} ${was.round}`) ? [] : [`P7: ${named(id)} plans again, and no plan.stale says why`];
+    return after.stops.has(`${id} ${was.round}`) ? [] : [`P7: ${named(id)} plans again, and no plan.stale says why [unrecorded-stale]`];
   });
 }
 
@@ -94,7 +94,7 @@ function questionPerStop({ runs, stops, questions }: Seen): string[] {
 
 /** P7: our own half-done work is not drift: a stop has a reason outside. */
 function stopsForNothing({ past }: Stage, { stops }: Seen): string[] {
-  return stops.size === 0 || past.moved ? [] : ['P7: plan.stale, and nothing had moved'];
+  return stops.size === 0 || past.moved ? [] : ['P7: plan.stale, and nothing had moved [false-stale]'];
 }
 
 /** P7: where a line failed in the round that was stopped, the failure wins: nobody is asked again. */
@@ -104,7 +104,7 @@ function failureFirst({ bench }: Stage, before: Seen, after: Seen): string[] {
     if (was?.phase !== 'applying' || now.phase !== 'preparing') return [];
     const lines = bench.memory.each().filter(({ pk, sk }) => pk === `RUN#${id}` && sk.startsWith('LINE#')) as unknown as readonly RunLine[];
     const failed = lines.some(({ round, phase, result }) => round === was.round && phase === 'applying' && result?.status === 'failed');
-    return failed ? [`P7: a line had failed in the round, and ${named(id)} plans again`] : [];
+    return failed ? [`P7: a line had failed in the round, and ${named(id)} plans again [replan-after-failure]`] : [];
   });
 }
 
@@ -164,7 +164,7 @@ function atRest(stage: Stage, run: Run, open: readonly Question[]): string[] {
   if (!open.some((question) => question.run === run.id)) return [`I11: ${named(run.id)} is parked, and its question is not open`];
   if (executions.length !== 1) return [`I11: ${executions.length} executions wait for the answer of ${named(run.id)}`];
   const answers = stage.past.said.filter((one) => one.run === run.id && one.q === run.question?.q && one.digest === run.question.digest);
-  if (enough(stage, answers) && !stage.past.frozen) return [`P7: ${named(run.id)} was approved, and waits`];
+  if (enough(stage, answers) && !stage.past.frozen) return [`P7: ${named(run.id)} was approved, and waits [approved-waits]`];
   return answers.some(({ verdict, person }) => verdict === 'reject' && person !== 'mona') ? [`P7: ${named(run.id)} was rejected, and waits`] : [];
 }
 
@@ -178,7 +178,8 @@ const unfinished = ({ replanned, differs }: PlanStale, run: Run | undefined): st
 function endings(stage: Stage, { id, outcome, question, stopping }: Run): string[] {
   const answers = stage.past.said.filter((one) => one.run === id && one.q === question?.q && one.digest === question?.digest);
   if (stopping?.cause === 'cancelled' && outcome === 'complete') return [`P1: ${named(id)} was cancelled, and ended complete`];
-  if (outcome === 'rejected' && !answers.some(({ verdict }) => verdict === 'reject')) return [`P7: ${named(id)} ended rejected, and nobody had rejected it`];
+  if (outcome === 'rejected' && !answers.some(({ verdict }) => verdict === 'reject'))
+    return [`P7: ${named(id)} ended rejected, and nobody had rejected it [false-rejection]`];
   if (outcome === 'superseded' && !stage.bench.memory.peek(`RUN#${runOfCommit('two')}`, 'META')) return [`P7: ${named(id)} was superseded by nothing`];
   return [];
 }

@@ -71,17 +71,17 @@ function covers({ bench }: Stage, effect: Effect, { method, name, from, to, run 
 const addressOf = ({ commit }: Sent['run']): string => `https://${commit.slice(0, 7)}.example.test`;
 
 /** P7: once a stop is on record, no further line begins; nor P1: once a person has cancelled the run. */
-const afterTheStop = ({ late, method, name }: Sent): string[] => (late ? [`P7: ${method} ${name} by a line that began after the stop`] : []);
+const afterTheStop = ({ late, method, name }: Sent): string[] => (late ? [`P7: ${method} ${name} by a line that began after the stop [write-after-stop]`] : []);
 
 /** P7: whoever freezes an environment stops what the guard has not let go by then. */
 function inAFreeze({ past }: Stage, { run, method, name }: Sent): string[] {
   if (past.frozen === undefined || past.frozen.includes(`${run.id} ${run.honoured?.q}`)) return [];
-  return [`P7: ${method} ${name} in a frozen environment`];
+  return [`P7: ${method} ${name} in a frozen environment [frozen]`];
 }
 
 /** P7: what was approved holds for a run that waits until the decision's own time is over. */
 const tooLate = ({ past }: Stage, { run, method, name }: Sent): string[] =>
-  past.over?.includes(`${run.id} ${run.honoured?.q}`) ? [`P7: ${method} ${name} under a decision whose time was over`] : [];
+  past.over?.includes(`${run.id} ${run.honoured?.q}`) ? [`P7: ${method} ${name} under a decision whose time was over [expired]`] : [];
 
 /** I9: only the run that has the lease sends anything. */
 function withoutLease({ bench }: Stage, { run, method, name }: Sent): string[] {

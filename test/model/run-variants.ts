@@ -2,12 +2,12 @@
  * Looks for what each variant breaks, and prints what it finds first, by variant: all in one process, which reads and strips every file once.
  * `node test/model/run-variants.ts` or, with the way there, `… 'name of one'`.
  */
-import { moduleGraphs } from '../mutants/graphs.ts';
+import { createGraphLoader } from '../mutants/graphs.ts';
 import { storyText } from './story.ts';
 import { survivors, variants } from './variants.ts';
 
 const all = [...variants, ...survivors];
-const load = moduleGraphs(all.map(({ edits }) => edits));
+const load = createGraphLoader(all.map(({ edits }) => edits));
 
 const [only] = process.argv.slice(2);
 const found: Record<string, readonly string[]> = {};

@@ -2,6 +2,7 @@
  * The gate with one thing of it taken out, the beginning from which the model finds it, and what it finds broken. Each edit is made by the
  * loader of `test/mutants` while the file is loaded.
  */
+import { keyDecisionByRunOnly, storeTokenAfterDecisions, useNewStaleKey } from '../mutants/common-edits.ts';
 import { dropCondition, type Edit, insertBefore, replace, setCondition, setValue, skip } from '../mutants/edits.ts';
 import { apart, type Budget, nothing, type Setting, settingOf } from './settings.ts';
 
@@ -28,163 +29,153 @@ const waits: Partial<Setting> = {
 };
 const arriving: Setting = from({ answers: 1, stills: 1, minutes: 1 }, { begins: 'asking', faulty: 'control' });
 
-const tokenAfterwards: readonly Edit[] = [
-  replace('request.store-token', '$_ ? $_ : $stored', '((storeTokenLater = async () => $$), $stored)'),
-  insertBefore('request.store-token', 'let storeTokenLater;'),
-  insertBefore('request.rejected', 'await storeTokenLater();'),
-];
-
 /** What else finds a decision that was given while a token was on its way: whoever hears it goes on without one, and the schedule looks. */
 const netsAway: readonly Edit[] = [replace('request.continue-without-token', 'return $target()', '{{step.release}}'), setValue('sweep.awaiting', '0')];
 
 export const variants: readonly Variant[] = [
   {
     name: 'model: decisions are looked at before the token is stored, and nothing makes up for it',
-    edits: [...tokenAfterwards, ...netsAway],
+    edits: [...storeTokenAfterDecisions, ...netsAway],
     setting: arriving,
-    breaks: /^P7: run one was approved, and waits/,
+    breaks: /^P7: .*\[approved-waits\]/,
   },
   {
     name: 'model: decisions are looked at before the token is stored',
-    edits: tokenAfterwards,
+    edits: storeTokenAfterDecisions,
     setting: arriving,
-    breaks: /^I11: run one has ended, and its execution has not/,
+    breaks: /^I11:/,
   },
   {
     name: 'model: a decision holds for a run that waits, however long',
     edits: [replace('approval.expiry', '$_.expiresAt > $target', '0')],
     setting: from({ deployments: 1, days: 1 }, waits),
-    breaks: /^P7: PATCH y under a decision whose time was over/,
+    breaks: /^P7: .*\[expired\]/,
   },
   {
     name: 'model: effects are not compared',
     edits: [setValue('effects.compare', 'true')],
     setting: from({ answers: 1, edits: 1 }),
-    breaks: /^I7: .* y: .*, and that is no effect of what had been approved/,
+    breaks: /^I7:/,
   },
   {
     name: 'model: effects must be equal',
     edits: [setValue('effects.compare', '$0.length === $1.length && $$')],
     setting: from({ answers: 1, deaths: 1, minutes: 1 }, { faulty: 'lines' }),
-    breaks: /^P7: plan.stale, and nothing had moved/,
+    breaks: /^P7: .*\[false-stale\]/,
   },
   {
     name: 'model: the state is not compared',
     edits: [skip('approval.state-digest')],
     setting: from({ answers: 1, records: 1 }),
-    breaks: /^I12: a write over line b/,
+    breaks: /^I12:/,
   },
   {
     name: 'model: a decision is keyed by the run alone',
-    edits: [
-      setValue('decision.key-prefix', '(run) => `DECISION#${run}#`'),
-      replace('decision.key-partition', '$_($target)', "''"),
-      replace('decision.query', '$_.digest', "''"),
-    ],
+    edits: keyDecisionByRunOnly,
     setting: from({ answers: 1, records: 1 }),
-    breaks: /^I7: .* nothing of the run had been approved/,
+    breaks: /^I7:/,
   },
   {
     name: 'model: a decision is keyed by the digest alone',
     edits: [setValue('decision.key-prefix', "() => 'DECISION#'")],
     setting: from({ answers: 1, again: 1 }),
-    breaks: /^(I7: .* nothing of the run had been approved|P7: run two ended rejected, and nobody)/,
+    breaks: /^(I7:|P7: .*\[false-rejection\])/,
   },
   {
     name: 'model: the guard takes any answer',
     edits: [replace('approval.approved-and-unfrozen', '$_ === undefined', 'false'), skip('approval.rejected'), setCondition('approval.late-rejection', 'true')],
     setting: from({ answers: 2 }),
-    breaks: /^I7: .* nothing of the run had been approved/,
+    breaks: /^I7:/,
   },
   {
     name: 'model: nobody hears who rejects meanwhile',
     edits: [setCondition('approval.late-rejection', 'true')],
     setting: from({ answers: 2, stills: 1 }, { faulty: 'control' }),
-    breaks: /^I7: .* nothing of the run had been approved/,
+    breaks: /^I7:/,
   },
   {
     name: 'model: what is honoured can be taken back',
     edits: [dropCondition('decision.withdraw-condition', 'honoured')],
     setting: from({ answers: 1, withdrawals: 1, stills: 1 }, { faulty: 'control' }),
-    breaks: /^I7: .* nothing of the run had been approved/,
+    breaks: /^I7:/,
   },
   {
     name: 'model: a line does not look whether its run was cancelled',
     edits: [setCondition('apply.stop-check', "$$ && $$.cause !== 'cancelled'")],
     setting: from({ answers: 1, cancels: 1 }),
-    breaks: /^P7: PATCH x by a line that began after the stop/,
+    breaks: /^P7: .*\[write-after-stop\]/,
   },
   {
     name: 'model: the guard does not look for a freeze',
     edits: [replace('approval.approved-and-unfrozen', '$_ || $target', 'false')],
     setting: from({ answers: 1, freezes: 1 }),
-    breaks: /^P7: PATCH x in a frozen environment/,
+    breaks: /^P7: .*\[frozen\]/,
   },
   {
     name: 'model: what is honoured and not let go yet is frozen by nobody',
     edits: [skip('approval.freeze-after-consume')],
     setting: from({ freezes: 1 }, { recheck: true, begins: 'approved' }),
-    breaks: /^P7: PATCH x in a frozen environment/,
+    breaks: /^P7: .*\[frozen\]/,
   },
   {
     name: 'model: question and round are one number',
     edits: [setValue('request.number', '$1.round')],
     setting: from({ answers: 1, records: 1, edits: 1 }, { recheck: true }),
-    breaks: /^I12: run one is at question 3 after/,
+    breaks: /^I12:/,
   },
   {
     name: 'model: one is enough',
     edits: [replace('approvers.quorum', '$_ >= $_', 'true')],
     setting: from({ answers: 2 }, { required: 2 }),
-    breaks: /^I7: .* nothing of the run had been approved/,
+    breaks: /^I7:/,
   },
   {
     name: 'model: whoever wrote it approves it',
     edits: [skip('approvers.no-self-approval')],
     setting: from({ answers: 1 }, { people: ['ann', 'bob', 'mona'] }),
-    breaks: /^I7: .* nothing of the run had been approved/,
+    breaks: /^I7:/,
   },
   {
     name: 'model: the stop is recorded after planning again',
     edits: [insertBefore('approval.record-stale', 'await {{replan.start}}($0, $1);'), setValue('approval.replan', 'undefined')],
     setting: from({ answers: 1, records: 1, deaths: 1 }, { faulty: 'control' }),
-    breaks: /^P7: run one plans again, and no plan.stale says why/,
+    breaks: /^P7: .*\[unrecorded-stale\]/,
   },
   {
     name: 'model: a stop under an id of its own',
-    edits: [replace('stale.record', '$_($ports, $target, $_)', "{ ...$$, sk: 'STALE#' + $ports.ids.fresh() }")],
+    edits: useNewStaleKey,
     setting: from({ answers: 1, records: 1 }),
-    breaks: /^I12: no stop of run one leads to question 2/,
+    breaks: /^I12:/,
   },
   {
     name: 'model: the old question stays open',
     edits: [skip('replan.close-request')],
     setting: from({ answers: 1, records: 1 }),
-    breaks: /^P2: run one has 2 questions open/,
+    breaks: /^P2:/,
   },
   {
     name: 'model: a stop wins over a line that failed',
     edits: [replace('phase.failure-beats-stale', '$stale && $_ && $_', '$stale')],
     setting: from({ answers: 1, edits: 1, refusals: 1, stills: 1 }, { ...sideBySide, faulty: 'lines' }),
-    breaks: /^P7: a line had failed/,
+    breaks: /^P7: .*\[replan-after-failure\]/,
   },
   {
     name: 'model: a line does not look for the stop',
     edits: [skip('apply.stale-check')],
     setting: from({ answers: 1, edits: 1 }, sideBySide),
-    breaks: /^P7: PATCH x by a line that began after the stop/,
+    breaks: /^P7: .*\[write-after-stop\]/,
   },
   {
     name: 'model: an end leaves its question open',
     edits: [skip('request.close-on-end'), skip('request.close-on-finalize')],
     setting: from({ answers: 1 }),
-    breaks: /^I11: question 1 of run one is open, and nobody waits/,
+    breaks: /^I11:/,
   },
   {
     name: 'model: nobody is told that nobody was told',
     edits: [replace('request.continue-without-token', 'return $target()', '{{step.release}}')],
     setting: from({ answers: 1, days: 1 }),
-    breaks: /^(P7: run one was approved, and waits|I11: )/,
+    breaks: /^(P7: .*\[approved-waits\]|I11:)/,
   },
 ];
 

@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest';
 import { survivors, variants } from '../model/variants.ts';
-import { dearer } from './dearer.ts';
+import { findTaggedFiles } from '../tags.ts';
+import { budgetMutants } from './budget-mutants.ts';
+import { dashboardMutants } from './dashboard-mutants.ts';
+import { demoMutants } from './demo-mutants.ts';
 import { listPoints } from './edits.ts';
 import { gateMutants } from './gate-mutants.ts';
-import { mutants } from './mutants.ts';
 import { mutate } from './mutate.ts';
 import { points } from './points.ts';
-import { further } from './protocol/further.ts';
 import { protocolMutants } from './protocol/protocol.ts';
 import { parse } from './syntax.ts';
-import { weaveMutants } from './weave-mutants.ts';
 
-const allMutants = [...protocolMutants, ...further, ...gateMutants, ...weaveMutants, ...dearer, ...mutants, ...variants, ...survivors];
+const allMutants = [...protocolMutants, ...gateMutants, ...dashboardMutants, ...budgetMutants, ...demoMutants, ...variants, ...survivors];
 const used = new Set(allMutants.flatMap(({ edits }) => edits.flatMap(listPoints)));
 const marked = points.map(({ id }) => id);
 
@@ -29,4 +29,14 @@ test('no marker is unused', () => {
 
 test.each([...new Map(allMutants.map((mutant) => [JSON.stringify(mutant.edits), mutant])).values()])('$name: produces valid syntax', ({ edits }) => {
   expect(() => [...mutate(edits).values()].map(parse)).not.toThrow();
+});
+
+test('each gate mutant cites exactly one tagged test', () => {
+  expect(gateMutants.map((mutant) => mutant.test).filter((tag) => findTaggedFiles(tag).length !== 1)).toEqual([]);
+});
+
+test('names are unique within each runner', () => {
+  for (const mutants of [protocolMutants, gateMutants, [...dashboardMutants, ...budgetMutants, ...demoMutants]]) {
+    expect(new Set(mutants.map(({ name }) => name)).size).toBe(mutants.length);
+  }
 });

@@ -1,17 +1,14 @@
-/**
- * Loads the product with the edits of one mutant. Given to node with `--import`; the variable that names the mutant is read here
- * and nowhere else, and processes that are forked from this one load it too.
- */
+/** Pass this file to `node --import` to load the mutant named by LOCKKEEPER_MUTANT. Forked processes inherit it. */
 import { registerHooks } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { dearer } from './dearer.ts';
-import { mutants } from './mutants.ts';
+import { budgetMutants } from './budget-mutants.ts';
+import { dashboardMutants } from './dashboard-mutants.ts';
+import { demoMutants } from './demo-mutants.ts';
 import { mutate } from './mutate.ts';
-import { weaveMutants } from './weave-mutants.ts';
 
 const name = process.env['LOCKKEEPER_MUTANT'];
-const mutant = [...mutants, ...dearer, ...weaveMutants].find((one) => one.name === name);
-if (!mutant) throw new Error(`there is no mutant ${name}`);
+const mutant = [...demoMutants, ...budgetMutants, ...dashboardMutants].find((one) => one.name === name);
+if (!mutant) throw new Error(`Unknown mutant: ${name}`);
 
 const sources = mutate(mutant.edits);
 

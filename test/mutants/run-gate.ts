@@ -1,33 +1,29 @@
-/**
- * Runs the test of each mutant over the product with its edits, and over the product itself, and prints how they end, by mutant: all in one
- * process. `node test/mutants/run-gate.ts` or `… 'name of one'`.
- */
+/** Runs each gate mutant's test with and without its edits and prints the failures as JSON. Usage: `node test/mutants/run-gate.ts [mutant name]`. */
+import { findTaggedFiles } from '../tags.ts';
 import { gateMutants } from './gate-mutants.ts';
-import { moduleGraphs } from './graphs.ts';
+import { createGraphLoader } from './graphs.ts';
 
-const standIn = 'test/mutants/named-tests.ts';
-/** The last graph is the product itself. */
-const load = moduleGraphs([...gateMutants.map(({ edits }) => edits), []], { vitest: standIn });
-const itself = gateMutants.length;
-
-async function failureIn(graph: number, { file, title }: (typeof gateMutants)[number]['test']): Promise<string | undefined> {
-  await load(graph, file);
-  const { failureOf } = await load<typeof import('./named-tests.ts')>(graph, standIn);
-  return failureOf(title);
+/** The test's failure message with and without the mutant, or undefined if it passed. */
+export interface GateResult {
+  readonly mutated: string | undefined;
+  readonly baseline: string | undefined;
 }
 
-/** What the test of a mutant fails of, with it and without; nothing where it passes. */
-export interface GateEnds {
-  readonly mutated?: string;
-  readonly itself?: string;
+const shim = 'test/mutants/vitest-shim.ts';
+const load = createGraphLoader([...gateMutants.map(({ edits }) => edits), []], { vitest: shim });
+const baselineGraph = gateMutants.length;
+
+async function runTest(graph: number, tag: string): Promise<string | undefined> {
+  for (const file of findTaggedFiles(tag)) await load(graph, file);
+  const { runTaggedTests } = await load<typeof import('./vitest-shim.ts')>(graph, shim);
+  return runTaggedTests(tag);
 }
 
 const [only] = process.argv.slice(2);
-const ends: Record<string, GateEnds> = {};
+const results: Record<string, GateResult> = {};
 for (const [graph, { name, test }] of gateMutants.entries()) {
   if (only !== undefined && only !== name) continue;
-  const [mutated, unchanged] = [await failureIn(graph, test), await failureIn(itself, test)];
-  ends[name] = { ...(mutated === undefined ? {} : { mutated }), ...(unchanged === undefined ? {} : { itself: unchanged }) };
+  results[name] = { mutated: await runTest(graph, test), baseline: await runTest(baselineGraph, test) };
 }
-if (only !== undefined && ends[only] === undefined) throw new Error(`there is no mutant ${only}`);
-console.log(JSON.stringify(ends));
+if (Object.keys(results).length === 0) throw new Error(`Unknown mutant: ${only}`);
+console.log(JSON.stringify(results));

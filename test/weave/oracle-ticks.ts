@@ -51,7 +51,7 @@ export function ticksEnded(stage: Stage, tally: Record<string, number>, heard: b
     if (end !== undefined) tally[end] = (tally[end] ?? 0) + 1;
     return end === undefined
       ? [
-          `a tick is lost: ${tick.login}'s of ${tick.text} at ${tick.at} (save ${tick.save}; before: ${JSON.stringify(tick.before)}); known: ${JSON.stringify(known.filter((one) => boxMarker(one) === tick.text).map(({ by, at, state, say }) => ({ by: by?.login, at, state, say: say?.slice(0, 60) })))}; its run: ${JSON.stringify(runs.filter(({ id }) => known.some((one) => boxMarker(one) === tick.text && one.started === id)).map(({ id, phase, outcome, problem, options }) => ({ id: id.slice(0, 8), phase, outcome, problem, ticked: options.ticked !== undefined })))}`,
+          `[lost-request] a tick is lost: ${tick.login}'s of ${tick.text} at ${tick.at} (save ${tick.save}; before: ${JSON.stringify(tick.before)}); known: ${JSON.stringify(known.filter((one) => boxMarker(one) === tick.text).map(({ by, at, state, say }) => ({ by: by?.login, at, state, say: say?.slice(0, 60) })))}; its run: ${JSON.stringify(runs.filter(({ id }) => known.some((one) => boxMarker(one) === tick.text && one.started === id)).map(({ id, phase, outcome, problem, options }) => ({ id: id.slice(0, 8), phase, outcome, problem, ticked: options.ticked !== undefined })))}`,
         ]
       : [];
   });
@@ -67,7 +67,7 @@ function startedTwice({ house: { bench } }: Stage): string[] {
     runsOf(bench).filter(({ options }) => options.ticked !== undefined),
     ({ options }) => options.ticked?.tick,
   );
-  return [...by].flatMap(([tick, runs]) => (runs.length > 1 ? [`started twice: ${tick} has ${runs.length} runs`] : []));
+  return [...by].flatMap(([tick, runs]) => (runs.length > 1 ? [`[duplicate-run] started twice: ${tick} has ${runs.length} runs`] : []));
 }
 
 /** Every tick that the table knows, with a name, is one that this person's save made. */
@@ -75,18 +75,18 @@ function nobodysTicks({ ticks }: Stage, known: readonly Tick[]): string[] {
   return known
     .filter(({ by }) => by !== undefined)
     .filter((one) => !ticks.some((made) => made.text === boxMarker(one) && made.login === one.by?.login))
-    .map((one) => `nobody's tick: ${one.by?.login} never ticked ${boxMarker(one)} (${one.state})`);
+    .map((one) => `[phantom-request] nobody's tick: ${one.by?.login} never ticked ${boxMarker(one)} (${one.state})`);
 }
 
 /** Whoever may not push, or is no person, has started nothing and decided nothing. */
 const withoutASay = (known: readonly Tick[]): string[] =>
   known
     .filter(({ by, started }) => started !== undefined && (by?.login === 'sam' || by?.type === 'Bot'))
-    .map((one) => `${one.by?.login} had no say: ${boxMarker(one)}`);
+    .map((one) => `[unauthorized] ${one.by?.login} had no say: ${boxMarker(one)}`);
 
 /** A box that had been answered when a page with it was saved is none that the row shows. */
 const answeredBefore = ({ ticks }: Stage, known: readonly Tick[]): string[] =>
   ticks
     .filter(({ before }) => before.is === 'answered')
     .filter((tick) => known.some((one) => one.state === 'done' && boxMarker(one) === tick.text && one.by?.login === tick.login && one.at === tick.at))
-    .map((tick) => `the box had been answered when ${tick.login} saved it at ${tick.at}: ${tick.text}`);
+    .map((tick) => `[late-request] the box had been answered when ${tick.login} saved it at ${tick.at}: ${tick.text}`);

@@ -28,12 +28,12 @@ async function whyWrong(bench: Bench, run: Run | undefined, one: Sent): Promise<
   if (one.method === 'PATCH' && one.from === one.value) return 'applied twice (I10)';
   if (run.phase === 'rolling-back' || run.outcome === 'failed') return undefined;
   const { ticked } = run.options;
-  if (ticked && !isAmong(one, await effectsOf(bench, ticked.digest, one.line))) return 'not among what was ticked (I7)';
+  if (ticked && !isAmong(one, await effectsOf(bench, ticked.digest, one.line))) return '[unapproved-effect] not among what was ticked (I7)';
   if (!run.gated || !run.honoured?.decisions.length) return run.environment === 'production' ? 'nobody decided (I7)' : undefined;
   const body = bench.bucket.bodies(`plans/${run.honoured.digest}.json`).at(-1);
   const document = body === undefined ? undefined : (JSON.parse(body) as PlanDocument);
   const asked = document?.lines.find(({ id }) => id === one.line)?.effects ?? [];
-  return isAmong(one, asked) ? undefined : 'not among what was decided (I7)';
+  return isAmong(one, asked) ? undefined : '[unapproved-effect] not among what was decided (I7)';
 }
 
 const effectsOf = async (bench: Bench, digest: string, line: string): Promise<readonly Effect[]> =>
@@ -64,7 +64,7 @@ export function olderFacts({ house: { bench } }: Stage): string[] {
     const before = seen.get(key.sk);
     seen.set(key.sk, now);
     return before && (!now || isBefore(now.asOf, before.asOf))
-      ? [`an older fact: ${key.sk} went from ${JSON.stringify(before.asOf)} back to ${JSON.stringify(now?.asOf)}`]
+      ? [`[row-regressed] an older fact: ${key.sk} went from ${JSON.stringify(before.asOf)} back to ${JSON.stringify(now?.asOf)}`]
       : [];
   });
 }

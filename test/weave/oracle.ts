@@ -37,6 +37,6 @@ async function bodyIsProjection({ house: { bench } }: Stage): Promise<string[]> 
     ...unshown,
     ...(withoutFreezes(bodyNow(bench)) === withoutFreezes(wanted)
       ? []
-      : [`the body: it is not what the table says\n--- body\n${bodyNow(bench)}\n--- table\n${wanted}`]),
+      : [`[stale-body] the body: it is not what the table says\n--- body\n${bodyNow(bench)}\n--- table\n${wanted}`]),
   ];
 }

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
-import { weaveMutants } from '../mutants/weave-mutants.ts';
+import { dashboardMutants } from '../mutants/dashboard-mutants.ts';
 import { play } from './interleave.ts';
 
 const root = new URL('../../', import.meta.url);
@@ -37,9 +37,12 @@ async function saidOf(mutant: string, from: number): Promise<string> {
 }
 
 describe('the oracle bites', () => {
-  test.each(weaveMutants.map(({ name, says, from = 0 }) => [name, says, from] as const))('%s', { timeout: long }, async (name, says, from) => {
+  test.each(dashboardMutants.map(({ name, codes, firstSeed = 0 }) => [name, codes, firstSeed] as const))('%s', { timeout: long }, async (name, codes, from) => {
     const said = await saidOf(name, from);
-    expect(said).toMatch(says);
-    expect(said).toMatch(/tell it again: node test\/weave\/weave\.ts --seed \d+/);
+    expect(
+      codes.filter((code) => said.includes(`[${code}]`)),
+      said,
+    ).not.toEqual([]);
+    expect(said).toMatch(/node \S+ --seed \d+/);
   });
 });

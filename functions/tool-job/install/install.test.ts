@@ -93,7 +93,7 @@ describe('a tool that a job fetches', () => {
     expect(readFileSync(join(await install('pulumi', '3.240.0'), 'pulumi'), 'utf8')).toBe('pulumi');
   });
 
-  it('is not run when it is not what its checksum says, or when no checksum is there', async () => {
+  it('is not run when it is not what its checksum says, or when no checksum is there [SEC-41]', async () => {
     release(zipOf({ terraform: 'another' }), sha256(Buffer.from('what was released')));
     await expect(install('terraform', '1.9.8')).rejects.toMatchObject({
       failure: { cause: 'tool-missing', message: expect.stringContaining('checksum') as string },

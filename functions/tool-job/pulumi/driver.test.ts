@@ -364,7 +364,7 @@ describe('a stack of Pulumi', () => {
     expect(await bench.failure(bench.plan(more))).toMatchObject(expected);
   });
 
-  it('I1: a former secret that a refusal prints in clear is not in the words either: the state knows it', async () => {
+  it('I1: a former secret that a refusal prints in clear is not in the words either: the state knows it [SEC-46]', async () => {
     const bench = openBench();
     const program = (size: number) => bench.program({ resources: { s: bucket({ size, password: '${config.password}' }) } });
     const secrets = (password: string) => ({ variables: { password }, secretVariables: ['password'] });

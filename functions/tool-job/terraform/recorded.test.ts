@@ -366,7 +366,7 @@ describe('a planted secret (I1)', () => {
     expect(argumentsOf(calls()).filter((args) => args.startsWith('apply'))).toEqual([]);
   });
 
-  it('in variables, state, plan, environment, error text or the name of a lock comes out of nothing', async () => {
+  it('in variables, state, plan, environment, error text or the name of a lock comes out of nothing [SEC-45]', async () => {
     const secrets = { db_password: 'CANARY-variable-2f8c', masked: 'CANARY-masked-77aa' };
     const said = `CANARY-variable-2f8c and CANARY-masked-77aa and CANARY-db-password-9f31\n`;
     const error = `${JSON.stringify({ type: 'diagnostic', diagnostic: { severity: 'error', summary: said, detail: said, address: 'terraform_data.pool[0]' } })}\n`;

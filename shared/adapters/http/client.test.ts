@@ -56,7 +56,7 @@ async function problemOf(promise: Promise<unknown>) {
 }
 
 describe('a request', () => {
-  it('goes below the base URL with credential, query and JSON body', async () => {
+  it('goes below the base URL with credential, query and JSON body [SEC-51]', async () => {
     const { http, sent } = client([json(201, { id: 'x' })]);
 
     const answer = await http.send({ ...post, query: { team: 't 1', none: undefined } });
@@ -344,7 +344,7 @@ describe('nonsense', () => {
     expect(JSON.stringify(problem)).not.toContain('token-of-somebody');
   });
 
-  it('more than eight megabytes is not read to the end', async () => {
+  it('more than eight megabytes is not read to the end [SEC-54]', async () => {
     let chunks = 0;
     const endless: Reply = () =>
       Promise.resolve(

@@ -64,7 +64,7 @@ describe('a connection to an address that a plan names', () => {
     await expect(publicFetch(resolver(addresses).resolve)('http://api.example.com/')).rejects.toMatchObject({ problem: { code: 'POLICY_DENIED' } });
   });
 
-  test('asks for a name once: an answer that would be another the second time (DNS rebinding) is never heard', async () => {
+  test('asks for a name once: an answer that would be another the second time (DNS rebinding) is never heard [SEC-26]', async () => {
     const { port, asked } = await forbidden();
     const { resolve, lookups } = resolver(['127.0.0.1'], ['169.254.169.254']);
     const reach = publicFetch(resolve, (address) => (address === '127.0.0.1' ? undefined : notPublic(address)));

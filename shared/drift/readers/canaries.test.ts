@@ -64,7 +64,7 @@ function told(input: Uint8Array, mode: (typeof modes)[number]): string[] {
 }
 
 describe('nothing that is secret comes out (I1, R2.15, R3.9)', () => {
-  it.each(all)('of %s, in any mode and any spelling', (path) => {
+  it.each(all)('of %s, in any mode and any spelling [SEC-22]', (path) => {
     const bytes = recording(path);
     const search = openSearch();
     for (const value of new Set(bytes.toString().match(/CANARY-[A-Za-z0-9-]+/g) ?? [])) search.learn(value, value);

@@ -140,7 +140,7 @@ describe('reading a repository', () => {
     expect(await host.pullRequest(repository, 999)).toBeUndefined();
   });
 
-  it('tells a fork', async () => {
+  it('tells a fork [SEC-2]', async () => {
     const fork = { owner: 'stranger', name: 'storefront' };
     const { sha } = sim.control.edit('github.forkPush', { fork, branch: 'feat/x', files: { a: '' } });
     const { number } = sim.control.edit('github.open', { branch: 'feat/x', fork, sha });
@@ -304,7 +304,7 @@ describe('the comment', () => {
     expect(await surfaces().upsertComment(repository, number, marker, body('two'))).toBe(id);
   });
 
-  it('of somebody who quotes ours is left alone', async () => {
+  it('of somebody who quotes ours is left alone [SEC-36]', async () => {
     const { number } = openPullRequest();
     sim.control.edit('github.comment', { number, body: `> ${body('quoted')}`, author: 'kim' });
     sim.control.edit('github.comment', { number, body: body('another app'), author: 'other[bot]' });
@@ -476,7 +476,7 @@ describe('the files of a commit', () => {
       .filter((name) => name !== '')
       .map((name) => name.replace(/^[^/]+\//, ''));
 
-  it('come from another host, to which the token of the App is not shown', async () => {
+  it('come from another host, to which the token of the App is not shown [SEC-42]', async () => {
     const { sha } = openPullRequest({ 'release.plan.yaml': 'version: 1\n', 'infra/main.tf': '' });
     expect(namesIn(await host.archive(repository, sha))).toEqual(expect.arrayContaining(['infra/main.tf', 'release.plan.yaml']));
     const [asked, had] = sim.requests({ provider: 'github' }).slice(-2);

@@ -226,7 +226,7 @@ describe('whatever somebody else wrote', () => {
     }),
   );
 
-  test('mentions nobody, links nowhere, and stays within the limits of Block Kit', () => {
+  test('mentions nobody, links nowhere, and stays within the limits of Block Kit [SEC-65]', () => {
     fc.assert(
       fc.property(reports, hostile, stops, (report, text, stop) => {
         for (const message of messagesOf(report, text, stop)) {

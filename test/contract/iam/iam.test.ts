@@ -57,7 +57,7 @@ describe('what the functions do to AWS', () => {
     expect([...new Set(denied.map((call) => `${call.caller} ${call.action} ${call.resource}: it lacks ${missingStatement(call)}`))]).toEqual([]);
   });
 
-  it('uses every grant, or the grant has its reason', () => {
+  it('uses every grant, or the grant has its reason [SEC-107]', () => {
     const used = new Set(calls.flatMap((call) => judge(grants, call).by));
     const unused = grants.filter((grant) => !used.has(grant)).map(nameOf);
     expect(unused.sort()).toEqual(Object.keys(reasons).sort());

@@ -78,7 +78,7 @@ describe('what people do to AWS through --stack', () => {
     expect(grants.filter((grant) => !used.has(grant) && !read(grant)).map(({ entry, action, resource }) => `${entry} ${action} ${resource}`)).toEqual([]);
   });
 
-  it('needs no table, queue or bucket write, and a separate right to run and to decide', () => {
+  it('needs no table, queue or bucket write, and a separate right to run and to decide [SEC-90]', () => {
     const writes = grants.filter(({ action }) => !/:(Get|List|Query|Describe)\w*$/.test(action));
     expect(writes.map(({ entry, action, resource }) => `${entry} ${action} ${resource.split(apiId)[1]}`)).toEqual([
       'operator execute-api:Invoke /*/POST/cli/run',

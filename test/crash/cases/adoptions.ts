@@ -45,6 +45,7 @@ async function diedOver(simulator: Simulator): Promise<void> {
 
 export const adoptionCases: readonly Case[] = [
   {
+    id: 'adoption-crash',
     name: 'a line writes over what it takes over, and dies before it records that',
     source: 'm7-small 7c-1, findings 21',
     guards: ['I2'],
@@ -55,6 +56,7 @@ export const adoptionCases: readonly Case[] = [
     },
   },
   {
+    id: 'adopted-update-retried',
     name: 'a line writes once more over what it has taken over, and its next attempt finds what the first one wrote',
     source: 'm7-small 7c-2, findings 21',
     guards: ['I2'],
@@ -72,6 +74,7 @@ export const adoptionCases: readonly Case[] = [
     },
   },
   {
+    id: 'adopted-then-changed',
     name: 'somebody changes what a line has taken over, and then its pull request is closed',
     source: 'm7-small 7c-4, findings 21',
     guards: ['I5'],

@@ -41,6 +41,7 @@ function mustComplete(simulator: Simulator): void {
 
 export const cardCases: readonly Case[] = [
   {
+    id: 'click-on-stale-card',
     name: 'somebody presses the button of a question that was found stale, when the next one is asked',
     source: 'protocol P7, a decision is of one question',
     guards: ['I7', 'I12'],
@@ -57,6 +58,7 @@ export const cardCases: readonly Case[] = [
     },
   },
   {
+    id: 'late-card-update',
     name: 'a step that shows its question comes late to a card that a newer commit has taken over',
     source: 'the simulator, approval, overtaken',
     guards: ['I11'],
@@ -70,6 +72,7 @@ export const cardCases: readonly Case[] = [
     },
   },
   {
+    id: 'card-overwritten-then-crash',
     name: 'a step writes over the card that a newer commit has taken over, and dies before it can know',
     source: 'the simulator, approval, overtaken',
     guards: ['I11'],

@@ -5,6 +5,8 @@ import { sentenceOf, type Told, toldOf } from '../told.ts';
 
 /** A counterexample of a model, played against the real code by workers that stand, go on and die where it says. */
 export interface Case {
+  /** Stable identifier, used by mutants and `--case`. */
+  readonly id: string;
   /** A sentence: what happens. */
   readonly name: string;
   /** Where the models tell of it: `m3-phase 3-A`, `combined exec ET 3`. */

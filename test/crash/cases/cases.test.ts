@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { further } from '../../mutants/protocol/further.ts';
 import { protocolMutants } from '../../mutants/protocol/protocol.ts';
+import { findTaggedFiles } from '../../tags.ts';
 import { cases } from './cases.ts';
 import { counterexamples } from './counterexamples.ts';
 
@@ -25,11 +24,7 @@ function named(source: string): string[] {
   });
 }
 
-const sources = [
-  ...cases.map(({ name, source }) => ({ name, source })),
-  ...[...protocolMutants, ...further].map(({ name, source = '' }) => ({ name, source })),
-];
-const played = new Set(sources.flatMap(({ source }) => named(source)));
+const played = new Set(cases.flatMap(({ source }) => named(source)));
 
 /** What a case may name beside them: checks of the models that hold, played all the same. */
 const holding = ['m1-lease 1k', 'm3-phase 3-i', 'm3-phase 3-l', 'm3-phase 3-p', 'm6-wakeup 6-c', 'm6-wakeup 6-d', 'm6-wakeup 6-f'];
@@ -38,28 +33,31 @@ test('each counterexample of the models stands once in the list', () => {
   expect(new Set(counterexamples.map(({ id }) => id)).size).toBe(counterexamples.length);
 });
 
-test('each of them is played by a case or made true by a mutant, but for those that say why not', () => {
+test('each of them is played by a case, but for those that say why not', () => {
   const missing = counterexamples.filter(({ id, elsewhere }) => !elsewhere && !played.has(id)).map(({ id }) => id);
   expect(missing).toEqual([]);
   const both = counterexamples.filter(({ id, elsewhere }) => elsewhere && played.has(id)).map(({ id }) => id);
   expect(both).toEqual([]);
 });
 
-test('no case and no mutant names one that there is not', () => {
+test('no case names one that there is not', () => {
   const known = new Set([...counterexamples.map(({ id }) => id), ...holding]);
   const unknown = [...played].filter((id) => !/^(findings|protocol) /.test(id) && !known.has(id));
   expect(unknown).toEqual([]);
 });
 
+test('case ids are unique', () => {
+  expect(new Set(cases.map(({ id }) => id)).size).toBe(cases.length);
+});
+
 test('each case breaks under a mutant that names it', () => {
-  const shown = new Set([...protocolMutants, ...further].flatMap(({ caught }) => ('case' in caught ? [caught.case] : [])));
-  expect(cases.filter(({ name }) => !shown.has(name)).map(({ name }) => name)).toEqual([]);
+  const shown = new Set(protocolMutants.flatMap(({ caughtBy }) => ('case' in caughtBy ? [caughtBy.case] : [])));
+  expect(cases.filter(({ id }) => !shown.has(id)).map(({ id }) => id)).toEqual([]);
 });
 
 test('what is shown elsewhere is shown by a test that is there', () => {
   for (const { id, elsewhere } of counterexamples) {
     if (!elsewhere?.test) continue;
-    const { file, title } = elsewhere.test;
-    expect(readFileSync(new URL(`../../../${file}`, import.meta.url), 'utf8'), id).toContain(title);
+    expect(findTaggedFiles(elsewhere.test), id).toHaveLength(1);
   }
 });

@@ -36,6 +36,7 @@ async function judgeGone(simulator: Simulator, commit = 'one'): Promise<void> {
 
 export const claimCases: readonly Case[] = [
   {
+    id: 'claim-race',
     name: 'two scopes want one thing, and while the second looks whether the first has it, the first makes it and ends',
     source: 'm2-claims 2-a, findings 5, combined scopes SM ledger read before lease when stealing',
     guards: ['I5', 'I8'],
@@ -61,6 +62,7 @@ export const claimCases: readonly Case[] = [
     },
   },
   {
+    id: 'abandoned-claim-reused',
     name: 'a scope finds a claim that was left, and before it takes it the next run of its owner makes the thing',
     source: 'm2-claims 2-b, findings 5, combined scopes SM re-claim without a fresh writeId',
     guards: ['I5', 'I8'],
@@ -82,6 +84,7 @@ export const claimCases: readonly Case[] = [
     },
   },
   {
+    id: 'late-claim-drop',
     name: 'a destroy comes late to the claim it has to remove, and the scope has made its thing again',
     source: 'm2-claims 2-e, findings 6, combined scopes SM claim removed by owner instead of writeId',
     guards: ['I5', 'I8'],
@@ -101,6 +104,7 @@ export const claimCases: readonly Case[] = [
     },
   },
   {
+    id: 'outside-create-before-intent',
     name: 'somebody makes the thing between a line’s look and its intent, and the line dies before it sends anything',
     source: 'combined scopes ST 2, protocol P4 (found with our mark)',
     guards: ['I5'],
@@ -121,6 +125,7 @@ export const claimCases: readonly Case[] = [
     },
   },
   {
+    id: 'create-conflict',
     name: 'somebody makes the thing right before its create arrives, which is refused because it exists',
     source: 'combined scopes ST 2b',
     guards: ['I5'],
@@ -138,6 +143,7 @@ export const claimCases: readonly Case[] = [
     },
   },
   {
+    id: 'destroy-crash-before-claim-drop',
     name: 'a destroy dies between its claim and its entry, and another scope makes the thing meanwhile',
     source: 'm2-claims 2-d, findings 6, combined scopes SM claim removed before the entry',
     guards: ['I5', 'I8'],
@@ -160,6 +166,7 @@ export const claimCases: readonly Case[] = [
     },
   },
   {
+    id: 'deployment-during-finalize',
     name: 'a deployment is noted between the look at the notes and the end of its run',
     source: 'm6-wakeup 6-e, findings 25',
     guards: ['I11'],

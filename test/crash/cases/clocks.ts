@@ -20,8 +20,9 @@ async function behind(simulator: Simulator, wait: number): Promise<Worker> {
 }
 
 /** Its create leaves right before a run whose clock is ahead takes the lease, and arrives after that: no later than its time-out. */
-function betweenClocks(name: string, source: string, wait: number): Case {
+function betweenClocks(id: string, name: string, source: string, wait: number): Case {
   return {
+    id,
     name,
     source,
     guards: ['I8', 'I9'],
@@ -42,6 +43,16 @@ function betweenClocks(name: string, source: string, wait: number): Case {
 }
 
 export const clockCases: readonly Case[] = [
-  betweenClocks('a line that knows its lease from the table writes at the end of it, and clocks differ', 'm7-small 7d sibling, findings 16', 0),
-  betweenClocks('a line that has renewed its lease writes at the end of it, and clocks differ', 'm7-small 7d own clock, findings 16', leaseTtl / 2),
+  betweenClocks(
+    'skew-with-stored-lease',
+    'a line that knows its lease from the table writes at the end of it, and clocks differ',
+    'm7-small 7d sibling, findings 16',
+    0,
+  ),
+  betweenClocks(
+    'skew-with-renewed-lease',
+    'a line that has renewed its lease writes at the end of it, and clocks differ',
+    'm7-small 7d own clock, findings 16',
+    leaseTtl / 2,
+  ),
 ];

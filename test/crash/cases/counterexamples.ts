@@ -1,9 +1,9 @@
 /** Every counterexample that the models of the protocol found, by its model and the number or the words that it has there. */
 export interface Counterexample {
-  /** As a case or a mutant names it in its `source`. */
+  /** As a case names it in its `source`. */
   readonly id: string;
-  /** Why nothing of the simulator plays it; the test that shows it instead, where one does. */
-  readonly elsewhere?: { readonly why: string; readonly test?: { readonly file: string; readonly title: string } };
+  /** Why no crash case covers it, and the tag of the test that does. */
+  readonly elsewhere?: { readonly why: string; readonly test?: string };
 }
 
 const of = (model: string, ids: readonly string[]): Counterexample[] => ids.map((id) => ({ id: `${model} ${id}` }));
@@ -33,7 +33,7 @@ const elsewhere: readonly Counterexample[] = [
     id: 'm7-small 7d short time to live',
     elsewhere: {
       why: 'a time to live that is shorter than clocks and time-outs leave room for is refused before anybody has a lease',
-      test: { file: 'shared/run/lease-ttl.test.ts', title: 'a time that is too short for this stack stops the run, whatever another stack could do with it' },
+      test: 'MUT-36',
     },
   },
 ];

@@ -75,6 +75,7 @@ async function diedAfterItsRecord(simulator: Simulator): Promise<{ readonly run:
 
 export const decisionCases: readonly Case[] = [
   {
+    id: 'late-task-token',
     name: 'the step that brings a question’s token is late, and people’s answer is found by another one meanwhile',
     source: 'm4-approval 4-a, findings 27, combined gated GM decisions looked at before the token is stored',
     guards: ['I11'],
@@ -94,6 +95,7 @@ export const decisionCases: readonly Case[] = [
     },
   },
   {
+    id: 'crash-after-decision',
     name: 'whoever writes a decision down dies before the run is woken, and the click comes again',
     source: 'm4-approval 4-b, findings 27',
     guards: ['I11'],
@@ -107,6 +109,7 @@ export const decisionCases: readonly Case[] = [
     },
   },
   {
+    id: 'same-plan-requested-again',
     name: 'a plan is approved, its question runs out before anybody hears that, and the same plan is asked about anew',
     source: 'm4-approval 4-c, findings 28, combined gated GM decision keyed by digest and person only',
     guards: ['I7'],
@@ -130,6 +133,7 @@ export const decisionCases: readonly Case[] = [
     },
   },
   {
+    id: 'new-request-undecided',
     name: 'what was approved is found stale, and nobody has answered what is asked instead',
     source: 'combined gated GM decision keyed by run only',
     guards: ['I7'],
@@ -144,6 +148,7 @@ export const decisionCases: readonly Case[] = [
     },
   },
   {
+    id: 'crash-after-stale-record',
     name: 'the guard records that a plan is stale, and dies',
     source: 'm4-approval 4-d, findings 29, combined gated GM stale entry under a fresh id',
     guards: ['I12'],
@@ -155,6 +160,7 @@ export const decisionCases: readonly Case[] = [
     },
   },
   {
+    id: 'two-lines-stale',
     name: 'two lines find at once that what they would do is not what was approved',
     source: 'm4-approval 4-d2, findings 29',
     guards: ['I12'],
@@ -173,6 +179,7 @@ export const decisionCases: readonly Case[] = [
     },
   },
   {
+    id: 'plan-stale-then-reverted',
     name: 'the guard records that a plan is stale and dies, and what had moved goes back',
     source: 'm4-approval 4-e, findings 30',
     guards: ['I12'],
@@ -185,6 +192,7 @@ export const decisionCases: readonly Case[] = [
     },
   },
   {
+    id: 'line-stale-then-reverted',
     name: 'a line records that its effects moved and dies, and what had moved goes back',
     source: 'm4-approval 4-e, findings 30, combined gated GM stale entry not looked at',
     guards: ['I12'],
@@ -203,6 +211,7 @@ export const decisionCases: readonly Case[] = [
     },
   },
   {
+    id: 'crash-after-approved-write',
     name: 'a line writes what was approved and dies before it records that',
     source: 'm4-approval 4-f, findings 31, combined gated GM effects equal instead of among',
     guards: ['I12'],
@@ -217,6 +226,7 @@ export const decisionCases: readonly Case[] = [
     },
   },
   {
+    id: 'failure-after-stale',
     name: 'one line is refused after another has found the plan stale',
     source: 'findings 34, combined gated GM stale wins over a failed line',
     guards: ['I2', 'I12'],

@@ -50,6 +50,7 @@ const ownerOf = ({ bench }: Simulator): string => String(bench.memory.items().fi
 
 export const handoverCases: readonly Case[] = [
   {
+    id: 'transfer-crash-then-destroy',
     name: 'a hand-over dies after its first write, and both scopes are destroyed, the old one first',
     source: 'm7-small 7e claim first, findings 23, combined handover HM claim swapped before the copy',
     guards: ['I8'],
@@ -63,6 +64,7 @@ export const handoverCases: readonly Case[] = [
     },
   },
   {
+    id: 'transfer-crash-after-copy',
     name: 'a hand-over dies between copy and claim, and the pull request is closed',
     source: 'm7-small 7e by entry, findings 23, combined handover HM an entry without its claim is destroyed',
     guards: ['I5'],
@@ -76,6 +78,7 @@ export const handoverCases: readonly Case[] = [
     },
   },
   {
+    id: 'late-transfer',
     name: 'a hand-over comes to the claim when the old scope’s lease is over, and a destroy there is about to delete',
     source: 'combined handover HT',
     guards: ['I5', 'I9'],

@@ -26,8 +26,14 @@ function judgeEnvironment({ bench }: Simulator, commit: string | undefined): voi
 }
 
 /** First what happened and was told in order, then the pull request's last state, then its events in the order in which they arrive. */
-function outOfOrder(name: string, source: string, { first, last, told }: { first: Told; last: readonly [string, boolean]; told: readonly Told[] }): Case {
+function outOfOrder(
+  id: string,
+  name: string,
+  source: string,
+  { first, last, told }: { first: Told; last: readonly [string, boolean]; told: readonly Told[] },
+): Case {
   return {
+    id,
     name,
     source,
     guards: ['I8', 'I10'],
@@ -49,7 +55,7 @@ function outOfOrder(name: string, source: string, { first, last, told }: { first
 }
 
 export const intakeCases: readonly Case[] = [
-  outOfOrder('a pull request is moved and closed, and the move is told after the close', 'm5-intake 5-event open, sync, close', {
+  outOfOrder('push-event-after-close', 'a pull request is moved and closed, and the move is told after the close', 'm5-intake 5-event open, sync, close', {
     first: ['opened', 'one'],
     last: ['two', false],
     told: [
@@ -57,7 +63,7 @@ export const intakeCases: readonly Case[] = [
       ['synchronize', 'two'],
     ],
   }),
-  outOfOrder('a pull request is closed and opened again, and the close is told last', 'm5-intake 5-event open, close, reopen', {
+  outOfOrder('close-event-after-reopen', 'a pull request is closed and opened again, and the close is told last', 'm5-intake 5-event open, close, reopen', {
     first: ['opened', 'one'],
     last: ['one', true],
     told: [
@@ -65,24 +71,35 @@ export const intakeCases: readonly Case[] = [
       ['closed', 'one'],
     ],
   }),
-  outOfOrder('a pull request is closed, opened again and closed, and that it was opened again is told last', 'm5-intake 5-event open, close, reopen, close', {
-    first: ['opened', 'one'],
-    last: ['one', false],
-    told: [
-      ['closed', 'one'],
-      ['closed', 'one'],
-      ['reopened', 'one'],
-    ],
-  }),
-  outOfOrder('another commit is pushed over the first, and the first is told after it', 'm5-intake 5-event open c1, force-push to unrelated d1', {
-    first: ['opened', 'before'],
-    last: ['other', true],
-    told: [
-      ['synchronize', 'other'],
-      ['synchronize', 'one'],
-    ],
-  }),
   outOfOrder(
+    'reopen-event-after-close',
+    'a pull request is closed, opened again and closed, and that it was opened again is told last',
+    'm5-intake 5-event open, close, reopen, close',
+    {
+      first: ['opened', 'one'],
+      last: ['one', false],
+      told: [
+        ['closed', 'one'],
+        ['closed', 'one'],
+        ['reopened', 'one'],
+      ],
+    },
+  ),
+  outOfOrder(
+    'force-push-out-of-order',
+    'another commit is pushed over the first, and the first is told after it',
+    'm5-intake 5-event open c1, force-push to unrelated d1',
+    {
+      first: ['opened', 'before'],
+      last: ['other', true],
+      told: [
+        ['synchronize', 'other'],
+        ['synchronize', 'one'],
+      ],
+    },
+  ),
+  outOfOrder(
+    'reset-out-of-order',
     'a branch is set back to its first commit, and that is told before what it is set back from',
     'm5-intake 5-event open c2, reset to its parent c1',
     {
@@ -95,6 +112,7 @@ export const intakeCases: readonly Case[] = [
     },
   ),
   {
+    id: 'event-message-lost',
     name: 'an event is recorded, and its message is lost',
     source: 'm5-intake 5-nosweep, findings 26',
     guards: ['I11'],
@@ -108,6 +126,7 @@ export const intakeCases: readonly Case[] = [
     },
   },
   {
+    id: 'run-message-lost',
     name: 'a run is recorded by its intake, which dies before it queues it, and its message is lost',
     source: 'm5-intake 5-nosweep, findings 26',
     guards: ['I11'],

@@ -39,6 +39,7 @@ async function judgeOthers(simulator: Simulator): Promise<void> {
 
 export const intentCases: readonly Case[] = [
   {
+    id: 'late-intent',
     name: 'an intent arrives when its lease is over, and another scope, which saw none, takes the claim and makes the thing',
     source: 'm2-claims 2-c2, findings 4',
     guards: ['I5', 'I8'],
@@ -59,6 +60,7 @@ export const intentCases: readonly Case[] = [
     },
   },
   {
+    id: 'late-intent-drop',
     name: 'a destroy comes late to an intent that it found nothing of, when the next run of its scope has made the thing',
     source: 'm2-claims 2-c3, findings 4, 22',
     guards: ['I8', 'I9'],
@@ -81,6 +83,7 @@ export const intentCases: readonly Case[] = [
     },
   },
   {
+    id: 'contested-intent',
     name: 'another scope wants what a dead run left an intent for, while that intent is being looked at',
     source: 'm2-claims 2-g, findings 4',
     guards: ['I5'],

@@ -10,6 +10,7 @@ const chain = [...one, { id: 'b', depends_on: ['a'], things: { b: '1' } }];
 
 export const jobCases: readonly Case[] = [
   {
+    id: 'line-redelivered-during-create',
     name: 'a line is delivered again while its create is under way, and the pull request is closed meanwhile',
     source: 'm1-lease 1c, m1b-zombie 1b-1, combined exec EM until ignored, combined scopes SM until ignored',
     guards: ['I8', 'I9'],
@@ -26,6 +27,7 @@ export const jobCases: readonly Case[] = [
     },
   },
   {
+    id: 'late-line-result',
     name: 'a worker writes the result of its line after its claim has run out, while the next attempt is at work',
     source: 'm1b-zombie 1b-2, combined exec EM result not on attempt',
     guards: ['I2', 'I9'],
@@ -45,6 +47,7 @@ export const jobCases: readonly Case[] = [
     },
   },
   {
+    id: 'apply-result-during-rollback',
     name: 'a worker of the apply writes its result while the rollback of its line is at work',
     source: 'combined exec ET 7',
     guards: ['I2', 'I9'],
@@ -64,6 +67,7 @@ export const jobCases: readonly Case[] = [
     },
   },
   {
+    id: 'duplicate-prepare',
     name: 'two deliveries of one prepare: the first has ledger lines to make still when the pull request is closed',
     source: 'm1b-zombie 1b-4, m3-phase 3-A, combined exec EM control step unclaimed',
     guards: ['I9', 'I11'],
@@ -82,6 +86,7 @@ export const jobCases: readonly Case[] = [
     },
   },
   {
+    id: 'duplicate-then-crash',
     name: 'a message is delivered twice, whoever has the second goes, and whoever has the claim dies',
     source: 'm3-phase 3-e, combined exec EM duplicate acknowledged under a live claim',
     guards: ['I11'],

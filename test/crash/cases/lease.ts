@@ -32,6 +32,7 @@ async function recording(simulator: Simulator): Promise<Worker> {
 
 export const leaseCases: readonly Case[] = [
   {
+    id: 'late-write-after-takeover',
     name: 'a record arrives when another run has taken the lease over and has begun to read',
     source: 'm1-lease 1a, 1b, 1i, 1j, combined exec EM seal off, combined scopes SM seal off',
     guards: ['I9'],
@@ -42,6 +43,7 @@ export const leaseCases: readonly Case[] = [
     },
   },
   {
+    id: 'crash-before-fencing',
     name: 'whoever took the lease over dies before it has sealed it, and then the record arrives',
     source: 'm1-lease 1f, 1g, findings 7, combined exec EM seal skipped after a crash',
     guards: ['I9'],
@@ -55,6 +57,7 @@ export const leaseCases: readonly Case[] = [
     },
   },
   {
+    id: 'lease-holder-redelivered',
     name: 'a step that has the lease is delivered again when its claim is over',
     source: 'm1-lease 1d, 1l, findings 8',
     guards: ['I9', 'I11'],
@@ -72,6 +75,7 @@ export const leaseCases: readonly Case[] = [
     },
   },
   {
+    id: 'late-ledger-insert',
     name: 'a line comes to its ledger when its lease was taken, and what it reads has been cleared away',
     source: 'm1-lease 1e, m2-claims 2-f, combined exec EM insert ignores the deadline',
     guards: ['I9'],
@@ -88,6 +92,7 @@ export const leaseCases: readonly Case[] = [
     },
   },
   {
+    id: 'late-phase-items',
     name: 'a step of one phase comes to its items when a later phase is at work',
     source: 'combined exec ET 6',
     guards: ['I2', 'I11'],
@@ -106,6 +111,7 @@ export const leaseCases: readonly Case[] = [
     },
   },
   {
+    id: 'takeover-during-intent',
     name: 'an intent is being resolved when another run takes the lease over',
     source: 'combined scopes ST 1, ST 3, findings 22',
     guards: ['I9'],

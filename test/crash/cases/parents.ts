@@ -11,6 +11,7 @@ const list = sharedList();
 
 export const parentCases: readonly Case[] = [
   {
+    id: 'concurrent-parent-writes',
     name: 'two lines of one run write parts of one object at once',
     source: 'm7-small 7a-1, findings 15',
     guards: ['I3', 'I5'],

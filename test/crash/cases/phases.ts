@@ -26,6 +26,7 @@ const waiting = [
 
 export const phaseCases: readonly Case[] = [
   {
+    id: 'crash-after-line-result',
     name: 'a worker dies between the result of its line and what follows from it',
     source: 'm3-phase 3-a, combined exec EM tail not repeated',
     guards: ['I11'],
@@ -37,6 +38,7 @@ export const phaseCases: readonly Case[] = [
     },
   },
   {
+    id: 'late-dependency-removal',
     name: 'a worker takes its line out of the set of a line that is over, and dies before it says so; its message was acknowledged by another',
     source: 'm3-phase 3-b',
     guards: ['I11'],
@@ -53,6 +55,7 @@ export const phaseCases: readonly Case[] = [
     },
   },
   {
+    id: 'concurrent-dependency-removal',
     name: 'of the two lines that a third waits for both are at their tails at once, and the one that empties its set dies',
     source: 'm3-phase 3-h',
     guards: ['I11'],
@@ -68,6 +71,7 @@ export const phaseCases: readonly Case[] = [
     },
   },
   {
+    id: 'crash-before-queueing-lines',
     name: 'the step that begins a phase dies right after the swap, before it queues what is ready',
     source: 'm3-phase 3-c, 3-g',
     guards: ['I11'],
@@ -79,6 +83,7 @@ export const phaseCases: readonly Case[] = [
     },
   },
   {
+    id: 'line-before-phase',
     name: 'a line is delivered while the items of its phase are still being put',
     source: 'm3-phase 3-d',
     guards: ['I11'],
@@ -93,6 +98,7 @@ export const phaseCases: readonly Case[] = [
     },
   },
   {
+    id: 'late-step-during-line',
     name: 'a step that put no item yet goes on when its claim is over, and a line of its phase is at work',
     source: 'combined exec ET 6',
     guards: ['I9', 'I11'],
@@ -113,6 +119,7 @@ export const phaseCases: readonly Case[] = [
     },
   },
   {
+    id: 'lease-lost-entering-phase',
     name: 'a run’s lease runs out while it begins its phase, and another run has it, ends, and gives it back before a line comes',
     source: 'combined exec ET 4',
     guards: ['I8', 'I9'],
@@ -130,6 +137,7 @@ export const phaseCases: readonly Case[] = [
     },
   },
   {
+    id: 'crash-entering-rollback',
     name: 'the step that begins the rollback dies right after the swap',
     source: 'm3-phase 3-c, combined exec EM phase swap before the items',
     guards: ['I2', 'I11'],
@@ -143,6 +151,7 @@ export const phaseCases: readonly Case[] = [
     },
   },
   {
+    id: 'early-phase-end',
     name: 'the end of a phase is told while its lines are at work, again and again',
     source: 'm3-phase 3-i',
     guards: ['I9', 'I10', 'I11'],
@@ -159,6 +168,7 @@ export const phaseCases: readonly Case[] = [
     },
   },
   {
+    id: 'simple-rollback',
     name: 'one line is made, another is refused, and what was made is taken back',
     source: 'combined exec ET 1',
     guards: ['I2'],
@@ -168,6 +178,7 @@ export const phaseCases: readonly Case[] = [
     },
   },
   {
+    id: 'follow-up-from-previous-round',
     name: 'a worker of one round is at its tail when its line is at work in the next',
     source: 'm3-phase 3-k, 3-l, 3-m',
     guards: ['I9', 'I11'],
@@ -187,6 +198,7 @@ export const phaseCases: readonly Case[] = [
     },
   },
   {
+    id: 'crash-after-new-round',
     name: 'the step that raises the round dies before it queues the next one, and its own message says the round before',
     source: 'combined gated GT 1',
     guards: ['I11'],
@@ -202,6 +214,7 @@ export const phaseCases: readonly Case[] = [
     },
   },
   {
+    id: 'second-round-rollback',
     name: 'a line of the second round is refused: what the first one made is taken back, too',
     source: 'findings 13, protocol P4 (rollback over rounds)',
     guards: ['I2'],

@@ -15,6 +15,7 @@ async function released(simulator: Simulator): Promise<void> {
 
 export const questionCases: readonly Case[] = [
   {
+    id: 'cancel-while-stale',
     name: 'somebody cancels a run in the moment in which it is found stale',
     source: 'combined gated GT 3b',
     guards: ['I12'],
@@ -34,6 +35,7 @@ export const questionCases: readonly Case[] = [
     },
   },
   {
+    id: 'release-during-planning',
     name: 'somebody else releases between what a plan reads of a line and what is asked about it',
     source: 'm4-approval 4-g, combined gated GM ledger read last, combined gated GM guard does not compare the state digest',
     guards: ['I12'],

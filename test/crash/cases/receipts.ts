@@ -10,8 +10,9 @@ import { deliverDue, deliverUntil, isOfRun, line, open, pastLease } from './deli
 const latest = `receipts/${repository.id}/main/preview/pr-7/latest.json`;
 
 /** The first commit's settle stands at a call, its lease runs out, the second commit is released to its end, and the settle goes on. */
-function overtakenAt(name: string, source: string, at: Parameters<Awaited<ReturnType<Simulator['take']>>['until']>[0]): Case {
+function overtakenAt(id: string, name: string, source: string, at: Parameters<Awaited<ReturnType<Simulator['take']>>['until']>[0]): Case {
   return {
+    id,
     name,
     source,
     guards: ['I6', 'I9'],
@@ -39,14 +40,16 @@ function overtakenAt(name: string, source: string, at: Parameters<Awaited<Return
 
 export const receiptCases: readonly Case[] = [
   overtakenAt(
+    'late-receipt',
     'a settle comes late to its own receipt',
     'm7-small 7b-5, findings 20',
     ({ port, method, about }) => port === 'objects' && method === 'put' && !about.includes('latest.json'),
   ),
   overtakenAt(
+    'late-receipt-link',
     'a settle comes late to the newest receipt',
     'm7-small 7b-2, 7b-3, 7b-4, findings 20',
     ({ port, method, about }) => port === 'objects' && method === 'put' && about.includes('latest.json'),
   ),
-  overtakenAt('a settle comes late to the head', 'm7-small 7b-1, 7b-6, findings 20', writes('HEAD', '"history"')),
+  overtakenAt('late-head-write', 'a settle comes late to the head', 'm7-small 7b-1, 7b-6, findings 20', writes('HEAD', '"history"')),
 ];

@@ -55,6 +55,7 @@ function mustEnd(simulator: Simulator, of: Pick<Run, 'id'>, outcome: Run['outcom
 
 export const roundCases: readonly Case[] = [
   {
+    id: 'stale-without-execution',
     name: 'a line finds its round stale, and nobody waits for the run any more: whoever asks again has an execution of its own',
     source: 'combined gated GT 2',
     guards: ['I11'],
@@ -68,6 +69,7 @@ export const roundCases: readonly Case[] = [
     },
   },
   {
+    id: 'old-stale-record',
     name: 'what stopped the first round stands in the table while the second one is applied',
     source: 'combined gated GT 3',
     guards: ['I12'],
@@ -80,6 +82,7 @@ export const roundCases: readonly Case[] = [
     },
   },
   {
+    id: 'superseded-before-token',
     name: 'another run takes the place of one that asks, before the token of its question is stored',
     source: 'combined gated GT 4, GT 4b',
     guards: ['I11'],
@@ -96,6 +99,7 @@ export const roundCases: readonly Case[] = [
     },
   },
   {
+    id: 'request-expires',
     name: 'nobody answers until the question has run out',
     source: 'combined gated GT 5',
     guards: ['I11'],
@@ -107,6 +111,7 @@ export const roundCases: readonly Case[] = [
     },
   },
   {
+    id: 'task-tokens-out-of-order',
     name: 'the state that asks was entered twice, and the earlier entry’s message is delivered last',
     source: 'combined gated GT 6',
     guards: ['I11'],
@@ -124,6 +129,7 @@ export const roundCases: readonly Case[] = [
     },
   },
   {
+    id: 'approved-second-round-rollback',
     name: 'a line of the second round is refused: what the first one made, and nobody has since, is taken back',
     source: 'combined gated GT 7b',
     guards: ['I2'],
@@ -136,6 +142,7 @@ export const roundCases: readonly Case[] = [
     },
   },
   {
+    id: 'other-run-between-rounds',
     name: 'another run settles between two rounds of a run, and the second of them is refused',
     source: 'combined gated GT 7',
     guards: ['I5'],
@@ -157,6 +164,7 @@ export const roundCases: readonly Case[] = [
     },
   },
   {
+    id: 'later-round-dead-lettered',
     name: 'the step after the last line of a later round dies as often as its queue allows',
     source: 'combined gated GT 8',
     guards: ['I2', 'I11'],
@@ -171,6 +179,7 @@ export const roundCases: readonly Case[] = [
     },
   },
   {
+    id: 'replan-step-crash',
     name: 'the step that is told to plan again dies once it has noted that, and its message comes again',
     source: 'combined gated GT 9',
     guards: ['I12'],
@@ -187,6 +196,7 @@ export const roundCases: readonly Case[] = [
     },
   },
   {
+    id: 'lease-lost-after-approval',
     name: 'a run’s lease runs out between its guard’s judgement and its lines, and another run has it, changes the ledger and gives it back',
     source: 'combined gated GT 10',
     guards: ['I12'],

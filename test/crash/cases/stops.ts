@@ -14,6 +14,7 @@ const chain = [
 
 export const stopCases: readonly Case[] = [
   {
+    id: 'rollback-with-stop-flag',
     name: 'the last line of a chain is refused, and the rollback begins while the stop is still written down',
     source: 'combined exec ET 3',
     guards: ['I2'],
@@ -23,6 +24,7 @@ export const stopCases: readonly Case[] = [
     },
   },
   {
+    id: 'last-step-dead-lettered',
     name: 'the step after the last line dies as often as its queue allows',
     source: 'combined exec ET 5',
     guards: ['I2', 'I11'],
@@ -37,6 +39,7 @@ export const stopCases: readonly Case[] = [
     },
   },
   {
+    id: 'dependency-fails-before-stop',
     name: 'the line that a waiting one needs fails, and the schedule takes it out of its set before the stop is written',
     source: 'combined exec ET 2',
     guards: ['I2'],
@@ -53,6 +56,7 @@ export const stopCases: readonly Case[] = [
     },
   },
   {
+    id: 'dependency-fails-in-destroy',
     name: 'the line that a waiting one needs is refused in a destroy, which stops nothing by itself',
     source: 'combined exec ET 2b, ET 2c, findings 12',
     guards: ['I8'],
@@ -70,6 +74,7 @@ export const stopCases: readonly Case[] = [
     },
   },
   {
+    id: 'dead-letter-during-line',
     name: 'a message of a line is a dead letter while another worker is at the line',
     source: 'm3-phase 3-n, 3-o, 3-p',
     guards: ['I2', 'I11'],
@@ -85,6 +90,7 @@ export const stopCases: readonly Case[] = [
     },
   },
   {
+    id: 'dead-letter-handler-crash',
     name: 'a line dies as often as its queue allows, and the handler of dead letters dies before it says so',
     source: 'm3-phase 3-n, 3-p',
     guards: ['I2', 'I11'],
@@ -98,6 +104,7 @@ export const stopCases: readonly Case[] = [
     },
   },
   {
+    id: 'dependency-fails-in-rollback',
     name: 'a line of the rollback is refused: what it stands on stays, and both are named',
     source: 'combined exec ET 2c',
     guards: ['I2', 'I8'],

@@ -35,6 +35,7 @@ function judgeWoken(simulator: Simulator): void {
 
 export const waitingCases: readonly Case[] = [
   {
+    id: 'release-before-wait',
     name: 'the lease is given back between a run’s try and its note that it waits',
     source: 'm6-wakeup 6-a, 6-b, findings 24',
     guards: ['I11'],
@@ -51,6 +52,7 @@ export const waitingCases: readonly Case[] = [
     },
   },
   {
+    id: 'wait-before-release',
     name: 'a run notes that it waits right before the lease is given back',
     source: 'm6-wakeup 6-c, 6-d',
     guards: ['I11'],
@@ -69,6 +71,7 @@ export const waitingCases: readonly Case[] = [
     },
   },
   {
+    id: 'deployment-before-wait',
     name: 'a deployment is ready before its run says that it waits for it',
     source: 'm6-wakeup 6-e, 6-f, findings 25',
     guards: ['I11'],
@@ -87,6 +90,7 @@ export const waitingCases: readonly Case[] = [
     },
   },
   {
+    id: 'crash-after-deployment-note',
     name: 'a deployment is noted, and whoever has it dies before it wakes the run that waits',
     source: 'm6-wakeup 6-f',
     guards: ['I11'],

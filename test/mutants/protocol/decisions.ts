@@ -1,57 +1,34 @@
-import { type Edit, replace, setValue, skip } from '../edits.ts';
-import { ofGate, ofModel } from './elsewhere.ts';
+import { ignoreTokenOrder, keyDecisionByRunOnly, storeTokenAfterDecisions, useNewStaleKey } from '../common-edits.ts';
+import { replace, setValue, skip } from '../edits.ts';
 import type { ProtocolMutant } from './mutant.ts';
 
-/** With one more net taken away that stands behind what it takes out. */
-const withoutNet = (mutant: ProtocolMutant, edit: Edit): ProtocolMutant => ({ ...mutant, edits: [...mutant.edits, edit] });
-
 export const decisions: readonly ProtocolMutant[] = [
+  { name: 'decisions are read before the token is stored', edits: storeTokenAfterDecisions, breaks: 'I11', caughtBy: { case: 'late-task-token' } },
+  { name: 'an older token replaces a newer one', edits: ignoreTokenOrder, breaks: 'I11', caughtBy: { case: 'task-tokens-out-of-order' } },
+  // Also disables the check for a newer run.
   {
-    ...ofModel('decisions looked at before the token is stored', 'I11', 'model: decisions are looked at before the token is stored'),
-    caught: {
-      case: 'the step that brings a question’s token is late, and people’s answer is found by another one meanwhile',
-      says: /^I11: the run is over, and 1 executions wait for its answer/,
-    },
+    name: 'a run awaiting approval ignores the stop flag',
+    edits: [skip('request.stop-check'), skip('request.newer-run')],
+    breaks: 'I11',
+    caughtBy: { case: 'superseded-before-token' },
   },
   {
-    ...ofGate('older token stored over a newer one', 'I11'),
-    caught: {
-      case: 'the state that asks was entered twice, and the earlier entry’s message is delivered last',
-      says: /^I11: the run is over, and an execution waits for its answer/,
-    },
+    name: 'a decision is keyed by digest and user only',
+    edits: [setValue('decision.key-prefix', "() => 'DECISION#'")],
+    breaks: 'I7',
+    caughtBy: { case: 'same-plan-requested-again' },
   },
-  // A newer question takes an older one's place by itself: that net goes, too.
+  { name: 'a decision is keyed by run only', edits: keyDecisionByRunOnly, breaks: 'I7', caughtBy: { case: 'new-request-undecided' } },
+  { name: 'the request number is the round number', edits: [setValue('request.number', '$1.round')], breaks: 'I12', caughtBy: { suite: 'model' } },
   {
-    ...withoutNet(ofGate('parked step ignores stopping', 'I11'), skip('request.newer-run')),
-    caught: {
-      case: 'another run takes the place of one that asks, before the token of its question is stored',
-      says: /^I11: the run is not over, in awaiting, and not superseded/,
-    },
-  },
-  {
-    ...ofGate('decision keyed by digest and person only', 'I7'),
-    caught: {
-      case: 'a plan is approved, its question runs out before anybody hears that, and the same plan is asked about anew',
-      says: /^I7: run \w+ sent POST a=1 in production: nobody approved/,
-    },
-  },
-  {
-    ...ofModel('decision keyed by run only', 'I7', 'model: a decision is keyed by the run alone'),
-    caught: {
-      case: 'what was approved is found stale, and nobody has answered what is asked instead',
-      says: /^I7: run \w+ sent POST b=2 in production: nobody approved/,
-    },
-  },
-  ofModel('question and round one number', 'I12', 'model: question and round are one number'),
-  {
-    name: 'Replan adds a round',
+    name: 'the Replan step adds a round',
     edits: [replace('step.store-token', '$_($_, $run, $target)', "{ ...$$, ...('replan' in $$ && { round: $run.round + 1 }) }")],
     breaks: 'I12',
-    caught: { case: 'the step that is told to plan again dies once it has noted that, and its message comes again', says: /^I12: round 3 after one stop/ },
+    caughtBy: { case: 'replan-step-crash' },
   },
+  // Also disables the version check, by rereading the run.
   {
-    // The swap fails of a stop that is written meanwhile: that net goes, too.
-    name: 'stop cleared with the round',
+    name: 'a new round clears the stop flag',
     edits: [
       replace(
         'replan.save',
@@ -60,52 +37,29 @@ export const decisions: readonly ProtocolMutant[] = [
       ),
     ],
     breaks: 'I12',
-    caught: { case: 'somebody cancels a run in the moment in which it is found stale', says: /^I12: a run that was cancelled asks again/ },
+    caughtBy: { case: 'cancel-while-stale' },
   },
+  { name: 'each stale record gets a new key', edits: useNewStaleKey, breaks: 'I12', caughtBy: { case: 'crash-after-stale-record' } },
+  { name: 'a line ignores the stale record', edits: [skip('apply.stale-check')], breaks: 'I12', caughtBy: { case: 'line-stale-then-reverted' } },
+  { name: 'the approval check skips the state digest', edits: [skip('approval.state-digest')], breaks: 'I12', caughtBy: { case: 'release-during-planning' } },
   {
-    ...ofModel('stale entry under a fresh id', 'I12', 'model: a stop under an id of its own'),
-    caught: { case: 'the guard records that a plan is stale, and dies', says: /^I12: 2 records of a stop and 2 questions, and not 1 and 2/ },
-  },
-  {
-    ...ofModel('stale entry not looked at', 'I12', 'model: a line does not look for the stop'),
-    caught: {
-      case: 'a line records that its effects moved and dies, and what had moved goes back',
-      says: /^I12: a stop was recorded, and its line was applied under the decision of before/,
-    },
-  },
-  {
-    ...ofGate('guard skips the state digest', 'I12'),
-    caught: {
-      case: 'somebody else releases between what a plan reads of a line and what is asked about it',
-      says: /^I12: what had moved since it was planned was applied without another question/,
-    },
-  },
-  {
-    ...ofModel('stale wins over a failed line', 'I12', 'model: a stop wins over a line that failed'),
-    caught: { case: 'one line is refused after another has found the plan stale', says: /^I12: a line was refused, and the run is complete/ },
-  },
-  {
-    ...ofModel('effects equal instead of among', 'I12', 'model: effects must be equal'),
-    caught: { case: 'a line writes what was approved and dies before it records that', says: /^I12: 1 records of a stop and 1 questions, and not 0 and 1/ },
-  },
-  {
-    // Each line compares what it would write with what was approved: that net goes, too.
-    name: 'ledger read last',
-    edits: [
-      setValue('plan.stored-state', '{{plan.ledger-state}}(await {{ledger.read}}($0.table, {{run.scope}}($1)))'),
-
-      setValue('effects.compare', 'true'),
-    ],
+    name: 'a stale plan takes priority over a failed line',
+    edits: [replace('phase.failure-beats-stale', '$stale && $_ && $_', '$stale')],
     breaks: 'I12',
-    caught: {
-      case: 'somebody else releases between what a plan reads of a line and what is asked about it',
-      says: /^I12: what had moved since it was planned was applied without another question/,
-    },
+    caughtBy: { case: 'failure-after-stale' },
   },
   {
-    name: 'redactor off',
-    edits: [setValue('redactor.mask', '(text) => text')],
-    breaks: 'I1',
-    caught: { story: 'rollback', says: /^I1: a secret is in object receipts\/\S+/ },
+    name: 'effects must equal the approved ones instead of being a subset',
+    edits: [setValue('effects.compare', '$0.length === $1.length && $$')],
+    breaks: 'I12',
+    caughtBy: { case: 'crash-after-approved-write' },
   },
+  // Also disables each line's comparison with its approved effects.
+  {
+    name: 'the ledger is read after planning',
+    edits: [setValue('plan.stored-state', '{{plan.ledger-state}}(await {{ledger.read}}($0.table, {{run.scope}}($1)))'), setValue('effects.compare', 'true')],
+    breaks: 'I12',
+    caughtBy: { case: 'release-during-planning' },
+  },
+  { name: 'secrets are not redacted', edits: [setValue('redactor.mask', '(text) => text')], breaks: 'I1', caughtBy: { scenario: 'rollback' } },
 ];

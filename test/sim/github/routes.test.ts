@@ -124,7 +124,7 @@ describe('pull requests', () => {
     expect([await numbers(sha), await numbers(next.sha), await numbers(demo.mainCommit)]).toEqual([[number], [number], []]);
   });
 
-  it('from a fork say so, and start no build', async () => {
+  it('from a fork say so, and start no build [SEC-3]', async () => {
     const fork = { owner: 'stranger', name: 'storefront' };
     const { sha } = sim.control.edit('github.forkPush', { fork, branch: 'main', files: { 'release.plan.yaml': 'x' } });
     const { number } = sim.control.edit('github.open', { branch: 'main', fork, sha });

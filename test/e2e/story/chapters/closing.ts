@@ -12,7 +12,7 @@ export const closing: Chapter = {
   async tell(world, page) {
     for (const pull of [...world.pulls.values()].reverse()) await close(world, page, pull);
     check(branchNames(world).join() === 'main', 'Neon has its main branch and no other', branchNames(world));
-    check(redirects(world).join() === demo.clerkRedirect, 'Clerk has the redirect that was there before, and no other', redirects(world));
+    check(redirects(world).join() === demo.clerkRedirect, 'Clerk has the redirect that was there before, and no other (I5)', redirects(world));
   },
 };
 
@@ -28,7 +28,7 @@ async function close(world: StoryWorld, page: Page, pull: Pull): Promise<void> {
   check(run.outcome === 'complete', `what #${pull.number} made is removed`, report.lines);
   check(report.managed === 0, 'nothing is managed any more', report.managed);
   const left = adopted.map((label) => `${label} (it was there before)`);
-  check(report.kept.join() === left.join(), 'what was adopted is kept, named, and why', report.kept);
+  check(report.kept.join() === left.join(), 'what was adopted is kept, named, and why (I5)', report.kept);
   check(Object.keys(variablesOf(world, pull.branch)).length === 0, 'its variables are gone', variablesOf(world, pull.branch));
   const named = (label: string) => commentOf(world, pull).includes(label.replace(/^.*:\/\//, ''));
   check(adopted.every(named), 'the comment names what is kept', commentOf(world, pull));

@@ -97,7 +97,7 @@ async function nextRun(world: StoryWorld, page: Page, dead: Run): Promise<{ pull
   const late = await world.road.release();
   check(
     late.status === 400 && late.body.includes('ConditionalCheckFailed'),
-    'the late write of the dead worker is refused',
+    'the late write of the dead worker is refused (I9)',
     `the table answered ${late.status}`,
   );
   page.step('now the dead worker’s last write comes off the road', `it carries fence ${lease.fence}, the ledger is sealed at ${taken.fence}: refused`);

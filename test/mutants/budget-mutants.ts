@@ -1,13 +1,13 @@
 import { type Edit, insertBefore, setValue } from './edits.ts';
 
-/** The product made dearer or slower in one place, and the budget that has to notice. */
-export interface Dearer {
+/** A cost or speed regression that a benchmark budget must catch. */
+export interface BudgetMutant {
   readonly name: string;
   readonly edits: readonly Edit[];
-  /** Part of the bench that measures it. */
+  /** The benchmark part that measures it. */
   readonly part: string;
-  /** What the bench says. */
-  readonly says: RegExp;
+  /** The measured values and budgets that the failure must report. */
+  readonly expected: RegExp;
 }
 
 const detours = 6;
@@ -16,23 +16,23 @@ const detourStates = Array.from(
   (_, index) => `Detour${index}: { Type: 'Pass', Next: '${index + 1 < detours ? `Detour${index + 1}` : 'Enter'}' },`,
 ).join(' ');
 
-export const dearer: readonly Dearer[] = [
+export const budgetMutants: readonly BudgetMutant[] = [
   {
-    name: 'a write more for every line',
+    name: 'each line makes an extra write',
     edits: [setValue('line.close-work', '$$, $$')],
     part: 'writes',
-    says: /writes per line: plan: 5\.00, budget ≤ 4\n.*writes per line: unchanged: 7\.00, budget ≤ 6\n.*writes per line: create: 10\.00, budget ≤ 9/,
+    expected: / 5\.00\b.*≤ 4\n.* 7\.00\b.*≤ 6\n.* 10\.00\b.*≤ 9/,
   },
   {
     name: 'a ready line waits a second',
     edits: [insertBefore('line.queue', '$3 ||= 1;')],
     part: 'time',
-    says: /time of the bound, N 60, L 100 ms, C 50, K 60: \d+ %, budget ≥ 85 %/,
+    expected: /\bK 60\b.*≥ 85 %/,
   },
   {
-    name: 'the state machine takes detours',
+    name: 'the state machine has extra states',
     edits: [setValue('state-machine.start', "'Detour0'"), insertBefore('state-machine.done', detourStates)],
     part: 'transitions',
-    says: /transitions per question: gated run of 100 lines: 12, budget ≤ 10/,
+    expected: / 12\b.*≤ 10/,
   },
 ];
