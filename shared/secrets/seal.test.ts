@@ -26,11 +26,11 @@ test('the format is frozen: a text sealed by the first version opens', () => {
   expect(decrypt(key, golden, 'run-1')).toBe('golden');
 });
 
-test('it opens neither in another place nor under another key, and the message names both keys', () => {
-  const sealed = encrypt(key, 'x', 'run-1');
-  expect(() => decrypt(key, sealed, 'run-2')).toThrow(unreadable);
-  const other = encryptionKey('b'.repeat(64), randomBytes);
-  expect(() => decrypt(other, sealed, 'run-1')).toThrow(new RegExp(`under key ${key.id}.*is ${other.id}`));
+test('it opens neither in another place nor under another key, and the message names both keys [SEC-113]', () => {
+  const sealed = seal(key, 'x', 'run-1');
+  expect(() => open(key, sealed, 'run-2')).toThrow(unreadable);
+  const other = sealingKey('b'.repeat(64), randomBytes);
+  expect(() => open(other, sealed, 'run-1')).toThrow(new RegExp(`under key ${key.id}.*is ${other.id}`));
 });
 
 test('a sealed text that was changed anywhere does not open', () => {

@@ -70,7 +70,7 @@ const states: Readonly<Record<string, { readonly about: string; readonly changes
 };
 
 /** What a person does to a question, in the words of the code that is recorded. */
-type Code = Pick<typeof import('../../shared/approvals/decision.ts'), 'decide'>;
+type Code = { decide: typeof import('../../shared/approvals/decision.ts').recordDecision };
 
 /** Delivers in order until every message that lies there is one to be kept. */
 async function deliverUntil(bench: Workbench, kept: (message: Queued) => boolean): Promise<void> {
