@@ -1,99 +1,116 @@
-/**
- * Who may know whom. test/rules plants an offender for each rule and expects it to be caught. Circular imports are Biome's to
- * find (noImportCycles): the parser used here cannot tell an import of types alone from one that runs.
- */
+/** Import rules, checked by `npm run deps`. Biome (noImportCycles) finds cycles between files. See docs/architecture.md. */
+const { existsSync, readdirSync } = require('node:fs');
+
 const tests = '\\.(test|fixture)\\.ts$';
-const outside = '(^|/)node_modules/(@aws-sdk|@smithy|@octokit)/|^@(aws-sdk|smithy|octokit)/';
-const domain = '^shared/(engine|lease|ledger|run|intake|plan|policy|yaml|receipts|drift|redact|table|ports|errors|secrets)/';
+const sdks = '(^|/)node_modules/(@aws-sdk|@smithy|@octokit)/|^@(aws-sdk|smithy|octokit)/';
+
+/**
+ * The subfolders of each folder, lowest layer first. A layer may import only the layers before it, so folders cannot form a cycle.
+ * `.` is the folder's own files. `*` is every subfolder that is not listed; those may not import each other. Both come last by default.
+ */
+const layers = {
+  shared:
+    'errors json redact yaml ports table secrets drift model runtime plan policy iac store render engine reporting approvals lifecycle workflows intake dispatch adapters platform',
+  'shared/adapters': 'params http http-api',
+  'shared/adapters/http-api': '. resource',
+  'shared/drift': 'format readers',
+  'shared/engine': 'values inspect apply remove stacks redeploy restore jobs',
+  'shared/iac': 'values diff',
+  'shared/intake': 'requests schedule',
+  'shared/lifecycle': 'control finish prepare transfer',
+  'shared/model': 'config phase iac op ledger approval dashboard scan run',
+  'shared/plan': '.',
+  'shared/platform': '. aws checkout',
+  'shared/render': 'text',
+  'shared/reporting': 'report publish dashboard drift',
+  'shared/store': 'ledger runs tool-jobs lease receipts repositories approvals overrides freezes dashboard scans',
+  'shared/workflows': 'release approval',
+};
+
+/** One rule for each layer of `folder`, and of every folder below it. */
+function layerRules(folder) {
+  const entries = existsSync(folder) ? readdirSync(folder, { withFileTypes: true }) : [];
+  const subfolders = entries.filter((entry) => entry.isDirectory()).map((entry) => entry.name);
+  if (subfolders.length === 0) return [];
+  const order = [...(layers[folder]?.split(' ') ?? []), '*', '.'];
+  const rank = (name) => order.indexOf(order.includes(name) ? name : '*');
+  const pattern = (name) => (name === '.' ? `^${folder}/[^/]+$` : `^${folder}/${name}/`);
+  const names = [...subfolders, '.'];
+  const rules = names.map((name) => ({
+    name: 'layers',
+    comment: `${folder}/${name} may import only the layers below it.`,
+    from: { path: pattern(name), pathNot: tests },
+    to: { path: `^${folder}/`, pathNot: names.filter((other) => other === name || rank(other) < rank(name)).map(pattern) },
+  }));
+  return [...rules, ...subfolders.flatMap((name) => layerRules(`${folder}/${name}`))];
+}
+
+const boundaryRules = [
+  {
+    name: 'not-resolved',
+    comment: 'An unresolved import escapes every other rule. aws-lambda has types only, and lockkeeper/* is this package.',
+    from: {},
+    to: { couldNotResolve: true, pathNot: '^(aws-lambda$|lockkeeper/)' },
+  },
+  {
+    name: 'no-sdk-in-domain',
+    comment: 'Only shared/platform calls AWS and GitHub. Other code uses ports.',
+    from: { path: '^(shared|events)/', pathNot: ['^shared/platform/', tests] },
+    to: { path: sdks },
+  },
+  {
+    name: 'no-entry-points-in-domain',
+    comment: 'Functions and infrastructure import the domain, never the reverse.',
+    from: { path: '^(shared|events)/', pathNot: tests },
+    to: { path: '^(functions|infra)/' },
+  },
+  {
+    name: 'no-rendering-in-engine',
+    comment: 'The engine returns data. The reporting layer turns it into text.',
+    from: { path: '^shared/engine/', pathNot: tests },
+    to: { path: '^shared/render/' },
+  },
+  {
+    name: 'no-engine-in-adapters',
+    comment: 'An adapter knows the Op contract and gets everything else as arguments.',
+    from: { path: '^shared/adapters/', pathNot: tests },
+    to: { path: '^shared/', pathNot: '^shared/(adapters|errors|json|redact|yaml|ports|secrets|plan|policy|iac|model/(config|iac|op))/' },
+  },
+  {
+    name: 'no-adapters-in-simulator',
+    comment: 'A fake that shares code with its adapter would share its mistakes.',
+    from: { path: '^infra/simulator/' },
+    to: { path: '^shared/(adapters|render)/' },
+  },
+  {
+    name: 'emulators-only-in-cli',
+    comment: 'Only the CLI and tests start the local emulator or the provider simulator.',
+    from: { path: '^infra/', pathNot: ['^infra/(local|simulator)/', tests] },
+    to: { path: '^infra/(local|simulator)/' },
+  },
+  {
+    name: 'small-webhooks',
+    comment: 'A webhook verifies, records and queues. Its bundle must not reach adapters, the engine, renderers or the CDK.',
+    from: { path: '^functions/(github-webhook|slack-interaction)/', pathNot: tests },
+    to: { path: ['^shared/(adapters|engine|render)/', '^infra/'], reachable: true },
+  },
+  {
+    name: 'no-infra-in-handlers',
+    comment: 'A Lambda handler is configured through environment variables only.',
+    from: { path: '^functions/', pathNot: ['^functions/cli/', tests] },
+    to: { path: '^infra/' },
+  },
+  {
+    name: 'no-tests-in-product',
+    comment: 'Product code imports no test code.',
+    from: { path: '^(functions|infra|shared|events)/', pathNot: tests },
+    to: { path: ['^test/', tests] },
+  },
+];
 
 /** @type {import('dependency-cruiser').IConfiguration} */
 module.exports = {
-  forbidden: [
-    {
-      name: 'not-resolved',
-      comment: 'An import that leads nowhere hides every rule behind it. (aws-lambda is a package of types; lockkeeper/adapter is what this package exports.)',
-      severity: 'error',
-      from: {},
-      to: { couldNotResolve: true, pathNot: '^(aws-lambda$|lockkeeper/adapter)' },
-    },
-    {
-      name: 'domain-knows-no-cloud',
-      comment: 'Only platform, adapters and surfaces speak to AWS or GitHub; the rest of the domain sees ports.',
-      severity: 'error',
-      from: { path: '^(shared|events)/', pathNot: ['^shared/(platform|adapters|surfaces)/', tests] },
-      to: { path: outside },
-    },
-    {
-      name: 'domain-knows-no-outside',
-      comment: 'The domain is used by functions and infrastructure and never the other way round.',
-      severity: 'error',
-      from: { path: '^(shared|events)/', pathNot: tests },
-      to: { path: '^(functions|infra|test)/' },
-    },
-    {
-      name: 'engine-knows-no-adapter',
-      comment: 'The engine sees an adapter only through the Op contract; the composition root puts the two together.',
-      severity: 'error',
-      from: { path: domain, pathNot: tests },
-      to: { path: '^shared/(adapters|platform)/' },
-    },
-    {
-      name: 'only-a-run-publishes',
-      comment: 'What people are shown is rendered when a run reports, or when an event can start none; nothing below knows that anybody looks.',
-      severity: 'error',
-      from: { path: domain, pathNot: ['^shared/(run|intake)/', tests] },
-      to: { path: '^shared/surfaces/' },
-    },
-    {
-      name: 'adapters-know-no-engine-parts',
-      comment: 'An adapter is given what it needs in a call: of the engine it knows the contract and the values.',
-      severity: 'error',
-      from: { path: '^shared/adapters/', pathNot: tests },
-      to: { path: '^shared/(lease|ledger|run|receipts|drift|table|platform|surfaces)/' },
-    },
-    {
-      name: 'fakes-share-nothing-with-adapters',
-      comment: 'A misunderstanding of a provider must not be encoded twice.',
-      severity: 'error',
-      from: { path: '^test/sim/' },
-      to: { path: '^shared/(adapters|surfaces)/' },
-    },
-    {
-      name: 'adapters-share-nothing-with-fakes',
-      comment: 'Nor may an adapter be made to fit its fake. Their tests may start one.',
-      severity: 'error',
-      from: { path: '^shared/(adapters|surfaces)/', pathNot: tests },
-      to: { path: '^test/' },
-    },
-    {
-      name: 'local-is-known-to-nobody',
-      comment: 'Everything talks to AWS through the ordinary clients; only the command line and tests start the embedded stack.',
-      severity: 'error',
-      from: { path: '^(functions|infra|shared|events)/', pathNot: ['^infra/local/', '^functions/cli/', tests] },
-      to: { path: '^infra/local/' },
-    },
-    {
-      name: 'webhook-stays-small',
-      comment: 'It verifies, records, queues and answers: no adapter, no engine, no CDK in its bundle, through whatever file.',
-      severity: 'error',
-      from: { path: '^functions/(github-webhook|slack-interaction)/', pathNot: tests },
-      to: { path: ['^shared/(adapters|engine|surfaces)/', '^infra/'], reachable: true },
-    },
-    {
-      name: 'functions-know-no-infrastructure',
-      comment: 'A handler reads its variables; who set them is none of its business. The command line starts the stack.',
-      severity: 'error',
-      from: { path: '^functions/', pathNot: ['^functions/cli/', tests] },
-      to: { path: '^infra/' },
-    },
-    {
-      name: 'tests-stay-out-of-the-product',
-      comment: 'What is deployed imports nothing of test/. The command line may start the fakes (--sim).',
-      severity: 'error',
-      from: { path: '^(functions|infra)/', pathNot: ['^functions/cli/', tests] },
-      to: { path: '^test/|\\.(test|fixture)\\.ts$' },
-    },
-  ],
+  forbidden: [...layerRules('shared'), ...boundaryRules].map((rule) => ({ severity: 'error', ...rule })),
   options: {
     parser: 'swc',
     tsPreCompilationDeps: true,

@@ -1,4 +1,4 @@
-import type { Op } from './shared/engine/op.ts';
+import type { Op } from './shared/model/op/op.ts';
 
 /**
  * Custom ops. Import yours, list them here and rebuild: the functions, the CLI and the plan's JSON Schema all read this list

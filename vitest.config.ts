@@ -16,8 +16,8 @@ if (!coverage) process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, '
 /** What the package exports, as it lies in the sources. */
 const published = [
   { find: /^lockkeeper\/adapter$/, replacement: join(import.meta.dirname, 'shared/adapters/kit.ts') },
-  { find: /^lockkeeper\/adapter\/contract$/, replacement: join(import.meta.dirname, 'test/contract/kit.ts') },
-  { find: /^lockkeeper\/adapter\/example$/, replacement: join(import.meta.dirname, 'test/contract/memory/note.ts') },
+  { find: /^lockkeeper\/adapter\/contract$/, replacement: join(import.meta.dirname, 'infra/adapter-testing/kit.ts') },
+  { find: /^lockkeeper\/adapter\/example$/, replacement: join(import.meta.dirname, 'infra/adapter-testing/memory/note.ts') },
 ];
 
 /** Ends a test that hangs. It must never be reached by a passing test, even on a slow, loaded machine. */

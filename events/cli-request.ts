@@ -1,6 +1,6 @@
 /** Request bodies of the IAM-authenticated routes that `--stack` calls. None has a field for the caller: API Gateway supplies that. */
 import { z } from 'zod';
-import { commandRecord } from './command-intake.ts';
+import { commandRecord } from './command-record.ts';
 
 /** Each is `POST /cli/<route>`, and a separate IAM resource. */
 export const cliRoutes = ['run', 'decide'] as const;

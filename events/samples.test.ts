@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { commandRecord } from './command-intake.ts';
+import { commandRecord } from './command-record.ts';
 import { controlMessage } from './control-message.ts';
 import { checkRunPayload, checkSuitePayload, deploymentStatusPayload, issueCommentPayload, issuesPayload, pullRequestPayload, pushPayload } from './github.ts';
-import { inboundEvent } from './intake.ts';
+import { inboundEvent } from './inbound-event.ts';
 import { lineMessage } from './line-message.ts';
 import { blockActions } from './slack.ts';
 import { slackClick } from './slack-click.ts';

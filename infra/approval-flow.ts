@@ -4,9 +4,9 @@ import { LogGroup, RetentionDays } from 'aws-cdk-lib/aws-logs';
 import type { IQueue } from 'aws-cdk-lib/aws-sqs';
 import { CfnStateMachine } from 'aws-cdk-lib/aws-stepfunctions';
 import { Construct } from 'constructs';
-import { acknowledgeMachineWildcard } from './acknowledged.ts';
 import { approvalStates } from './approval-states.ts';
 import { send } from './grants.ts';
+import { acknowledgeMachineWildcard } from './nag-suppressions.ts';
 
 /**
  * The state machine that waits for approval and replans stale plans (P7). It is a Standard workflow because an execution can last days. Each

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { idOf, propertiesOf } from '../test/template/reading.ts';
+import { idOf, propertiesOf } from '../test/support/template/reading.ts';
 import { synthesizeTemplate } from './template.ts';
 import { awsTiming } from './timing.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { actionsOf, arnOf, functionOf, functionsOf, idOf, ofType, rightsOf, variablesOf } from '../test/template/reading.ts';
+import { actionsOf, arnOf, functionOf, functionsOf, idOf, ofType, rightsOf, variablesOf } from '../test/support/template/reading.ts';
 import { entries } from './bundle.ts';
 import { synthesizeTemplate } from './template.ts';
 import { awsTiming } from './timing.ts';

@@ -3,7 +3,6 @@ import { EventSourceMapping, type Function as LambdaFunction } from 'aws-cdk-lib
 import type { ILogGroup } from 'aws-cdk-lib/aws-logs';
 import type { IQueue } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
-import { acknowledgeControllerWildcards, acknowledgeStoredPolicies, acknowledgeWorkerWildcards } from './acknowledged.ts';
 import type { LockkeeperApprovalFlow } from './approval-flow.ts';
 import type { LockkeeperBucket } from './bucket.ts';
 import type { LockkeeperBus } from './bus.ts';
@@ -30,6 +29,7 @@ import {
   useObjects,
   useToolObjects,
 } from './grants.ts';
+import { acknowledgeControllerWildcards, acknowledgeStoredPolicies, acknowledgeWorkerWildcards } from './nag-suppressions.ts';
 import type { LockkeeperQueues } from './queues.ts';
 import type { LockkeeperSecrets } from './secrets.ts';
 import type { LockkeeperTable } from './table.ts';

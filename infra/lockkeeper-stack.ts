@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CfnOutput, CfnParameter, Stack, type StackProps } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
-import { codeHash } from '../shared/platform/code-hash.ts';
+import { codeHash } from '../shared/platform/aws/code-hash.ts';
 import { LockkeeperAlarms } from './alarms.ts';
 import { LockkeeperApi } from './api.ts';
 import { LockkeeperApprovalFlow } from './approval-flow.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { functionOf, mappingsOf, ofType, propertiesOf } from '../test/template/reading.ts';
+import { functionOf, mappingsOf, ofType, propertiesOf } from '../test/support/template/reading.ts';
 import { synthesizeTemplate } from './template.ts';
 import { awsTiming, localTiming, shortTiming, type Timing } from './timing.ts';
 

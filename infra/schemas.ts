@@ -1,7 +1,7 @@
 /** `npm run schema`: regenerates the checked-in schemas and reference pages. */
 import { writeFileSync } from 'node:fs';
 import { registry } from '../shared/adapters/registry.ts';
-import { driftJsonSchema } from '../shared/drift/json-schema.ts';
+import { driftJsonSchema } from '../shared/drift/format/json-schema.ts';
 import { planJsonSchema } from '../shared/plan/json-schema.ts';
 import { policyJsonSchema } from '../shared/policy/json-schema.ts';
 import { assumptionsPage } from './reference/assumptions-page.ts';

@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { App } from 'aws-cdk-lib';
 import { describe, expect, it } from 'vitest';
-import { ofType } from '../test/template/reading.ts';
+import { ofType } from '../test/support/template/reading.ts';
 import { readDeployOptions } from './lockkeeper-stack.ts';
 import { synthesizeTemplate } from './template.ts';
 import { awsTiming, shortTiming } from './timing.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { controlMessage } from '../events/control-message.ts';
-import { actionsOf, idOf, ofType, propertiesOf } from '../test/template/reading.ts';
+import { actionsOf, idOf, ofType, propertiesOf } from '../test/support/template/reading.ts';
 import { transformed } from './local/events/transformed.ts';
 import { synthesizeTemplate } from './template.ts';
 import { awsTiming } from './timing.ts';

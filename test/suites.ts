@@ -10,30 +10,24 @@ export type Suite = 'quick' | 'full';
 /** Exhaustive or slow files. A new one needs no entry here: name it `*.full.test.ts`. */
 export const fullPatterns: readonly string[] = [
   // Fault sweeps.
-  'shared/**/*-{sweep,crash,under-faults}.test.ts',
-  'test/crash/{crash,fair-queue,liveness,pairs,seeds}.test.ts',
-  'shared/run/orphans.test.ts',
+  'test/simulation/crash/{crash,fair-queue,liveness,pairs,seeds}.test.ts',
   'test/scenarios/canaries.test.ts',
   // Models and generated inputs.
-  'test/model/**/{model,variants,tool-jobs}.test.ts',
-  'test/{property,weave}/**/*.test.ts',
-  'shared/**/{fuzz,*.property}.test.ts',
+  'test/simulation/model/**/{model,variants,tool-jobs}.test.ts',
+  'test/simulation/{property,interleaving}/**/*.test.ts',
   // Large plans and bursts.
-  'shared/run/{enter-phase,storm}.test.ts',
   'test/{aws/throttling,scenarios/busy/previews}.test.ts',
-  'test/load/**/*.test.ts',
+  'test/performance/load/**/*.test.ts',
   // Mutants.
-  'test/mutants/**/!(points|mutate).test.ts',
-  'test/bench/dearer.test.ts',
+  'test/mutation/**/!(points|mutate).test.ts',
+  'test/performance/bench/dearer.test.ts',
   // Real processes and emulators. `npm test` covers the same features in memory, and one release end to end.
   'test/e2e/!(cli).test.ts',
   'test/contract/{iam/iam,iam/people,published/published}.test.ts',
-  'functions/tool-job/{main,pulumi/job,terraform/real,terraform/recorded}.test.ts',
-  'functions/cli/drift/tool/real-terraform.test.ts',
   // The emulators' own tests.
   'infra/local/**/*.test.ts',
   // Checks of the project's own tooling.
-  'test/rules/{ci,dependency-rules,suites}.test.ts',
+  'test/repository/rules/{ci,dependency-rules,suites}.test.ts',
   'test/localstack/endpoint.test.ts',
 ];
 

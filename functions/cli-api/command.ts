@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { RunRequest } from '../../events/cli-request.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
-import { runLifetime } from '../../shared/run/run-log.ts';
-import { absent } from '../../shared/table/condition.ts';
+import { absent } from '../../shared/ports/condition.ts';
+import { runLifetime } from '../../shared/store/runs/run-log.ts';
 import { commandIdOf, commandKey } from '../../shared/table/keys.ts';
 import { write } from '../../shared/table/write.ts';
-import type { CliApiPorts } from './world.ts';
+import type { CliApiPorts } from './ports.ts';
 
 /** Stored as format 2, so that a reader of format 1 does not mistake them for an apply. */
 const newerIntents: ReadonlySet<RunRequest['intent']> = new Set(['prune', 'recover', 'cancel', 'undo', 'freeze', 'unfreeze', 'drift']);

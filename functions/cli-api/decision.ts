@@ -1,18 +1,18 @@
 import type { DecideRequest } from '../../events/cli-request.ts';
 import { channelRefusal, sessionNameRefusal } from '../../shared/approvals/channel-rules.ts';
-import type { Decision, Person } from '../../shared/approvals/decision.ts';
+import { alreadyWithdrawn, submitDecision } from '../../shared/approvals/submit-decision.ts';
+import { withdrawFrom } from '../../shared/approvals/withdraw-decision.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
-import { unmappedPrincipalError } from '../../shared/policy/not-a-person.ts';
+import type { Decision, Person } from '../../shared/model/approval/decision.ts';
+import type { Run } from '../../shared/model/run/run.ts';
 import { loginForPrincipal } from '../../shared/policy/policy.ts';
-import { alreadyWithdrawn, submitDecision } from '../../shared/run/answer-question.ts';
-import type { Run } from '../../shared/run/items.ts';
-import { queueStep } from '../../shared/run/phase.ts';
-import { openRequestOf } from '../../shared/run/questions.ts';
-import { logEvent, readLog } from '../../shared/run/run-log.ts';
-import { readRun } from '../../shared/run/run-store.ts';
-import { withdrawFrom } from '../../shared/run/withdraw-answer.ts';
+import { unmappedPrincipalError } from '../../shared/policy/unmapped-principal.ts';
+import { openRequestOf } from '../../shared/store/approvals/find-request.ts';
+import { queueStep } from '../../shared/store/runs/phase.ts';
+import { logEvent, readLog } from '../../shared/store/runs/run-log.ts';
+import { readRun } from '../../shared/store/runs/run-store.ts';
 import { policyOfRun } from './policy.ts';
-import type { CliApiPorts } from './world.ts';
+import type { CliApiPorts } from './ports.ts';
 
 /**
  * Records or withdraws the decision of the user the policy maps the caller to. The write happens before the response, so a rejection or

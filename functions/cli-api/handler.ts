@@ -1,9 +1,9 @@
-import { s3Reads, s3Writes } from '../../shared/platform/clients.ts';
-import { s3Objects } from '../../shared/platform/s3-objects.ts';
-import { lambdaHandler } from '../chain.ts';
-import { createCodeHost } from '../code-hosts.ts';
-import { requireVariable } from '../variable.ts';
-import { createBasePorts } from '../worlds.ts';
+import { s3Reads, s3Writes } from '../../shared/platform/aws/aws-clients.ts';
+import { s3Objects } from '../../shared/platform/aws/s3-objects.ts';
+import { lambdaHandler } from '../runtime/chain.ts';
+import { createCodeHost } from '../runtime/code-hosts.ts';
+import { createBasePorts } from '../runtime/ports.ts';
+import { requireVariable } from '../runtime/variable.ts';
 import { type CliApiEvent, handleRequest } from './request.ts';
 
 /** Commands and decisions from `--stack`, behind `AWS_IAM` routes of the HTTP API. The CLI retries a 503. */

@@ -1,10 +1,10 @@
 import { LockkeeperError } from '../../shared/errors/error.ts';
+import type { Policy } from '../../shared/model/config/policy.ts';
+import type { Run } from '../../shared/model/run/run.ts';
 import { policyFrom } from '../../shared/policy/read.ts';
-import type { Policy } from '../../shared/policy/types.ts';
-import type { Run } from '../../shared/run/items.ts';
-import { fetchPolicyText } from '../../shared/run/load-policy.ts';
-import { readHostSnapshot } from '../../shared/run/seen.ts';
-import type { CliApiPorts } from './world.ts';
+import { fetchPolicyText } from '../../shared/store/repositories/load-policy.ts';
+import { readHostSnapshot } from '../../shared/store/runs/host-snapshot.ts';
+import type { CliApiPorts } from './ports.ts';
 
 /** Leaves time to record the decision within API Gateway's 30 seconds when GitHub hangs. */
 export const githubDeadlineMs = 10_000;

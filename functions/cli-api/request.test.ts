@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { readDecisions } from '../../shared/approvals/decision.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
-import { approvalRequestOf, type Run } from '../../shared/run/items.ts';
-import { readLog } from '../../shared/run/run-log.ts';
+import { approvalRequestOf, type Run } from '../../shared/model/run/run.ts';
+import { readDecisions } from '../../shared/store/approvals/decision.ts';
+import { readLog } from '../../shared/store/runs/run-log.ts';
 import { commandKey } from '../../shared/table/keys.ts';
-import { postAs, stackAs } from '../../test/ports/cli-api.ts';
-import { answer, askedRun, knowPeople, principalOf, putPolicy } from '../../test/ports/people.ts';
-import { openWorkbench, repository, type Workbench } from '../../test/ports/workbench.ts';
+import { postAs, stackAs } from '../../test/support/ports/cli-api.ts';
+import { answer, askedRun, knowPeople, principalOf, putPolicy } from '../../test/support/ports/people.ts';
+import { openWorkbench, repository, type Workbench } from '../../test/support/ports/workbench.ts';
 import type { Post } from '../cli/backends/remote/api.ts';
 import { sendWithdrawal } from '../cli/backends/remote/decisions.ts';
 import { githubDeadlineMs } from './policy.ts';

@@ -2,10 +2,10 @@ import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import type { z } from 'zod';
 import { decideRequest, runRequest } from '../../events/cli-request.ts';
 import { LockkeeperError, problemOf } from '../../shared/errors/error.ts';
-import { isTransientProblem } from '../../shared/intake/passes.ts';
+import { isTransientProblem } from '../../shared/intake/requests/transient.ts';
 import { recordCommand } from './command.ts';
 import { handleDecision } from './decision.ts';
-import type { CliApiPorts } from './world.ts';
+import type { CliApiPorts } from './ports.ts';
 
 /** Payload format 2.0. API Gateway adds `authorizer.iam` after it has checked the signature and `execute-api:Invoke`. */
 export interface CliApiEvent extends Pick<APIGatewayProxyEventV2, 'routeKey' | 'body' | 'isBase64Encoded'> {

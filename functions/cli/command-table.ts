@@ -1,6 +1,6 @@
 import { InvalidArgumentError, Option } from 'commander';
+import { reads } from '../../shared/drift/format/record.ts';
 import { readEngines } from '../../shared/drift/readers/engines.ts';
-import { reads } from '../../shared/drift/record.ts';
 import type { CommandHandler } from './commands/command.ts';
 import type { Invocation } from './model/input.ts';
 

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { GetCallerIdentityCommand } from '@aws-sdk/client-sts';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { publicFetch, type Resolve } from '../../shared/adapters/http/public-fetch.ts';
-import { sts } from '../../shared/platform/clients.ts';
+import { sts } from '../../shared/platform/aws/aws-clients.ts';
 import { type ProxySettings, proxyFor, proxySettings } from '../../shared/policy/proxy-settings.ts';
 import { followProxyVariables } from './proxy.ts';
 

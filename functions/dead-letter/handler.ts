@@ -1,7 +1,7 @@
 import type { SQSEvent, SQSRecord } from 'aws-lambda';
-import { lambdaHandler } from '../chain.ts';
-import { requeueToSqs } from '../hand-back.ts';
-import { createBasePorts } from '../worlds.ts';
+import { lambdaHandler } from '../runtime/chain.ts';
+import { createBasePorts } from '../runtime/ports.ts';
+import { requeueToSqs } from '../runtime/requeue.ts';
 import { deadLetterJob } from './job.ts';
 
 /** Derives the queue URL from the record's ARN: `arn:aws:sqs:<region>:<account>:<name>`. */

@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import { controlMessage } from '../../events/control-message.ts';
 import { lineMessage } from '../../events/line-message.ts';
+import { handleDeadLine, handleDeadStep } from '../../shared/dispatch/dead-letter.ts';
 import type { Log } from '../../shared/ports/log.ts';
-import { handleDeadLine, handleDeadStep } from '../../shared/run/dead-letter.ts';
-import type { BasePorts, WorkerPorts } from '../../shared/run/world.ts';
-import { queueJob, type Requeue } from '../queue-job.ts';
+import type { BasePorts, WorkerPorts } from '../../shared/runtime/ports.ts';
+import { queueJob, type Requeue } from '../runtime/queue-job.ts';
 
 export const deadLetterJob = (open: () => BasePorts & Pick<WorkerPorts, 'redactor'>, handBack: Requeue, log: () => Log) =>
   queueJob({

@@ -1,6 +1,6 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import type { AllowList } from './allow-list.ts';
-import { type ParsedEvent, parseEvent } from './intake-of.ts';
+import { type ParsedEvent, parseEvent } from './parse-event.ts';
 import { isSignedBy } from './signature.ts';
 
 /** GitHub sends up to 25 MB and Lambda accepts 6 MB, but the events we handle stay well below 512 KiB. The limit reduces the cost of a request flood. */

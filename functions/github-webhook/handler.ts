@@ -1,11 +1,11 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
-import { type Environment, secretsManager } from '../../shared/platform/clients.ts';
+import { type Environment, secretsManager } from '../../shared/platform/aws/aws-clients.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
-import { readSecret } from '../../shared/platform/secrets-manager.ts';
+import { readSecret } from '../../shared/platform/secrets/secrets-manager.ts';
 import type { Redactor } from '../../shared/redact/redactor.ts';
-import { type Logging, lambdaHandler } from '../chain.ts';
-import { createRecordPorts } from '../recording/world.ts';
-import { requireVariable } from '../variable.ts';
+import { createRecordPorts } from '../recording/ports.ts';
+import { type Logging, lambdaHandler } from '../runtime/chain.ts';
+import { requireVariable } from '../runtime/variable.ts';
 import { allowList } from './allow-list.ts';
 import { type WebhookPorts, webhook } from './webhook.ts';
 

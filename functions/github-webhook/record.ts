@@ -1,7 +1,7 @@
-import type { InboundEvent } from '../../events/intake.ts';
+import type { InboundEvent } from '../../events/inbound-event.ts';
 import { runKey } from '../../shared/table/keys.ts';
 import { putOnce, type RecordPorts } from '../recording/put-once.ts';
-import { inboundEventId, type ParsedEvent } from './intake-of.ts';
+import { inboundEventId, type ParsedEvent } from './parse-event.ts';
 
 const NINETY_DAYS_S = 90 * 24 * 3600;
 

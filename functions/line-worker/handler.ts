@@ -1,8 +1,8 @@
 import type { SQSEvent } from 'aws-lambda';
-import { lambdaHandler } from '../chain.ts';
-import { requeueToSqs } from '../hand-back.ts';
-import { requireVariable } from '../variable.ts';
-import { createWorkerPorts } from '../worlds.ts';
+import { lambdaHandler } from '../runtime/chain.ts';
+import { createWorkerPorts } from '../runtime/ports.ts';
+import { requeueToSqs } from '../runtime/requeue.ts';
+import { requireVariable } from '../runtime/variable.ts';
 import { lineJob } from './job.ts';
 
 /** Consumes the lines queue. Each message is one line of one run. */

@@ -1,8 +1,8 @@
 import type { SQSEvent } from 'aws-lambda';
-import { lambdaHandler } from '../chain.ts';
-import { requeueToSqs } from '../hand-back.ts';
-import { requireVariable } from '../variable.ts';
-import { createControllerPorts } from '../worlds.ts';
+import { lambdaHandler } from '../runtime/chain.ts';
+import { createControllerPorts } from '../runtime/ports.ts';
+import { requeueToSqs } from '../runtime/requeue.ts';
+import { requireVariable } from '../runtime/variable.ts';
 import { controlJob } from './job.ts';
 
 /** Consumes the control queue. Each message triggers one control step, such as preparing or finalizing a run. */

@@ -1,8 +1,8 @@
 import { controlMessage } from '../../events/control-message.ts';
+import { controlStep } from '../../shared/dispatch/control-step.ts';
 import type { Log } from '../../shared/ports/log.ts';
-import { controlStep } from '../../shared/run/control-step.ts';
-import type { Ports } from '../../shared/run/world.ts';
-import { controlBackoff, queueJob, type Requeue } from '../queue-job.ts';
+import type { Ports } from '../../shared/runtime/ports.ts';
+import { controlBackoff, queueJob, type Requeue } from '../runtime/queue-job.ts';
 
 /** Processes each control message with its own set of ports. */
 export const controlJob = (open: () => Promise<Ports>, handBack: Requeue, log: () => Log) =>

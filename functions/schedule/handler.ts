@@ -1,8 +1,8 @@
-import { lambdaHandler } from '../chain.ts';
-import { createBasePorts } from '../worlds.ts';
-import { requestNightlyCleanup } from './night.ts';
+import { lambdaHandler } from '../runtime/chain.ts';
+import { createBasePorts } from '../runtime/ports.ts';
+import { requestNightlyCleanup } from './nightly.ts';
+import { runPeriodicTasks } from './periodic.ts';
 import { scheduledTime } from './scheduled-time.ts';
-import { runPeriodicTasks } from './tick.ts';
 
 /** The 15-minute schedule sends `scheduledAt` (ISO 8601). The nightly schedule sends `tick: 'clean-up'`. */
 interface ScheduleEvent {

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import type { Context } from 'aws-lambda';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
+import { payloadOf, signed } from '../../infra/simulator/slack/press.ts';
 import { type ScriptedEndpoint, scriptedEndpoint } from '../../test/contract/scripted-endpoint.ts';
-import { eventOf } from '../../test/ports/in-slack.ts';
-import { payloadOf, signed } from '../../test/sim/slack/press.ts';
+import { eventOf } from '../../test/support/ports/in-slack.ts';
 import { handler } from './handler.ts';
 
 const signingSecret = 'a signing secret of the app';

@@ -1,12 +1,12 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
-import { type Environment, secretsManager } from '../../shared/platform/clients.ts';
+import { type Environment, secretsManager } from '../../shared/platform/aws/aws-clients.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
-import { secretText } from '../../shared/platform/secrets-manager.ts';
+import { secretText } from '../../shared/platform/secrets/secrets-manager.ts';
 import { slackSecretOf } from '../../shared/platform/slack/secret.ts';
 import type { Redactor } from '../../shared/redact/redactor.ts';
-import { type Logging, lambdaHandler } from '../chain.ts';
-import { createRecordPorts } from '../recording/world.ts';
-import { requireVariable } from '../variable.ts';
+import { createRecordPorts } from '../recording/ports.ts';
+import { type Logging, lambdaHandler } from '../runtime/chain.ts';
+import { requireVariable } from '../runtime/variable.ts';
 import { handleInteraction, type InteractionPorts } from './interaction.ts';
 
 /** Slack waits three seconds for a response. */

@@ -1,11 +1,11 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import { expect, test } from 'vitest';
+import { payloadOf, type SlackRequest, signed } from '../../infra/simulator/slack/press.ts';
 import { ResponseLost } from '../../shared/ports/table.ts';
-import { countingIds } from '../../test/ports/counting-ids.ts';
-import { eventOf } from '../../test/ports/in-slack.ts';
-import { manualClock } from '../../test/ports/manual-clock.ts';
-import { memoryTable } from '../../test/ports/memory-table.ts';
-import { payloadOf, type SlackRequest, signed } from '../../test/sim/slack/press.ts';
+import { countingIds } from '../../test/support/ports/counting-ids.ts';
+import { eventOf } from '../../test/support/ports/in-slack.ts';
+import { manualClock } from '../../test/support/ports/manual-clock.ts';
+import { memoryTable } from '../../test/support/ports/memory-table.ts';
 import { MAX_BODY_BYTES } from './admission.ts';
 import { handleInteraction } from './interaction.ts';
 

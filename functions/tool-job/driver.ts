@@ -1,6 +1,6 @@
-import type { StackChange, StackOutput, StackPlan, StateVersion, ToolWarning, ToolWork } from '../../shared/stacks/tool-work.ts';
+import type { StackChange, StackOutput, StackPlan, StateVersion, ToolWarning, ToolWork } from '../../shared/model/iac/tool-work.ts';
 import type { RunTool } from './run-tool.ts';
-import type { ToolLog } from './words.ts';
+import type { ToolLog } from './tool-log.ts';
 
 /** The folders and services available to a driver during one job. */
 export interface DriverContext {

@@ -1,4 +1,4 @@
-import type { Tool } from '../../shared/stacks/tool-work.ts';
+import type { Tool } from '../../shared/model/iac/tool-work.ts';
 import type { DriverContext, DriverFactory, ToolDriver } from './driver.ts';
 import { pulumiDriver } from './pulumi/driver.ts';
 import { terraformDriver } from './terraform/driver.ts';

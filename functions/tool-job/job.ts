@@ -1,20 +1,20 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { unapprovedAddresses, unownedAddresses } from '../../shared/stacks/compare-changes.ts';
-import { decryptObject, sha256Of } from '../../shared/stacks/sealed-object.ts';
-import type { EncryptedObjectRef, StackPlan, ToolFailure, ToolOutcome, ToolWarning, ToolWork } from '../../shared/stacks/tool-work.ts';
+import { decryptObject, sha256Of } from '../../shared/iac/jobs/encrypted-object.ts';
+import { unapprovedAddresses, unownedAddresses } from '../../shared/iac/values/compare-changes.ts';
+import type { EncryptedObjectRef, StackPlan, ToolFailure, ToolOutcome, ToolWarning, ToolWork } from '../../shared/model/iac/tool-work.ts';
 import { checkFetchedModules, checkOut, withGapNamed } from './checkout/check-out.ts';
 import type { SourceTree } from './checkout/tree.ts';
-import { publicDiagnostic } from './diagnostic-places.ts';
 import type { ApplyResult, DriverContext, PlanToApply, ToolDriver } from './driver.ts';
 import { createDriver } from './drivers.ts';
 import { installTool } from './install/install.ts';
 import { versionsToInstall, versionWarning } from './install/versions.ts';
 import type { PrivateFolder } from './private-folder.ts';
+import { publicDiagnostic } from './public-diagnostic.ts';
 import { createProcessRunner } from './run-tool.ts';
 import { pathInSource } from './source.ts';
 import { ToolFailed } from './tool-failed.ts';
-import { createToolLog, type ToolLog } from './words.ts';
+import { createToolLog, type ToolLog } from './tool-log.ts';
 
 export interface JobRuntime {
   readonly folder: PrivateFolder;

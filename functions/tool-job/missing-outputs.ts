@@ -1,4 +1,4 @@
-import { findOutputError, type OutputNames } from '../../shared/stacks/output-check.ts';
+import { findOutputError, type OutputNames } from '../../shared/iac/values/output-check.ts';
 import type { DriverContext } from './driver.ts';
 import { ToolFailed } from './tool-failed.ts';
 

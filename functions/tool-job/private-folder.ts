@@ -1,6 +1,6 @@
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { startWatchdog, type Watchdog } from './guard.ts';
+import { startWatchdog, type Watchdog } from './watchdog.ts';
 
 export interface PrivateFolder {
   readonly path: string;

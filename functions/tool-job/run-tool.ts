@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { holdOutput, type Watchdog } from './guard.ts';
-import { createLineSplitter } from './lines.ts';
+import { createLineSplitter } from './line-splitter.ts';
+import { holdOutput, type Watchdog } from './watchdog.ts';
 
 /** One command to run in the stack's folder, without a shell. */
 export interface ToolCall {

@@ -5,14 +5,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { runCommand } from '../../shared/platform/command.ts';
+import { runCommand } from '../../shared/platform/secrets/run-command.ts';
 import type { DriverContext } from './driver.ts';
 import { createProcessRunner } from './run-tool.ts';
-import { pushErroredState } from './terraform/left-state.ts';
-import { createToolLog } from './words.ts';
+import { pushErroredState } from './terraform/errored-state.ts';
+import { createToolLog } from './tool-log.ts';
 
 const environment = { PATH: '/usr/bin:/bin' };
-const guard = { watch: () => undefined, rest: () => undefined };
+const guard = { watch: () => undefined, unwatch: () => undefined };
 const tool = (onInterrupt: string): string => `trap '${onInterrupt}' INT; echo ready; while :; do sleep 0.05; done`;
 
 function scratch(): string {
@@ -27,7 +27,7 @@ async function killJob(script: string, graceMs: number): Promise<string> {
   const cwd = join(folder, 'job');
   mkdirSync(cwd);
   const program = `
-    import { guardJob } from ${JSON.stringify(join(import.meta.dirname, 'guard.ts'))};
+    import { guardJob } from ${JSON.stringify(join(import.meta.dirname, 'watchdog.ts'))};
     import { toolRuns } from ${JSON.stringify(join(import.meta.dirname, 'run-tool.ts'))};
     const options = ${JSON.stringify({ cwd, environment, graceMs })};
     const run = toolRuns({ ...options, ending: new AbortController().signal, guard: guardJob(options.cwd, options.graceMs) });

@@ -3,15 +3,15 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { encryptObject } from '../../shared/iac/jobs/encrypted-object.ts';
+import { readHello, readResult, requestCancel, sendInput } from '../../shared/iac/jobs/worker-mailbox.ts';
+import type { EncryptedObjectRef, StackPlan, ToolOutcome, ToolWork } from '../../shared/model/iac/tool-work.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { packedFiles } from '../../shared/platform/tar-file.ts';
 import type { Objects } from '../../shared/ports/objects.ts';
 import { encryptionKey } from '../../shared/secrets/keys.ts';
-import { encryptObject } from '../../shared/stacks/sealed-object.ts';
-import type { EncryptedObjectRef, StackPlan, ToolOutcome, ToolWork } from '../../shared/stacks/tool-work.ts';
-import { readHello, readResult, requestCancel, sendInput } from '../../shared/stacks/worker-mailbox.ts';
-import { memoryObjects } from '../../test/ports/memory-objects.ts';
-import { type JobTimings, runJob } from './program.ts';
+import { memoryObjects } from '../../test/support/ports/memory-objects.ts';
+import { type JobTimings, runJob } from './run-job.ts';
 
 /** A bucket, a folder for states that outlive a job, and the worker's side of every job. */
 export interface Stage {

@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { tmpdir } from 'node:os';
-import { s3Reads, s3Writes } from '../../shared/platform/clients.ts';
+import { readJobEnvironment } from '../../shared/iac/jobs/job-environment.ts';
+import { s3Reads, s3Writes } from '../../shared/platform/aws/aws-clients.ts';
+import { s3Objects } from '../../shared/platform/aws/s3-objects.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
-import { s3Objects } from '../../shared/platform/s3-objects.ts';
-import { readJobEnvironment } from '../../shared/stacks/job-environment.ts';
-import { type RunJobOptions, runJob } from './program.ts';
+import { type RunJobOptions, runJob } from './run-job.ts';
 
 /**
  * Entry point of a tool job. The runner passes a token; all other input arrives through the mailbox. Tool output may contain secrets and is

@@ -1,4 +1,4 @@
-import type { ToolFailure } from '../../shared/stacks/tool-work.ts';
+import type { ToolFailure } from '../../shared/model/iac/tool-work.ts';
 
 /** An expected job failure. Only `failure` is reported to the worker. */
 export class ToolFailed extends Error {

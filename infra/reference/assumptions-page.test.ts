@@ -7,7 +7,7 @@ const root = join(import.meta.dirname, '..', '..');
 
 describe('the assumptions of the fake cloud (R1.9)', () => {
   it('are told by every fake of a provider', () => {
-    const fakes = globSync('test/sim/*/routes.ts', { cwd: root }).sort();
+    const fakes = globSync('infra/simulator/*/routes.ts', { cwd: root }).sort();
     expect(assumed().map(({ file }) => file)).toEqual(fakes);
     expect(assumed().filter(({ assumptions, about }) => assumptions.length < 5 || !about.includes('verified: against'))).toEqual([]);
   });

@@ -24,7 +24,7 @@ export interface Assumed {
 
 /** Reads what stands at the head of each fake's routes. @throws Error for an assumption that does not say whether it is verified. */
 export const assumed = (): readonly Assumed[] =>
-  globSync('test/sim/*/routes.ts', { cwd: root })
+  globSync('infra/simulator/*/routes.ts', { cwd: root })
     .sort()
     .map((file) => assumptionsIn(file, readFileSync(join(root, file), 'utf8')));
 
@@ -54,7 +54,7 @@ export function assumptionsPage(): string {
   const all = assumed();
   const counted = (verified: Assumption['verified']) => all.flatMap(({ assumptions }) => assumptions).filter((one) => one.verified === verified).length;
   return page(
-    generatedFrom('the heads of `test/sim/*/routes.ts`'),
+    generatedFrom('the heads of `infra/simulator/*/routes.ts`'),
     '# What the fake cloud assumes',
     `Tests talk to fakes, which share no code with the adapters (R1.8). What each fake takes for true of its provider is numbered, and marked as verified against what the provider publishes, or not: ${counted('yes')} are, ${counted('in part')} in part, ${counted('no')} are not. None was tried against a real account.`,
     ...all.map(

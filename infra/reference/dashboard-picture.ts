@@ -1,5 +1,5 @@
 /** The header pictures of the dashboard: a lock in a canal, in each state, for light and for dark pages. Drawn here, so that they cannot drift apart. */
-import { type HeaderState, headerStates } from '../../shared/surfaces/dashboard/tally.ts';
+import { type HeaderState, headerStates } from '../../shared/render/dashboard/tally.ts';
 
 type Page = 'light' | 'dark';
 

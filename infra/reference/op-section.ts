@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Op } from '../../shared/engine/op.ts';
+import type { Op } from '../../shared/model/op/op.ts';
 import { code, table } from './markdown.ts';
 
 interface JsonSchema {

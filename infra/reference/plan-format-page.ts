@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { adapters } from '../../adapters.ts';
-import type { OpRegistry } from '../../shared/engine/op.ts';
+import type { OpRegistry } from '../../shared/model/op/op.ts';
 import { variableNames } from '../../shared/plan/context-variables.ts';
-import { reservedOps } from '../../shared/plan/later-ops.ts';
 import { planFile } from '../../shared/plan/plan-file.ts';
+import { reservedOps } from '../../shared/plan/reserved-ops.ts';
 import { fileSchema, lineSchema } from '../../shared/plan/schema.ts';
 import { fromForm, keepForm, secretForm, templateText } from '../../shared/plan/value-forms.ts';
 import { type Scheme, schemes } from '../../shared/secrets/reference.ts';

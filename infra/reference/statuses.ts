@@ -1,7 +1,8 @@
 /** What the reference pages say of statuses, kinds of drift and states of values. The compiler sees to it that none is left out. */
 import { byStatus } from '../../functions/cli/output/exit-code.ts';
-import type { AppliedStatus, DriftKind, InputState, PlannedStatus, RunStatus } from '../../shared/run/report.ts';
-import { driftLabels, statusStyles } from '../../shared/surfaces/words.ts';
+import type { DriftKind } from '../../shared/model/ledger/drift.ts';
+import type { AppliedStatus, InputState, PlannedStatus, RunStatus } from '../../shared/model/run/report.ts';
+import { driftLabels, statusStyles } from '../../shared/render/text/labels.ts';
 import { code, table } from './markdown.ts';
 
 const planned: Readonly<Record<PlannedStatus, string>> = {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ReleaseContext } from '../plan/types.ts';
+import type { ReleaseContext } from '../model/config/plan.ts';
 import { opBinder } from './bind.ts';
 import { redirectAllow } from './clerk/redirect-allow.ts';
 import { branch } from './neon/branch.ts';

@@ -1,6 +1,6 @@
-import type { Binding, BindOp } from '../engine/bind.ts';
-import type { Connection, CredentialSpec, Op } from '../engine/op.ts';
 import { LockkeeperError } from '../errors/error.ts';
+import type { Binding, BindOp } from '../model/op/bind.ts';
+import type { Connection, CredentialSpec, Op } from '../model/op/op.ts';
 import type { Clock } from '../ports/clock.ts';
 import { providerHttp } from './http/client.ts';
 import { requireCredential } from './http/credential.ts';

@@ -1,5 +1,5 @@
 import { adapters } from '../../adapters.ts';
-import type { Op, OpRegistry } from '../engine/op.ts';
+import type { Op, OpRegistry } from '../model/op/op.ts';
 import { redirectAllow } from './clerk/redirect-allow.ts';
 import { action } from './http-api/action/action.ts';
 import { listItem } from './http-api/list-item/list-item.ts';

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { answer, askedRun, principalOf, putPolicy, throughAws } from '../../test/ports/people.ts';
-import { openWorkbench, repository, type Workbench } from '../../test/ports/workbench.ts';
+import { answer, askedRun, principalOf, putPolicy, throughAws } from '../../test/support/ports/people.ts';
+import { openWorkbench, repository, type Workbench } from '../../test/support/ports/workbench.ts';
+import type { Person } from '../model/approval/decision.ts';
+import { type ApprovalChannel, approvalChannels } from '../model/config/policy.ts';
+import { approvalRequestOf, type Run } from '../model/run/run.ts';
 import { policyFrom, readPolicy } from '../policy/read.ts';
-import { type ApprovalChannel, approvalChannels } from '../policy/types.ts';
-import { approvalRequestOf, type Run } from '../run/items.ts';
-import { readCurrentReport } from '../run/read-asked.ts';
-import { approvalSection as questionSection } from '../surfaces/approval-sections.ts';
-import { checkActions } from '../surfaces/check-actions.ts';
-import { buttonIds, openCard } from '../surfaces/slack/card.ts';
-import { authorizeRequester } from '../ticks/who-may-tick.ts';
+import { approvalSection as questionSection } from '../render/github/approval-sections.ts';
+import { checkActions } from '../render/github/check-actions.ts';
+import { buttonIds, openCard } from '../render/slack/card.ts';
+import { approvalRequestTag } from '../store/approvals/approval-request.ts';
+import { readCurrentReport } from '../store/runs/read-report.ts';
+import { authorizeRequester } from './authorize-requester.ts';
 import { channelRefusal } from './channel-rules.ts';
-import type { Person } from './decision.ts';
-import { approvalRequestTag } from './question.ts';
 
 const approvers = [
   { github: 'ada', aws: principalOf('ada'), slack: 'U00000ADA' },

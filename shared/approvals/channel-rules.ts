@@ -1,7 +1,7 @@
+import type { Decision, Person } from '../model/approval/decision.ts';
+import type { ApprovalChannel, Policy } from '../model/config/policy.ts';
 import { channelsOf, quorumOf } from '../policy/policy.ts';
 import { hasCallerChosenName, sessionNameRemedy } from '../policy/session-names.ts';
-import type { ApprovalChannel, Policy } from '../policy/types.ts';
-import type { Decision, Person } from './decision.ts';
 
 /** The channels a decision may have used. Older GitHub decisions do not record whether they were a comment or a button. */
 function possibleChannels({ through, via }: Person): readonly ApprovalChannel[] {

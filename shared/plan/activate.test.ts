@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { LockkeeperError } from '../errors/error.ts';
+import type { ReleaseContext } from '../model/config/plan.ts';
 import { activateLines } from './activate.ts';
 import { readPlan } from './read.ts';
 import { sampleRegistry } from './sample-registry.ts';
-import type { ReleaseContext } from './types.ts';
 
 const pullRequest: ReleaseContext = { environment: 'preview', scope: 'pr-42', branch: 'feat/x', sha: '0123456789abcdef0123', pullRequest: 42 };
 const production: ReleaseContext = { environment: 'production', scope: 'main', branch: 'main', sha: 'fedcba9876543210', pullRequest: undefined };

@@ -1,11 +1,6 @@
-import type { Op, OpRegistry } from '../engine/op.ts';
 import { LockkeeperError, type Problem, problemOf } from '../errors/error.ts';
 import { didYouMean } from '../errors/nearest.ts';
 import { listed, quoted } from '../errors/quoted.ts';
-import { interpolateText } from './fill-in.ts';
-import { formatCycle, orderLines } from './order.ts';
-import { mapTexts, needsOf, referencesIn, secretsIn } from './references.ts';
-import { shapeProblems } from './shape-problems.ts';
 import {
   type ActiveLine,
   isText,
@@ -16,7 +11,12 @@ import {
   type ProviderBlock,
   type ReleaseContext,
   type TextForm,
-} from './types.ts';
+} from '../model/config/plan.ts';
+import type { Op, OpRegistry } from '../model/op/op.ts';
+import { interpolateText } from './interpolate.ts';
+import { formatCycle, orderLines } from './order.ts';
+import { mapTexts, needsOf, referencesIn, secretsIn } from './references.ts';
+import { shapeProblems } from './shape-problems.ts';
 
 /** Reads an environment variable named by a provider block. */
 export type VariableOf = (name: string) => string | undefined;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { registry } from '../adapters/registry.ts';
-import { blockMatches } from '../policy/block-holds.ts';
+import { blockMatches } from '../policy/block-matches.ts';
 import { environmentPolicy } from '../policy/policy.ts';
 import { policyFrom, readPolicy } from '../policy/read.ts';
 import type { PlanParseResult } from './parse.ts';

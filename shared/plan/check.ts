@@ -1,16 +1,16 @@
-import { declaredOutputs } from '../engine/declared-outputs.ts';
-import type { Op, OpRegistry } from '../engine/op.ts';
 import type { Problem } from '../errors/error.ts';
 import { didYouMean } from '../errors/nearest.ts';
 import { listed, quoted } from '../errors/quoted.ts';
-import { type AddProblem, collectProblems } from '../yaml/findings.ts';
-import type { PositionOf } from '../yaml/place.ts';
-import { isReservedAdapter, isReservedOp } from './later-ops.ts';
+import type { Plan, PlanLine } from '../model/config/plan.ts';
+import { declaredOutputs } from '../model/op/declared-outputs.ts';
+import type { Op, OpRegistry } from '../model/op/op.ts';
+import type { PositionOf } from '../yaml/path.ts';
+import { type AddProblem, collectProblems } from '../yaml/problem-collector.ts';
 import { formatCycle, orderLines } from './order.ts';
 import { needsOf, referencesIn } from './references.ts';
+import { isReservedAdapter, isReservedOp } from './reserved-ops.ts';
 import { lineKeys } from './schema.ts';
 import { shapeProblems } from './shape-problems.ts';
-import type { Plan, PlanLine } from './types.ts';
 
 /** Validates a plan's ops, parameters, provider blocks, output references and dependencies against the registry. Returns all errors in file order. */
 export function checkPlan(plan: Plan, registry: OpRegistry): readonly Problem[] {

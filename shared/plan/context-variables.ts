@@ -1,5 +1,5 @@
+import type { ReleaseContext } from '../model/config/plan.ts';
 import { slugOf } from './slug.ts';
-import type { ReleaseContext } from './types.ts';
 
 /** The `${ctx.…}` variables. A getter returns undefined if the run has no such value. */
 const variables = {

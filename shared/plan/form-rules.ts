@@ -1,9 +1,9 @@
 /** Recognizes and validates the value forms `{ from }`, `{ secret }` and `{ keep: true }`. */
 import type { Code } from '../errors/codes.ts';
 import { describeType, quoted } from '../errors/quoted.ts';
+import { isFrom, isKeep, isSecret, type PlanPath } from '../model/config/plan.ts';
 import { describeInvalidReference, parseReference } from '../secrets/reference.ts';
 import { type ValueLocation, type Violation, validatePlaceholders } from './placeholder-rules.ts';
-import { isFrom, isKeep, isSecret, type PlanPath } from './types.ts';
 import { referencePattern, variablePattern } from './value-forms.ts';
 
 type FormName = 'from' | 'secret' | 'keep';

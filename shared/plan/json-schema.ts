@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Op, OpRegistry } from '../engine/op.ts';
+import type { Op, OpRegistry } from '../model/op/op.ts';
 import { lineKeys, wholeFile } from './schema.ts';
 
 type Json = Record<string, unknown>;

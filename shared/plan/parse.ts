@@ -6,8 +6,9 @@ import { z } from 'zod';
 import type { Problem } from '../errors/error.ts';
 import { didYouMean } from '../errors/nearest.ts';
 import { describeType, isPlainMap, quoted } from '../errors/quoted.ts';
-import { type AddProblem, byPosition, collectProblems } from '../yaml/findings.ts';
-import type { PositionOf } from '../yaml/place.ts';
+import type { Params, Plan, PlanLine } from '../model/config/plan.ts';
+import type { PositionOf } from '../yaml/path.ts';
+import { type AddProblem, byPosition, collectProblems } from '../yaml/problem-collector.ts';
 import { readYaml } from '../yaml/read.ts';
 import type { YamlTree } from '../yaml/tree.ts';
 import type { ChooseReading } from '../yaml/unquoted.ts';
@@ -15,7 +16,6 @@ import { planFile } from './plan-file.ts';
 import { parseLines, uniqueLines, validateDependencies, validateLineEnvironments } from './plan-lines.ts';
 import { fileSchema } from './schema.ts';
 import { shapeProblems } from './shape-problems.ts';
-import type { Params, Plan, PlanLine } from './types.ts';
 import { validateValues } from './value-rules.ts';
 
 /** `plan` is set only if `problems` is empty. Both lists are in file order. */

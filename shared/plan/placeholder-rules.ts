@@ -1,9 +1,9 @@
 import type { Code } from '../errors/codes.ts';
 import { didYouMean } from '../errors/nearest.ts';
 import { listed, quoted } from '../errors/quoted.ts';
+import type { PlanPath } from '../model/config/plan.ts';
 import { isVariable, variableNames } from './context-variables.ts';
 import { type TextPart, textParts } from './text-parts.ts';
-import type { PlanPath } from './types.ts';
 
 /** A validation error, with the path of the offending key or value. */
 export interface Violation {

@@ -1,5 +1,5 @@
-import type { OpRegistry } from '../engine/op.ts';
-import { byPosition, collectProblems } from '../yaml/findings.ts';
+import type { OpRegistry } from '../model/op/op.ts';
+import { byPosition, collectProblems } from '../yaml/problem-collector.ts';
 import { checkPlan } from './check.ts';
 import { draftPlan, type PlanParseResult } from './parse.ts';
 import { scalarReading } from './scalar-reading.ts';

@@ -1,7 +1,7 @@
 /** Test registry whose ops have schemas and outputs but no implementation. */
 import { z } from 'zod';
-import type { Op, OpRegistry } from '../engine/op.ts';
 import { LockkeeperError } from '../errors/error.ts';
+import type { Op, OpRegistry } from '../model/op/op.ts';
 import { scalar, templated, value } from './value-forms.ts';
 
 const unused = (): never => {

@@ -1,4 +1,4 @@
-import type { OpRegistry } from '../engine/op.ts';
+import type { OpRegistry } from '../model/op/op.ts';
 import { valueAt } from '../yaml/shape-problems.ts';
 import { type ChooseReading, readingBySchema } from '../yaml/unquoted.ts';
 

@@ -1,11 +1,11 @@
 import type { Problem } from '../errors/error.ts';
 import { quoted } from '../errors/quoted.ts';
+import type { Plan, PlanLine, PlanPath, ReleaseContext } from '../model/config/plan.ts';
 import { hasUrlPassword } from '../redact/url-passwords.ts';
 import { parseReference } from '../secrets/reference.ts';
 import { MAX_WARNINGS } from '../yaml/tree.ts';
 import { variableValue } from './context-variables.ts';
 import { mapTexts } from './references.ts';
-import type { Plan, PlanLine, PlanPath, ReleaseContext } from './types.ts';
 
 /** A warning for each literal URL with a password in it. */
 export const passwordWarnings = (plan: Plan): Problem[] =>

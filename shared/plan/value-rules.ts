@@ -1,9 +1,9 @@
 /** Rules for all plan values: no nulls, unknown `${…}`, literal secrets, placeholders pasted from plan output, or malformed value forms. */
 
 import { isPlainMap, quoted } from '../errors/quoted.ts';
+import type { PlanPath, Scalar } from '../model/config/plan.ts';
 import { isFormLike, validateForm } from './form-rules.ts';
 import { type ValueLocation, type Violation, validatePlaceholders } from './placeholder-rules.ts';
-import type { PlanPath, Scalar } from './types.ts';
 
 const anyOf = (...words: string[]): string => `(${words.map(inAnyCase).join('|')})`;
 

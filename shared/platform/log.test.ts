@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { manualClock } from '../../test/ports/manual-clock.ts';
+import { manualClock } from '../../test/support/ports/manual-clock.ts';
 import { createRedactor } from '../redact/redactor.ts';
 import { jsonLog } from './log.ts';
 

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Declarations, declarationsIn, isConfigurationFile } from '../stacks/terraform/declarations.ts';
+import { type Declarations, declarationsIn, isConfigurationFile } from '../iac/terraform/declarations.ts';
 
 /** The text of a regular file; empty if there is none. */
 export const optionalText = (file: string): string => (statSync(file, { throwIfNoEntry: false })?.isFile() ? readFileSync(file, 'utf8') : '');

@@ -1,7 +1,7 @@
 /** Limits what a pull request's unreviewed plan file may read in environments that are applied only after the merge. */
-import type { ActiveLine } from '../plan/types.ts';
+import type { ActiveLine } from '../model/config/plan.ts';
+import type { Policy } from '../model/config/policy.ts';
 import { type EventRun, environmentPolicy, runsFor } from './policy.ts';
-import type { Policy } from './types.ts';
 
 /** Requires `read_credentials` or `plan_on_pull_request`. */
 export function canPlanBeforeMerge(policy: Policy, environment: string): boolean {

@@ -1,14 +1,14 @@
-import { parseAttributePath } from '../drift/readers/paths.ts';
-import { parseShowPattern } from '../drift/readers/show.ts';
+import { parseAttributePath } from '../drift/readers/parsing/paths.ts';
+import { parseShowPattern } from '../drift/readers/parsing/show.ts';
 import type { Problem } from '../errors/error.ts';
 import { didYouMean, nearest } from '../errors/nearest.ts';
 import { isPlainMap, listed, quoted } from '../errors/quoted.ts';
-import type { AddProblem } from '../yaml/findings.ts';
-import type { PositionOf } from '../yaml/place.ts';
+import type { Policy } from '../model/config/policy.ts';
+import type { PositionOf } from '../yaml/path.ts';
+import type { AddProblem } from '../yaml/problem-collector.ts';
 import { environmentPolicy } from './policy.ts';
 import { policyPath } from './policy-file.ts';
-import { selectStrings, selectValues } from './selected.ts';
-import type { Policy } from './types.ts';
+import { selectStrings, selectValues } from './select.ts';
 
 type Root = Readonly<Record<string, unknown>>;
 

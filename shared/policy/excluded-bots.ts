@@ -1,5 +1,5 @@
+import type { Policy } from '../model/config/policy.ts';
 import type { PullRequest } from '../ports/code-host.ts';
-import type { Policy } from './types.ts';
 
 /** Whether `exclude_bots` covers the author of a pull request. An App matches with or without its `[bot]` suffix. */
 export function isExcludedBot({ excludeBots }: Policy, { openedBy }: Pick<PullRequest, 'openedBy'>): boolean {

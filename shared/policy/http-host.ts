@@ -1,5 +1,5 @@
 import { isPlainMap } from '../errors/quoted.ts';
-import type { ActiveLine } from '../plan/types.ts';
+import type { ActiveLine } from '../model/config/plan.ts';
 import { nonPublicHostKind } from './public-address.ts';
 
 /**

@@ -2,11 +2,11 @@
 import type { Problem } from '../errors/error.ts';
 import { didYouMean, nearest } from '../errors/nearest.ts';
 import { isPlainMap, listed, quoted } from '../errors/quoted.ts';
-import type { AddProblem } from '../yaml/findings.ts';
-import type { PositionOf } from '../yaml/place.ts';
+import type { PositionOf } from '../yaml/path.ts';
+import type { AddProblem } from '../yaml/problem-collector.ts';
 import { alwaysProtected, defaultEnvironments } from './policy.ts';
 import { policyPath } from './policy-file.ts';
-import { type StringMatch, selectStrings, selectValues } from './selected.ts';
+import { type StringMatch, selectStrings, selectValues } from './select.ts';
 
 type Root = Readonly<Record<string, unknown>>;
 

@@ -1,9 +1,9 @@
 /** Rejects a `required` above the number of approvers, and a lease too short for the work it covers. */
 import { quoted } from '../errors/quoted.ts';
-import type { AddProblem } from '../yaml/findings.ts';
-import type { PositionOf } from '../yaml/place.ts';
+import type { PositionOf } from '../yaml/path.ts';
+import type { AddProblem } from '../yaml/problem-collector.ts';
 import { durationMs, leasePattern } from './duration.ts';
-import { type PathMatch, selectStrings, selectValues } from './selected.ts';
+import { type PathMatch, selectStrings, selectValues } from './select.ts';
 
 type Root = Readonly<Record<string, unknown>>;
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { Policy } from '../model/config/policy.ts';
 import {
   approversOf,
   environmentPolicy,
@@ -12,7 +13,6 @@ import {
   teamsOf,
 } from './policy.ts';
 import { readPolicy } from './read.ts';
-import type { Policy } from './types.ts';
 
 const hour = 60 * 60 * 1000;
 const pullRequest = { kind: 'pull_request' } as const;

@@ -1,8 +1,19 @@
 /** Policy defaults and queries. */
+
+import type {
+  ApprovalChannel,
+  Approver,
+  DashboardPolicy,
+  DriftPolicy,
+  EnvironmentPolicy,
+  PlanEvents,
+  Policy,
+  SlackTarget,
+  StacksPolicy,
+} from '../model/config/policy.ts';
 import { durationMs } from './duration.ts';
 import { matchesPrincipal } from './principal.ts';
 import { defaultExpires, defaultLabel, defaultScanInterval, defaultTimeLimit, defaultTitle, type PolicyContent } from './schema.ts';
-import type { ApprovalChannel, Approver, DashboardPolicy, DriftPolicy, EnvironmentPolicy, PlanEvents, Policy, SlackTarget, StacksPolicy } from './types.ts';
 
 /** These environments exist without being declared. */
 export const defaultEnvironments: readonly string[] = ['preview', 'production'];

@@ -1,8 +1,8 @@
 import { quoted } from '../errors/quoted.ts';
-import type { AddProblem } from '../yaml/findings.ts';
-import type { PositionOf } from '../yaml/place.ts';
+import type { PositionOf } from '../yaml/path.ts';
+import type { AddProblem } from '../yaml/problem-collector.ts';
 import { parsePrincipal } from './principal.ts';
-import { type StringMatch, selectStrings, selectValues } from './selected.ts';
+import { type StringMatch, selectStrings, selectValues } from './select.ts';
 
 interface Mapping {
   readonly login: string;

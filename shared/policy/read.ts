@@ -2,7 +2,8 @@
 
 import { LockkeeperError, type Problem } from '../errors/error.ts';
 import { describeType, isPlainMap } from '../errors/quoted.ts';
-import { byPosition, collectProblems } from '../yaml/findings.ts';
+import type { Policy } from '../model/config/policy.ts';
+import { byPosition, collectProblems } from '../yaml/problem-collector.ts';
 import { readYaml } from '../yaml/read.ts';
 import { shapeProblems } from '../yaml/shape-problems.ts';
 import { type ChooseReading, readingBySchema } from '../yaml/unquoted.ts';
@@ -15,7 +16,6 @@ import { validatePrincipals, validateSlackMembers } from './principal-rules.ts';
 import { policySchema } from './schema.ts';
 import { sessionNameWarnings } from './session-names.ts';
 import { timeLimitWarnings } from './time-limit-rules.ts';
-import type { Policy } from './types.ts';
 
 /** `policy` is set only if `problems` is empty. Both lists are in file order. Every problem is `POLICY_INVALID`. */
 export interface PolicyParseResult {

@@ -1,10 +1,10 @@
 /** Zod schema of `lockkeeper.yaml`. The JSON Schema and the reference page are generated from it. */
 
 import { z } from 'zod';
+import { approvalChannels } from '../model/config/policy.ts';
 import { isCredentialName } from '../redact/credentials.ts';
 import { durationMs, durationPattern, leasePattern } from './duration.ts';
 import { principalPattern } from './principal.ts';
-import { approvalChannels } from './types.ts';
 
 /** Default lifetime of an approval request. */
 export const defaultExpires = '24h';

@@ -1,10 +1,10 @@
 /** AWS verifies which role a caller has assumed, but the caller chooses the session name. */
 import type { Problem } from '../errors/error.ts';
 import { quoted } from '../errors/quoted.ts';
-import type { PositionOf } from '../yaml/place.ts';
+import type { Policy } from '../model/config/policy.ts';
+import type { PositionOf } from '../yaml/path.ts';
 import { matchesPrincipal, parsePrincipal } from './principal.ts';
-import { selectStrings } from './selected.ts';
-import type { Policy } from './types.ts';
+import { selectStrings } from './select.ts';
 
 /** Only IAM Identity Center can assume these roles, and it sets the session name to the user name. */
 const identityCenterSession = /:assumed-role\/AWSReservedSSO_/;

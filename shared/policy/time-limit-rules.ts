@@ -1,9 +1,9 @@
 import type { Problem } from '../errors/error.ts';
 import { isPlainMap } from '../errors/quoted.ts';
-import { roleTimeLimitMs } from '../stacks/role-time-limit.ts';
-import type { PositionOf } from '../yaml/place.ts';
+import { roleTimeLimitMs } from '../model/iac/role-time-limit.ts';
+import type { PositionOf } from '../yaml/path.ts';
 import { durationMs } from './duration.ts';
-import { selectValues } from './selected.ts';
+import { selectValues } from './select.ts';
 
 /** Warns about a `time_limit` that a role's credentials would not outlast. */
 export function timeLimitWarnings(root: Readonly<Record<string, unknown>>, positionOf: PositionOf): Problem[] {

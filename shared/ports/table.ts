@@ -1,4 +1,4 @@
-import type { Condition } from '../table/condition.ts';
+import type { Condition } from './condition.ts';
 
 /** Partition key and sort key. */
 export interface Key {

@@ -1,5 +1,5 @@
-import { exemptFields } from './closed-fields.ts';
 import { credentialParts, isCredentialName } from './credentials.ts';
+import { exemptFields } from './exempt-fields.ts';
 import { formsOf, minSecretLength } from './forms.ts';
 import type { Span } from './matcher.ts';
 import { createScanner } from './scanner.ts';

@@ -1,6 +1,6 @@
+import { type Decoding, decodingsOf, partialEscapeStart } from './decodings.ts';
 import type { Form } from './forms.ts';
 import { createMatcher, joinSpans, type Matcher, type Span } from './matcher.ts';
-import { type Decoding, decodingsOf, partialEscapeStart } from './readings.ts';
 
 /** Shorter matches across a line break are treated as coincidences. */
 const minMatchAcrossBreak = 8;

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { countingIds } from '../../test/ports/counting-ids.ts';
-import type { Effect } from '../../test/ports/faults.ts';
-import { memoryTable, written } from '../../test/ports/memory-table.ts';
+import { countingIds } from '../../test/support/ports/counting-ids.ts';
+import type { Effect } from '../../test/support/ports/faults.ts';
+import { memoryTable, written } from '../../test/support/ports/memory-table.ts';
+import { absent, always, equal, present } from '../ports/condition.ts';
 import { ResponseLost } from '../ports/table.ts';
-import { absent, always, equal, present } from './condition.ts';
 import { write } from './write.ts';
 
 const key = { pk: 'P', sk: 'S' };

@@ -1,6 +1,6 @@
+import type { Condition } from '../ports/condition.ts';
 import type { Ids } from '../ports/ids.ts';
 import { type Change, type Item, type Key, ResponseLost, type Table } from '../ports/table.ts';
-import type { Condition } from './condition.ts';
 
 /** `won`: the write took effect, even if its response was lost. Otherwise `found` is the current item, read with strong consistency. */
 export type WriteResult = { readonly won: true; readonly writeId: string; readonly before?: Item } | { readonly won: false; readonly found: Item | undefined };

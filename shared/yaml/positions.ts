@@ -1,7 +1,7 @@
 import { isMap, isSeq, type Node } from 'yaml';
 import type { YamlDocument } from './document.ts';
 import { type AliasTargets, pairFinder, resolveAlias, startOf, type YamlPair } from './map.ts';
-import type { PositionOf } from './place.ts';
+import type { PositionOf } from './path.ts';
 
 /** Looks up positions on demand, because most files have no errors to locate. */
 export function positionsIn(document: YamlDocument, targets: AliasTargets): PositionOf {

@@ -4,7 +4,7 @@ import type { Code } from '../errors/codes.ts';
 import type { Problem } from '../errors/error.ts';
 import { didYouMean } from '../errors/nearest.ts';
 import { describeType, isPlainMap, listed, quoted } from '../errors/quoted.ts';
-import type { Path, PositionOf } from './place.ts';
+import type { Path, PositionOf } from './path.ts';
 import { exampleAt, knownKeys } from './schema-at.ts';
 
 /** A value from the file and the schema to validate it against. */

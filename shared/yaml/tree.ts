@@ -10,7 +10,7 @@ import type { YamlDocument } from './document.ts';
 import type { FileKind } from './file-kind.ts';
 import { type AliasTargets, aliasTargets, isMergeKey, keyName, mergeSources, pairsOf, startOf, type YamlPair } from './map.ts';
 import { pastedKeyMistake, pastedValueWarning } from './paste-mistakes.ts';
-import type { PositionOf } from './place.ts';
+import type { PositionOf } from './path.ts';
 import { positionsIn } from './positions.ts';
 import { type ChooseReading, mapUnquoted, type Reading, Unquoted } from './unquoted.ts';
 

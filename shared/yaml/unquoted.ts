@@ -2,7 +2,7 @@
 import type { Scalar } from 'yaml';
 import { z } from 'zod';
 import { isPlainMap } from '../errors/quoted.ts';
-import type { Path } from './place.ts';
+import type { Path } from './path.ts';
 import { schemasAt } from './schema-at.ts';
 
 /** An unquoted number or boolean, with its source text. */

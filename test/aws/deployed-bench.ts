@@ -1,10 +1,10 @@
 import { deadLetterJob } from '../../functions/dead-letter/job.ts';
 import { lineJob } from '../../functions/line-worker/job.ts';
 import { controlJob } from '../../functions/run-controller/job.ts';
-import type { Ports, Timing } from '../../shared/run/world.ts';
-import { playOut, simulatedWaits, type Waits } from '../bench/domain/simulated-time.ts';
-import { type Jobs, post } from '../house/mail.ts';
-import type { Workbench } from '../ports/workbench.ts';
+import type { Ports, Timing } from '../../shared/runtime/ports.ts';
+import { playOut, simulatedWaits, type Waits } from '../performance/bench/domain/simulated-time.ts';
+import { type Jobs, post } from '../support/house/mail.ts';
+import type { Workbench } from '../support/ports/workbench.ts';
 
 /** The times of a deployed stack. */
 export const timing: Timing = { leaseTtl: 900_000, skew: 30_000, functionTimeout: 100_000, storeTimeout: 5_000, httpTimeout: 30_000 };

@@ -1,8 +1,8 @@
 /** Releases on the emulator, which counts hops and throttles as Lambda does. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { type Sim, startSim } from '../../infra/simulator/sim.ts';
 import { handlers } from '../e2e/house.ts';
 import { openAndRun, openStage, type Stage } from '../e2e/stage.ts';
-import { type Sim, startSim } from '../sim/sim.ts';
 import { collection, resourcePlan, simulatedApis } from './resource-plan.ts';
 
 let sim: Sim;

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { redeliverySeconds } from '../../functions/redelivery.ts';
-import { awsRequestError } from '../../shared/platform/failure.ts';
-import type { Ports } from '../../shared/run/world.ts';
-import { type Jobs, recordOf } from '../house/mail.ts';
-import type { Fate } from '../ports/mortal.ts';
-import { openWorkbench, type Workbench } from '../ports/workbench.ts';
+import { redeliverySeconds } from '../../functions/runtime/redelivery.ts';
+import { awsRequestError } from '../../shared/platform/aws/aws-errors.ts';
+import type { Ports } from '../../shared/runtime/ports.ts';
+import { type Jobs, recordOf } from '../support/house/mail.ts';
+import type { Fate } from '../support/ports/mortal.ts';
+import { openWorkbench, type Workbench } from '../support/ports/workbench.ts';
 import { awsError, drain, jobsOf, timing } from './deployed-bench.ts';
 
 const canary = 'canary-in-a-refusal-4711';

@@ -1,5 +1,5 @@
+import type { Sim } from '../../infra/simulator/sim.ts';
 import type { HouseOptions } from '../e2e/house.ts';
-import type { Sim } from '../sim/sim.ts';
 
 const host = 'api.hooks.example';
 

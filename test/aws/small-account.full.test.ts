@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
+import { startSim } from '../../infra/simulator/sim.ts';
 import { deliverPull, openPull, openStage } from '../e2e/stage.ts';
-import { startSim } from '../sim/sim.ts';
 import { resourcePlan, simulatedApis } from './resource-plan.ts';
 
 test('a 1,000-line run completes with an account concurrency of 10 and the default stack parameters', async () => {

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import type { Environment } from '../../shared/platform/clients.ts';
+import type { Environment } from '../../shared/platform/aws/aws-clients.ts';
 
 export type Service = 'DYNAMODB' | 'S3' | 'SQS' | 'SFN';
 

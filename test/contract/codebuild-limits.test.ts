@@ -7,14 +7,14 @@ import { jsonService, ServiceError } from '../../infra/local/aws/json-service.ts
 import type { BuildProgram } from '../../infra/local/builds/build-process.ts';
 import { type BuildLimits, createBuilds } from '../../infra/local/builds/builds.ts';
 import type { BusEvent } from '../../infra/local/events/bus.ts';
-import { readLedgerLine } from '../../shared/ledger/ledger-line.ts';
-import { codebuild } from '../../shared/platform/clients.ts';
-import { codebuildRunner } from '../../shared/platform/codebuild-runner.ts';
-import { tokenVariable } from '../../shared/stacks/job-environment.ts';
-import { toolFailed } from '../ports/fake-stacks.ts';
-import { putPolicy } from '../ports/people.ts';
-import { openStackBench, stackLine, stacksPolicy } from '../ports/stack-bench.ts';
-import { scopeOf } from '../ports/workbench.ts';
+import { tokenVariable } from '../../shared/iac/jobs/job-environment.ts';
+import { codebuild } from '../../shared/platform/aws/aws-clients.ts';
+import { codebuildRunner } from '../../shared/platform/aws/codebuild-runner.ts';
+import { readLedgerLine } from '../../shared/store/ledger/ledger-line.ts';
+import { toolFailed } from '../support/ports/fake-stacks.ts';
+import { putPolicy } from '../support/ports/people.ts';
+import { openStackBench, stackLine, stacksPolicy } from '../support/ports/stack-bench.ts';
+import { scopeOf } from '../support/ports/workbench.ts';
 import { emulated } from './endpoints.ts';
 
 const minute = 60_000;

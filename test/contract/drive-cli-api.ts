@@ -1,6 +1,6 @@
 import { sendCommand } from '../../functions/cli/backends/remote/command.ts';
 import { stackOf } from '../../functions/cli/backends/remote/installation.ts';
-import { openRequestOf } from '../../shared/run/questions.ts';
+import { openRequestOf } from '../../shared/store/approvals/find-request.ts';
 import { deliverPull, openPull, planOf, type Stage, until } from '../e2e/stage.ts';
 import { roleOf, signedIn } from './signed-in.ts';
 

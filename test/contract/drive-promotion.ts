@@ -1,8 +1,8 @@
+import { context } from '../../infra/adapter-testing/op-contract.ts';
+import { demo } from '../../infra/simulator/seed.ts';
+import type { Sim } from '../../infra/simulator/sim.ts';
 import { opBinder } from '../../shared/adapters/bind.ts';
 import { promote } from '../../shared/adapters/vercel/promote.ts';
-import { demo } from '../sim/seed.ts';
-import type { Sim } from '../sim/sim.ts';
-import { context } from './op-contract.ts';
 
 /** Sends every request of `vercel.promote`: one attempt changes the project and builds, the next promotes, the third polls. */
 export async function drivePromotion(sim: Sim): Promise<void> {

@@ -1,4 +1,4 @@
-import type { Run } from '../../shared/run/items.ts';
+import type { Run } from '../../shared/model/run/run.ts';
 import { askInSlack, newestCard, press } from '../e2e/in-slack.ts';
 import { deliverPull, openPull, planOf, type Stage } from '../e2e/stage.ts';
 

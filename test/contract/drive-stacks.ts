@@ -1,11 +1,11 @@
-import { queueStep } from '../../shared/run/phase.ts';
-import { equal } from '../../shared/table/condition.ts';
+import { demo } from '../../infra/simulator/seed.ts';
+import { equal } from '../../shared/ports/condition.ts';
+import { queueStep } from '../../shared/store/runs/phase.ts';
 import { leaseKey, scopeKey } from '../../shared/table/keys.ts';
 import { allowStacks, approve, cancel, created, openStackPull, pushStack } from '../e2e/stack-lines.ts';
 import { deliverPull, deliverPush, type Pull, queuesOf, type Stage, until } from '../e2e/stage.ts';
 import { advanceUntilStopped } from '../e2e/until.ts';
-import { demo } from '../sim/seed.ts';
-import type { Play, recordedTool } from '../tools/terraform/play.ts';
+import type { Play, recordedTool } from '../support/tools/terraform/play.ts';
 
 const hangs = { hangs: true, deaf: true } as const;
 const applies = { recording: 'terraform/apply-create.ndjson' } as const;

@@ -1,6 +1,6 @@
-import type { Run } from '../../shared/run/items.ts';
+import type { WebhookInput, WebhookKind } from '../../infra/simulator/github/webhook.ts';
+import type { Run } from '../../shared/model/run/run.ts';
 import { openPull, planOf, type Stage, scheduleOf, until } from '../e2e/stage.ts';
-import type { WebhookInput, WebhookKind } from '../sim/github/webhook.ts';
 
 type Decide = (stage: Stage, run: Run, verdict: 'approve' | 'reject') => Promise<void>;
 

@@ -1,15 +1,17 @@
 import { randomUUID } from 'node:crypto';
 import { SendMessageCommand } from '@aws-sdk/client-sqs';
-import { parseEvent } from '../../functions/github-webhook/intake-of.ts';
+import { parseEvent } from '../../functions/github-webhook/parse-event.ts';
 import { recordAndQueue } from '../../functions/github-webhook/record.ts';
-import { type Decision, type Person, recordDecision } from '../../shared/approvals/decision.ts';
-import { sqs } from '../../shared/platform/clients.ts';
+import { demo } from '../../infra/simulator/seed.ts';
+import type { Decision, Person } from '../../shared/model/approval/decision.ts';
+import type { Run } from '../../shared/model/run/run.ts';
+import { sqs } from '../../shared/platform/aws/aws-clients.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { ulids } from '../../shared/platform/ids.ts';
-import { createRun } from '../../shared/run/create-run.ts';
-import type { Run } from '../../shared/run/items.ts';
-import { latestScans } from '../../shared/run/latest-runs.ts';
-import { readRun } from '../../shared/run/run-store.ts';
+import { recordDecision } from '../../shared/store/approvals/decision.ts';
+import { createRun } from '../../shared/store/runs/create-run.ts';
+import { latestScans } from '../../shared/store/runs/latest-runs.ts';
+import { readRun } from '../../shared/store/runs/run-store.ts';
 import {
   callback,
   chain,
@@ -30,7 +32,6 @@ import {
   scheduleOf,
   until,
 } from '../e2e/stage.ts';
-import { demo } from '../sim/seed.ts';
 import { throughCliApi } from './drive-cli-api.ts';
 import { drivePromotion } from './drive-promotion.ts';
 import { inSlack } from './drive-slack.ts';

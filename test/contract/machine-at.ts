@@ -9,8 +9,8 @@ import {
 import { CreateQueueCommand, DeleteMessageCommand, DeleteQueueCommand, ReceiveMessageCommand } from '@aws-sdk/client-sqs';
 import { expect, vi } from 'vitest';
 import { approvalStates } from '../../infra/approval-states.ts';
-import { type Environment, sfn, sqs } from '../../shared/platform/clients.ts';
-import { stepFunctions } from '../../shared/platform/state-machine.ts';
+import { type Environment, sfn, sqs } from '../../shared/platform/aws/aws-clients.ts';
+import { stepFunctions } from '../../shared/platform/aws/state-machine.ts';
 import type { StateMachine } from '../../shared/ports/state-machine.ts';
 import { type AwsTarget, endpointOf, patience, uniqueName } from './aws-target.ts';
 import { losingProxy } from './losing-proxy.ts';

@@ -1,4 +1,4 @@
-import { memoryObjects } from '../ports/memory-objects.ts';
+import { memoryObjects } from '../support/ports/memory-objects.ts';
 import { emulatorAt } from './aws-target.ts';
 import { startBucket } from './buckets.ts';
 import { objectsContract } from './objects-contract.ts';

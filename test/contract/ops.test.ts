@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { adapters } from '../../adapters.ts';
+import { describeOpContract, type OpTrial } from '../../infra/adapter-testing/op-contract.ts';
+import { demo } from '../../infra/simulator/seed.ts';
+import type { Sim } from '../../infra/simulator/sim.ts';
 import { registry } from '../../shared/adapters/registry.ts';
-import type { Op } from '../../shared/engine/op.ts';
-import type { Params, ProviderBlock } from '../../shared/plan/types.ts';
-import { demo } from '../sim/seed.ts';
-import type { Sim } from '../sim/sim.ts';
-import { describeOpContract, type OpTrial } from './op-contract.ts';
+import type { Params, ProviderBlock } from '../../shared/model/config/plan.ts';
+import type { Op } from '../../shared/model/op/op.ts';
 import { credential, simWorld } from './sim-world.ts';
 
 interface Candidate {

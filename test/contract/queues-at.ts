@@ -8,11 +8,11 @@ import {
   ReceiveMessageCommand,
 } from '@aws-sdk/client-sqs';
 import { expect, vi } from 'vitest';
-import { sqs } from '../../shared/platform/clients.ts';
-import { sqsQueues } from '../../shared/platform/sqs-queues.ts';
-import { deferMessage } from '../../shared/platform/visibility.ts';
-import { manualClock } from '../ports/manual-clock.ts';
-import { receives } from '../ports/redelivery.ts';
+import { sqs } from '../../shared/platform/aws/aws-clients.ts';
+import { sqsQueues } from '../../shared/platform/aws/sqs-queues.ts';
+import { deferMessage } from '../../shared/platform/aws/visibility.ts';
+import { manualClock } from '../support/ports/manual-clock.ts';
+import { receives } from '../support/ports/redelivery.ts';
 import { type AwsTarget, endpointOf, patience, uniqueName } from './aws-target.ts';
 import { losingProxy } from './losing-proxy.ts';
 import type { QueuesUnderTest, Received } from './queues-contract.ts';

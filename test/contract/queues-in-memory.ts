@@ -1,8 +1,8 @@
 /** The two queues in memory, taken from and put back to as the simulator, the house and the workbench do it. */
-import { groupOf } from '../ports/fair-queue.ts';
-import { manualClock } from '../ports/manual-clock.ts';
-import { memoryQueues } from '../ports/memory-queues.ts';
-import { type Mail, putBack, receives } from '../ports/redelivery.ts';
+import { groupOf } from '../support/ports/fair-queue.ts';
+import { manualClock } from '../support/ports/manual-clock.ts';
+import { memoryQueues } from '../support/ports/memory-queues.ts';
+import { type Mail, putBack, receives } from '../support/ports/redelivery.ts';
 import type { QueueName, QueuesUnderTest, Received } from './queues-contract.ts';
 
 export function queuesInMemory(): QueuesUnderTest {

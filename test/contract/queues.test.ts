@@ -1,8 +1,8 @@
 import { startFauxqs } from 'fauxqs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { sqs } from '../../shared/platform/clients.ts';
-import { sqsQueues } from '../../shared/platform/sqs-queues.ts';
-import { manualClock } from '../ports/manual-clock.ts';
+import { sqs } from '../../shared/platform/aws/aws-clients.ts';
+import { sqsQueues } from '../../shared/platform/aws/sqs-queues.ts';
+import { manualClock } from '../support/ports/manual-clock.ts';
 import { emulatorAt } from './aws-target.ts';
 import { emulated } from './endpoints.ts';
 import { fauxqsUnkept, memoryQueuesUnkept } from './known-differences.ts';

@@ -1,10 +1,10 @@
 import { type BucketLocationConstraint, CreateBucketCommand, PutBucketVersioningCommand } from '@aws-sdk/client-s3';
 import { describe, expect, test } from 'vitest';
-import { type Environment, s3Reads, s3Writes } from '../../shared/platform/clients.ts';
-import { s3Objects } from '../../shared/platform/s3-objects.ts';
+import { type Environment, s3Reads, s3Writes } from '../../shared/platform/aws/aws-clients.ts';
+import { s3Objects } from '../../shared/platform/aws/s3-objects.ts';
 import type { Objects } from '../../shared/ports/objects.ts';
 import { deleteBucket } from '../localstack/clear.ts';
-import { manualClock } from '../ports/manual-clock.ts';
+import { manualClock } from '../support/ports/manual-clock.ts';
 import { type AwsTarget, endpointOf, uniqueName } from './aws-target.ts';
 import { type LosingProxy, losingProxy } from './losing-proxy.ts';
 import { objectsContract } from './objects-contract.ts';

@@ -1,6 +1,6 @@
 import { AssumeRoleCommand } from '@aws-sdk/client-sts';
 import { account } from '../../infra/local/template/place.ts';
-import { sts } from '../../shared/platform/clients.ts';
+import { sts } from '../../shared/platform/aws/aws-clients.ts';
 import type { Stage } from '../e2e/stage.ts';
 
 export const roleOf = (login: string): string => `arn:aws:iam::${account}:role/${login}`;

@@ -1,9 +1,9 @@
+import { context, type TrialWorld } from '../../infra/adapter-testing/op-contract.ts';
+import { type Sim, startSim } from '../../infra/simulator/sim.ts';
 import { opBinder } from '../../shared/adapters/bind.ts';
-import { credentialsOf } from '../../shared/engine/line-call.ts';
-import type { Op } from '../../shared/engine/op.ts';
-import type { ProviderBlock } from '../../shared/plan/types.ts';
-import { type Sim, startSim } from '../sim/sim.ts';
-import { context, type TrialWorld } from './op-contract.ts';
+import type { ProviderBlock } from '../../shared/model/config/plan.ts';
+import type { Op } from '../../shared/model/op/op.ts';
+import { credentialsOf } from '../../shared/runtime/line-call.ts';
 
 export const credential = 'sk_live_9aPq2LmX7c';
 

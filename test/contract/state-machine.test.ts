@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { startLocalStack } from '../../infra/local/stack.ts';
-import { unanswered } from '../ports/faults.ts';
-import { manualClock } from '../ports/manual-clock.ts';
-import { memoryStateMachine, type SendState } from '../ports/memory-state-machine.ts';
-import { fates } from '../ports/mortal.ts';
+import { unanswered } from '../support/ports/faults.ts';
+import { manualClock } from '../support/ports/manual-clock.ts';
+import { memoryStateMachine, type SendState } from '../support/ports/memory-state-machine.ts';
+import { fates } from '../support/ports/mortal.ts';
 import { embeddedMachineUnkept } from './known-differences.ts';
 import { flows, machineBehind } from './machine-at.ts';
 import { stateMachineContract } from './state-machine-contract.ts';

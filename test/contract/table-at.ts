@@ -1,7 +1,7 @@
 import { CreateTableCommand, DeleteTableCommand, DescribeTableCommand } from '@aws-sdk/client-dynamodb';
 import { expect, vi } from 'vitest';
-import { dynamoReads, dynamoWrites } from '../../shared/platform/clients.ts';
-import { dynamoTable } from '../../shared/platform/dynamo-table.ts';
+import { dynamoReads, dynamoWrites } from '../../shared/platform/aws/aws-clients.ts';
+import { dynamoTable } from '../../shared/platform/aws/dynamo-table.ts';
 import type { Table } from '../../shared/ports/table.ts';
 import { indexes } from '../../shared/table/indexes.ts';
 import { type AwsTarget, endpointOf, patience, uniqueName } from './aws-target.ts';

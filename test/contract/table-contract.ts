@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { absent, all, always, any, atMost, below, type Condition, equal, has, lacks, present } from '../../shared/ports/condition.ts';
 import { type Item, type Key, ResponseLost, type Table } from '../../shared/ports/table.ts';
-import { absent, all, always, any, atMost, below, type Condition, equal, has, lacks, present } from '../../shared/table/condition.ts';
 import { write } from '../../shared/table/write.ts';
-import { countingIds } from '../ports/counting-ids.ts';
+import { countingIds } from '../support/ports/counting-ids.ts';
 
 export interface TableUnderTest {
   readonly table: Table;

@@ -1,4 +1,4 @@
-import { memoryTable } from '../ports/memory-table.ts';
+import { memoryTable } from '../support/ports/memory-table.ts';
 import { emulatorAt } from './aws-target.ts';
 import { startDynalite } from './dynalite.ts';
 import { dynamoFailuresContract } from './dynamo-failures-contract.ts';

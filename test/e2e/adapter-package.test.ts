@@ -53,7 +53,7 @@ describe('the package, to who writes an adapter', () => {
 describe('a checkout whose adapters.ts names it', () => {
   it('is built to a command line that knows its op, and has one class of errors (R1.7)', async () => {
     const checkout = join(place, 'checkout');
-    for (const folder of ['functions', 'shared', 'events', 'infra', 'test/sim']) {
+    for (const folder of ['functions', 'shared', 'events', 'infra', 'infra/simulator']) {
       cpSync(join(root, folder), join(checkout, folder), { recursive: true, filter: (source) => !source.endsWith('.test.ts') });
     }
     cpSync(join(root, 'package.json'), join(checkout, 'package.json'));

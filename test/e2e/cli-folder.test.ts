@@ -2,8 +2,8 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { demo } from '../sim/seed.ts';
-import { type Sim, startSim } from '../sim/sim.ts';
+import { demo } from '../../infra/simulator/seed.ts';
+import { type Sim, startSim } from '../../infra/simulator/sim.ts';
 import { type Caller, type CommandClock, caller, controlClock, generousTiming, type Running } from './cli-caller.ts';
 import { type CliPackage, packCli } from './cli-package.ts';
 

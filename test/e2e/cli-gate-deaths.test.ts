@@ -1,5 +1,5 @@
 import { afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { startSim } from '../sim/sim.ts';
+import { startSim } from '../../infra/simulator/sim.ts';
 import { type Caller, type CommandClock, caller, controlClock, generousTiming } from './cli-caller.ts';
 import { type CliPackage, packCli } from './cli-package.ts';
 import { ask, listedRuns, planOf, variables } from './production.ts';

@@ -1,4 +1,4 @@
-import { demo } from '../sim/seed.ts';
+import { demo } from '../../infra/simulator/seed.ts';
 
 /** A preview environment: a database branch, variables that point at it, and a callback for the deployment's URL. */
 export const plan = `version: 1

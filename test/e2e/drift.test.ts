@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import type { Run } from '../../shared/model/run/run.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { ulids } from '../../shared/platform/ids.ts';
-import { createRun } from '../../shared/run/create-run.ts';
-import type { Run } from '../../shared/run/items.ts';
+import { createRun } from '../../shared/store/runs/create-run.ts';
 import { rests } from './house.ts';
 import { expectAtRest, expectChain, expectLeftInOrder, expectNoSecretAnywhere } from './invariants.ts';
 import {

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { Template } from '../../infra/template.ts';
-import type { Run } from '../../shared/run/items.ts';
+import type { Run } from '../../shared/model/run/run.ts';
 import { type Frozen, freezable, freezeNext, restore } from './freeze.ts';
 import { rests } from './house.ts';
 import { expectChain, expectLeftInOrder } from './invariants.ts';

@@ -1,6 +1,6 @@
 /** Slack beside the house: a policy that asks there, and what its people press. */
-import { type Press, pressed, type SlackRequest, signed } from '../sim/slack/press.ts';
-import type { Message } from '../sim/slack/state.ts';
+import { type Press, pressed, type SlackRequest, signed } from '../../infra/simulator/slack/press.ts';
+import type { Message } from '../../infra/simulator/slack/state.ts';
 import { canaries } from './house.ts';
 import { type Stage, until } from './stage.ts';
 

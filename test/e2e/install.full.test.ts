@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { demo } from '../sim/seed.ts';
+import { demo } from '../../infra/simulator/seed.ts';
 import { caller } from './cli-caller.ts';
 
 const root = join(import.meta.dirname, '..', '..');

@@ -1,10 +1,10 @@
 import { expect } from 'vitest';
-import type { Entry } from '../../shared/ledger/entry.ts';
-import { identityHash } from '../../shared/ledger/identity.ts';
+import type { Entry } from '../../shared/model/ledger/entry.ts';
+import { identityHash } from '../../shared/model/ledger/identity.ts';
+import type { Run } from '../../shared/model/run/run.ts';
 import type { Item } from '../../shared/ports/table.ts';
-import { digestOf } from '../../shared/receipts/chain.ts';
-import type { LatestReceipt } from '../../shared/receipts/receipt.ts';
-import type { Run } from '../../shared/run/items.ts';
+import { digestOf } from '../../shared/store/receipts/chain.ts';
+import type { LatestReceipt } from '../../shared/store/receipts/receipt.ts';
 import { canaries, type House, rests } from './house.ts';
 import { everyItem, everyVersion } from './sinks.ts';
 import type { Stage } from './stage.ts';

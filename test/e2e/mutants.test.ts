@@ -6,8 +6,8 @@ import { promisify } from 'node:util';
 import type { Plugin } from 'esbuild';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { bundleFunctions } from '../../infra/bundle.ts';
-import { demoMutants } from '../mutants/demo-mutants.ts';
-import { mutate } from '../mutants/mutate.ts';
+import { demoMutants } from '../mutation/demo-mutants.ts';
+import { mutate } from '../mutation/mutate.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { demo } from '../sim/seed.ts';
+import { demo } from '../../infra/simulator/seed.ts';
 import type { Caller } from './cli-caller.ts';
 
 /** A plan for production: a database branch, and a variable that holds its address and one of its own. */

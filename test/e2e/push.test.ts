@@ -1,11 +1,11 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { latestChecks } from '../../infra/simulator/github/checks.ts';
+import type { CheckRun } from '../../infra/simulator/github/state.ts';
+import type { WebhookInput, WebhookKind } from '../../infra/simulator/github/webhook.ts';
+import { submitDecision } from '../../shared/approvals/submit-decision.ts';
+import type { Run } from '../../shared/model/run/run.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { ulids } from '../../shared/platform/ids.ts';
-import { submitDecision } from '../../shared/run/answer-question.ts';
-import type { Run } from '../../shared/run/items.ts';
-import { latestChecks } from '../sim/github/checks.ts';
-import type { CheckRun } from '../sim/github/state.ts';
-import type { WebhookInput, WebhookKind } from '../sim/github/webhook.ts';
 import { rests } from './house.ts';
 import { expectLeftInOrder } from './invariants.ts';
 import {

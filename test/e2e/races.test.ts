@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import type { Run } from '../../shared/run/items.ts';
-import { demo } from '../sim/seed.ts';
+import { demo } from '../../infra/simulator/seed.ts';
+import type { Run } from '../../shared/model/run/run.ts';
 import { freezable, freezeNext, restore } from './freeze.ts';
 import { rests } from './house.ts';
 import { expectChain, expectLeftInOrder } from './invariants.ts';

@@ -1,6 +1,6 @@
+import { demo } from '../../infra/simulator/seed.ts';
+import type { Run } from '../../shared/model/run/run.ts';
 import type { Table } from '../../shared/ports/table.ts';
-import type { Run } from '../../shared/run/items.ts';
-import { demo } from '../sim/seed.ts';
 
 /** Runs or scans (runs when absent) of a repository (the demo's), and what else is asked for: it never changes of one, so no other is read. */
 export interface RunsOf {

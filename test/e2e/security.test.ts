@@ -1,8 +1,9 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { type Person, readDecisions, recordDecision } from '../../shared/approvals/decision.ts';
+import type { Webhook } from '../../infra/simulator/github/webhook.ts';
+import type { Person } from '../../shared/model/approval/decision.ts';
+import type { Run } from '../../shared/model/run/run.ts';
 import { ulids } from '../../shared/platform/ids.ts';
-import type { Run } from '../../shared/run/items.ts';
-import type { Webhook } from '../sim/github/webhook.ts';
+import { readDecisions, recordDecision } from '../../shared/store/approvals/decision.ts';
 import { expectNoSecretAnywhere } from './invariants.ts';
 import { chain, deliverPull, openAndRun, openPull, openStage, type Pull, planOf, queuesOf, runsAtRest, type Stage, standing } from './stage.ts';
 import { advanceUntil } from './until.ts';

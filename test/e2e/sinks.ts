@@ -1,6 +1,6 @@
 import { GetObjectCommand, ListObjectVersionsCommand } from '@aws-sdk/client-s3';
 import { paginateScan } from '@aws-sdk/lib-dynamodb';
-import { dynamoReads, s3Reads } from '../../shared/platform/clients.ts';
+import { dynamoReads, s3Reads } from '../../shared/platform/aws/aws-clients.ts';
 import type { Item } from '../../shared/ports/table.ts';
 import type { House } from './house.ts';
 

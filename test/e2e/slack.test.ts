@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Run } from '../../shared/run/items.ts';
-import { textOf } from '../sim/slack/block-kit.ts';
-import { buttonsOf } from '../sim/slack/press.ts';
+import { textOf } from '../../infra/simulator/slack/block-kit.ts';
+import { buttonsOf } from '../../infra/simulator/slack/press.ts';
+import type { Run } from '../../shared/model/run/run.ts';
 import { canaries } from './house.ts';
 import { askInSlack, cardsIn, deliverTo, newestCard, press } from './in-slack.ts';
 import { everyItem, everyVersion } from './sinks.ts';

@@ -1,13 +1,13 @@
-import { recordDecision } from '../../shared/approvals/decision.ts';
-import { sqs } from '../../shared/platform/clients.ts';
+import { cancelRun } from '../../shared/lifecycle/control/cancel.ts';
+import type { Run } from '../../shared/model/run/run.ts';
+import { sqs } from '../../shared/platform/aws/aws-clients.ts';
+import { sqsQueues } from '../../shared/platform/aws/sqs-queues.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { ulids } from '../../shared/platform/ids.ts';
-import { sqsQueues } from '../../shared/platform/sqs-queues.ts';
-import { cancelRun } from '../../shared/run/cancel.ts';
-import type { Run } from '../../shared/run/items.ts';
-import { queueStep } from '../../shared/run/phase.ts';
-import type { BasePorts } from '../../shared/run/world.ts';
-import { type Play, version } from '../tools/terraform/play.ts';
+import type { BasePorts } from '../../shared/runtime/ports.ts';
+import { recordDecision } from '../../shared/store/approvals/decision.ts';
+import { queueStep } from '../../shared/store/runs/phase.ts';
+import { type Play, version } from '../support/tools/terraform/play.ts';
 import type { House } from './house.ts';
 import { type Pull, planOf } from './stage.ts';
 

@@ -8,7 +8,7 @@ import { parseCommandLine } from '../../functions/cli/command-line.ts';
 import { execute } from '../../functions/cli/execute.ts';
 import type { Reporter, Surroundings } from '../../functions/cli/model/context.ts';
 import type { Invocation } from '../../functions/cli/model/input.ts';
-import { recordedTool } from '../tools/terraform/play.ts';
+import { recordedTool } from '../support/tools/terraform/play.ts';
 import { everyItem, everyVersion } from './sinks.ts';
 import { allowStacks, approve, cancel, created, openStackPull, roleOf } from './stack-lines.ts';
 import { deliverPull, linesOf, openStage, type Stage, until } from './stage.ts';

@@ -1,11 +1,11 @@
 /** `npm start`: tells the story, and exits 0 when every chapter ended as it should, 1 when one did not, 2 for a wrong flag. */
-import { chosen } from './story/chapters.ts';
-import { keepOpen, playground } from './story/keep.ts';
-import { readOptions, type StoryOptions, usage } from './story/options.ts';
-import type { StoryResult } from './story/result.ts';
-import { play } from './story/story.ts';
-import { silent, type Teller, textTeller } from './story/teller.ts';
-import { openStory, type StoryWorld } from './story/world.ts';
+import { chosen } from './demo/chapters.ts';
+import { keepOpen, playground } from './demo/keep.ts';
+import { readOptions, type StoryOptions, usage } from './demo/options.ts';
+import type { StoryResult } from './demo/result.ts';
+import { play } from './demo/story.ts';
+import { silent, type Teller, textTeller } from './demo/teller.ts';
+import { openStory, type StoryWorld } from './demo/world.ts';
 
 /** What a shell calls a program that Ctrl-C has ended. */
 const interrupted = 130;

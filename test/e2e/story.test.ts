@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { latestChecks } from '../sim/github/checks.ts';
-import type { LoggedRequest } from '../sim/wire/log.ts';
-import type { World } from '../sim/world/world.ts';
+import { latestChecks } from '../../infra/simulator/github/checks.ts';
+import type { LoggedRequest } from '../../infra/simulator/wire/log.ts';
+import type { World } from '../../infra/simulator/world/world.ts';
+import { prices } from './demo/prices.ts';
+import type { ChapterResult } from './demo/result.ts';
 import { canaries } from './house.ts';
-import { prices } from './story/prices.ts';
-import type { ChapterResult } from './story/result.ts';
 import { bucketOf, cloudOf, depthsOf, messagesOf, requestsOf, type StoredVersion, type TableItem, type ToldStory, tableOf, tellStory } from './told-story.ts';
 
 const program = new URL('start.ts', import.meta.url).pathname;

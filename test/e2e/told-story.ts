@@ -4,10 +4,10 @@ import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { GetObjectCommand, ListObjectVersionsCommand, S3Client } from '@aws-sdk/client-s3';
 import { GetQueueAttributesCommand, ListQueuesCommand, SQSClient } from '@aws-sdk/client-sqs';
 import { DynamoDBDocumentClient, ScanCommand, type ScanCommandOutput } from '@aws-sdk/lib-dynamodb';
-import type { LoggedRequest } from '../sim/wire/log.ts';
-import type { World } from '../sim/world/world.ts';
-import type { Kept } from './story/keep.ts';
-import type { StoryResult } from './story/result.ts';
+import type { LoggedRequest } from '../../infra/simulator/wire/log.ts';
+import type { World } from '../../infra/simulator/world/world.ts';
+import type { Kept } from './demo/keep.ts';
+import type { StoryResult } from './demo/result.ts';
 
 /** `npm start -- --json --keep` in a process of its own, and everything it left, read from outside through its endpoints alone. */
 export interface ToldStory {

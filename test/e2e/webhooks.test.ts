@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { MAX_BODY_BYTES } from '../../functions/github-webhook/admission.ts';
-import { type ParsedEvent, parseEvent } from '../../functions/github-webhook/intake-of.ts';
+import { type ParsedEvent, parseEvent } from '../../functions/github-webhook/parse-event.ts';
 import { recordAndQueue } from '../../functions/github-webhook/record.ts';
+import { deliveryHeaders } from '../../infra/simulator/github/deliver.ts';
 import { ulids } from '../../shared/platform/ids.ts';
-import { deliveryHeaders } from '../sim/github/deliver.ts';
 import { expectChain, expectLeftInOrder } from './invariants.ts';
 import { everyItem, everyVersion } from './sinks.ts';
 import {

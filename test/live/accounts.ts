@@ -1,6 +1,6 @@
 /** Which accounts `npm run test:live` uses. It reads the given variables only: no profile, no instance role, no metadata service. */
-import type { ProviderBlock } from '../../shared/plan/types.ts';
-import type { Environment } from '../../shared/platform/clients.ts';
+import type { ProviderBlock } from '../../shared/model/config/plan.ts';
+import type { Environment } from '../../shared/platform/aws/aws-clients.ts';
 import { type AwsTarget, emulatorAt } from '../contract/aws-target.ts';
 
 export type ProviderName = 'neon' | 'vercel' | 'clerk';

@@ -1,6 +1,6 @@
-import type { Environment } from '../../shared/platform/clients.ts';
-import { demo } from '../sim/seed.ts';
-import type { Sim } from '../sim/sim.ts';
+import { demo } from '../../infra/simulator/seed.ts';
+import type { Sim } from '../../infra/simulator/sim.ts';
+import type { Environment } from '../../shared/platform/aws/aws-clients.ts';
 
 /** The variables that make the fake providers the accounts under test. */
 export const fakeVariables = ({ urls }: Sim): Environment => ({

@@ -1,13 +1,13 @@
 /** The op contract against a provider's account. Faults are injected on our side of the connection, so the provider needs no test hooks. */
 
+import { context, type OpTrial, resolve, type TrialWorld } from '../../infra/adapter-testing/op-contract.ts';
 import { opBinder } from '../../shared/adapters/bind.ts';
 import { isBusy } from '../../shared/adapters/http/classify.ts';
 import { registry } from '../../shared/adapters/registry.ts';
-import type { Op } from '../../shared/engine/op.ts';
-import type { Params } from '../../shared/plan/types.ts';
+import type { Params } from '../../shared/model/config/plan.ts';
+import type { Op } from '../../shared/model/op/op.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { patience, uniqueName } from '../contract/aws-target.ts';
-import { context, type OpTrial, resolve, type TrialWorld } from '../contract/op-contract.ts';
 import type { ProviderAccount, ProviderName } from './accounts.ts';
 
 const secrets = { 'env://SECRET': 'not-a-real-secret' };

@@ -1,5 +1,5 @@
 import { inject, test } from 'vitest';
-import { describeOpContract } from '../contract/op-contract.ts';
+import { describeOpContract } from '../../infra/adapter-testing/op-contract.ts';
 import { liveTrial } from './provider-trial.ts';
 
 const { providers } = inject('accounts');

@@ -1,5 +1,5 @@
 import type { TestProject } from 'vitest/node';
-import { startSim } from '../sim/sim.ts';
+import { startSim } from '../../infra/simulator/sim.ts';
 import { type Accounts, accountsOf } from './accounts.ts';
 import { fakeVariables } from './fakes.ts';
 

@@ -1,7 +1,7 @@
 import { type Clone, cloned } from '../../functions/cli/checkout/clone.fixture.ts';
+import type { Sim } from '../../infra/simulator/sim.ts';
+import { check } from '../e2e/demo/expect.ts';
 import { canaries } from '../e2e/house.ts';
-import { check } from '../e2e/story/expect.ts';
-import type { Sim } from '../sim/sim.ts';
 import type { Endpoint } from './endpoint.ts';
 import { type Ended, lockkeeper } from './lockkeeper.ts';
 import type { Person } from './person.ts';

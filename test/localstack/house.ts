@@ -2,12 +2,12 @@
 import { setTimeout } from 'node:timers/promises';
 import { webhookAddress } from '../../functions/cli/backends/remote/webhook-address.ts';
 import type { LocalStack } from '../../infra/local/stack.ts';
+import type { Sim } from '../../infra/simulator/sim.ts';
+import { dynamoTable } from '../../shared/platform/aws/dynamo-table.ts';
+import { s3Objects } from '../../shared/platform/aws/s3-objects.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
-import { dynamoTable } from '../../shared/platform/dynamo-table.ts';
-import { s3Objects } from '../../shared/platform/s3-objects.ts';
 import { canaries, type House, rests } from '../e2e/house.ts';
 import { readRuns } from '../e2e/read-runs.ts';
-import type { Sim } from '../sim/sim.ts';
 import type { Deployed } from './cdk.ts';
 import type { Clients } from './clients.ts';
 import { type Endpoint, variablesOf } from './endpoint.ts';

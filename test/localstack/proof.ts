@@ -1,4 +1,4 @@
-import type { StoryResult } from '../e2e/story/result.ts';
+import type { StoryResult } from '../e2e/demo/result.ts';
 
 /** A step around the story: deploying, pointing, removing. */
 export interface Stage {

@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { StoryResult } from '../e2e/story/result.ts';
-import { play } from '../e2e/story/story.ts';
-import { textTeller } from '../e2e/story/teller.ts';
-import { startSim } from '../sim/sim.ts';
+import { startSim } from '../../infra/simulator/sim.ts';
+import type { StoryResult } from '../e2e/demo/result.ts';
+import { play } from '../e2e/demo/story.ts';
+import { textTeller } from '../e2e/demo/teller.ts';
 import { bootstrap, type CdkOptions, type Deployed, deploy, destroy, stackName } from './cdk.ts';
 import { doctor } from './chapters/doctor.ts';
 import { logs } from './chapters/logs.ts';

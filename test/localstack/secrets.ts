@@ -1,7 +1,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { CreateSecretCommand, PutSecretValueCommand, type SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
+import { demoSeed } from '../../infra/simulator/seed.ts';
 import { canaries } from '../e2e/house.ts';
-import { demoSeed } from '../sim/seed.ts';
 
 /** Fills what the stack left for a person to fill, and creates the secrets that plans name (`env://NAME` below their environment). */
 export async function putSecrets(client: SecretsManagerClient, outputs: Readonly<Record<string, string>>): Promise<void> {

@@ -1,6 +1,6 @@
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { StoryWorld } from '../e2e/story/world.ts';
+import type { StoryWorld } from '../e2e/demo/world.ts';
 import { type DeployedParts, deployedHouse } from './house.ts';
 import { queueOutputs } from './queues.ts';
 

@@ -1,6 +1,7 @@
 /** The dashboard issue as scenarios see it: its body, the rows behind it, and what became of ticks. */
-import { type Row, rowState } from '../../shared/dashboard/row.ts';
-import type { DashboardRequest } from '../../shared/dashboard/tick.ts';
+
+import type { DashboardRequest } from '../../shared/store/dashboard/dashboard-request.ts';
+import { type Row, rowState } from '../../shared/store/dashboard/row.ts';
 import type { Stage } from './stage.ts';
 
 /** The newest issue that the App has opened. */

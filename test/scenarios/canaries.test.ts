@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type Tally, tallyText } from '../canaries/search.ts';
-import { canaries } from '../canaries/values.ts';
-import { type ClockedCloud, openCloud } from '../house/cloud.ts';
+import { type Tally, tallyText } from '../support/canaries/search.ts';
+import { canaries } from '../support/canaries/values.ts';
+import { type ClockedCloud, openCloud } from '../support/house/cloud.ts';
 import { playForLeaks } from './play.ts';
 import { scenarioFiles } from './run-files.ts';
 import { readScenario } from './scenario.ts';

@@ -1,13 +1,13 @@
 /** What holds after every step, whatever the scenario is about. */
 
-import { type Entry, isOneTimeEntry } from '../../shared/ledger/entry.ts';
-import { identityHash } from '../../shared/ledger/identity.ts';
+import { type Entry, isOneTimeEntry } from '../../shared/model/ledger/entry.ts';
+import { identityHash } from '../../shared/model/ledger/identity.ts';
+import type { Run, RunLine } from '../../shared/model/run/run.ts';
+import { runScope } from '../../shared/model/run/run-scope.ts';
 import type { Item } from '../../shared/ports/table.ts';
-import { verifyChain } from '../../shared/receipts/verify-chain.ts';
-import type { Run, RunLine } from '../../shared/run/items.ts';
-import { runScope } from '../../shared/run/run-scope.ts';
+import { verifyChain } from '../../shared/store/receipts/verify-chain.ts';
 import { scopePartition } from '../../shared/table/keys.ts';
-import { stillSealed } from '../ports/still-sealed.ts';
+import { stillSealed } from '../support/ports/still-sealed.ts';
 import { type Stage, settle } from './stage.ts';
 
 const isLedger = (item: Item): boolean => item.sk.startsWith('LEDGER#');

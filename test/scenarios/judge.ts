@@ -1,8 +1,8 @@
 /** Holds what happened against what was expected: every difference, one line each. */
 
-import { painter } from '../../shared/surfaces/paint.ts';
-import { demo } from '../sim/seed.ts';
-import { covers } from '../sim/wire/glob.ts';
+import { demo } from '../../infra/simulator/seed.ts';
+import { covers } from '../../infra/simulator/wire/glob.ts';
+import { painter } from '../../shared/render/terminal/paint.ts';
 import { boardOf, rowsOf, tickedOf, ticksOf, toldOn } from './board.ts';
 import { differences, partDifferences } from './differences.ts';
 import type { Expectation } from './expectation.ts';

@@ -1,7 +1,7 @@
 /** I1: no secret value anywhere, in any spelling. Each sink is read past the code that fills it. */
 import type { Item } from '../../shared/ports/table.ts';
-import { openSearch, type Tally } from '../canaries/search.ts';
-import { canaries } from '../canaries/values.ts';
+import { openSearch, type Tally } from '../support/canaries/search.ts';
+import { canaries } from '../support/canaries/values.ts';
 import { credentials, foundSecrets, plantedSecrets } from './canaries.ts';
 import type { Step } from './scenario.ts';
 import type { Stage } from './stage.ts';

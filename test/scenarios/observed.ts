@@ -1,12 +1,13 @@
 /** What one step came to, in the words of expectations. */
-import { readLedger } from '../../shared/ledger/ledger-line.ts';
-import type { Run } from '../../shared/run/items.ts';
-import type { LineReport, RunReport } from '../../shared/run/report.ts';
-import { readLog } from '../../shared/run/run-log.ts';
-import { runScope } from '../../shared/run/run-scope.ts';
-import { demo } from '../sim/seed.ts';
-import { textOf } from '../sim/slack/block-kit.ts';
-import type { LoggedRequest } from '../sim/wire/log.ts';
+
+import { demo } from '../../infra/simulator/seed.ts';
+import { textOf } from '../../infra/simulator/slack/block-kit.ts';
+import type { LoggedRequest } from '../../infra/simulator/wire/log.ts';
+import type { LineReport, RunReport } from '../../shared/model/run/report.ts';
+import type { Run } from '../../shared/model/run/run.ts';
+import { runScope } from '../../shared/model/run/run-scope.ts';
+import { readLedger } from '../../shared/store/ledger/ledger-line.ts';
+import { readLog } from '../../shared/store/runs/run-log.ts';
 import { askedDigests, type Outcome, type Stage } from './stage.ts';
 
 /** Where things stood before a step. */

@@ -1,10 +1,11 @@
 /** Plays one scenario: each step, what was expected of it, and what holds after every step. */
+
+import { covers } from '../../infra/simulator/wire/glob.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
-import { retryRun } from '../../shared/run/retry.ts';
-import type { Tally } from '../canaries/search.ts';
-import type { ClockedCloud } from '../house/cloud.ts';
-import type { TableCall } from '../ports/memory-table.ts';
-import { covers } from '../sim/wire/glob.ts';
+import { retryRun } from '../../shared/lifecycle/control/retry.ts';
+import type { Tally } from '../support/canaries/search.ts';
+import type { ClockedCloud } from '../support/house/cloud.ts';
+import type { TableCall } from '../support/ports/memory-table.ts';
 import { brokenChains, changedByReplay, forsaken, type Snapshot, snapshot, touched, untidy } from './invariants.ts';
 import { judge } from './judge.ts';
 import { leakScan } from './leaks.ts';

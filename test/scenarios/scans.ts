@@ -1,6 +1,7 @@
 /** What scans have found and kept, in the words of expectations. */
-import type { Findings, LineFinding } from '../../shared/scans/findings.ts';
-import type { DriftState } from '../../shared/scans/found.ts';
+
+import type { DriftState } from '../../shared/store/scans/drift-state.ts';
+import type { Findings, LineFinding } from '../../shared/store/scans/findings.ts';
 import type { Stage } from './stage.ts';
 
 const byKey = <T>(one: LineFinding, of: (resource: LineFinding['resources'][number]) => T | undefined): Record<string, T> =>

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { settingsSchema } from '../sim/control/settings.ts';
-import { ruleSchema } from '../sim/wire/rule.ts';
+import { settingsSchema } from '../../infra/simulator/control/settings.ts';
+import { ruleSchema } from '../../infra/simulator/wire/rule.ts';
 import { editNames } from './edit-names.ts';
 import { expectation } from './expectation.ts';
 import { moves } from './moves.ts';

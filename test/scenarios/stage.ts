@@ -1,15 +1,15 @@
 /** What the moves of one scenario work on: a house, the pull requests by their branch, and what the last move came to. */
 import { stringify } from 'yaml';
 import type { Answer } from '../../functions/cli/model/result.ts';
+import type { EditName } from '../../infra/simulator/control/edits.ts';
+import type { Webhook } from '../../infra/simulator/github/webhook.ts';
+import { demo } from '../../infra/simulator/seed.ts';
+import type { SlackRequest } from '../../infra/simulator/slack/press.ts';
+import type { SlackState } from '../../infra/simulator/slack/state.ts';
 import type { Problem } from '../../shared/errors/error.ts';
-import { canaries } from '../canaries/values.ts';
-import type { ClockedCloud } from '../house/cloud.ts';
-import { type MemoryHouse, openHouse } from '../house/house.ts';
-import type { EditName } from '../sim/control/edits.ts';
-import type { Webhook } from '../sim/github/webhook.ts';
-import { demo } from '../sim/seed.ts';
-import type { SlackRequest } from '../sim/slack/press.ts';
-import type { SlackState } from '../sim/slack/state.ts';
+import { canaries } from '../support/canaries/values.ts';
+import type { ClockedCloud } from '../support/house/cloud.ts';
+import { type MemoryHouse, openHouse } from '../support/house/house.ts';
 import { credentials, plantedSecrets } from './canaries.ts';
 import type { Scenario, Step } from './scenario.ts';
 

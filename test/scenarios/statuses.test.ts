@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { registry } from '../../shared/adapters/registry.ts';
-import type { RunStatus } from '../../shared/run/report.ts';
-import { statusStyles } from '../../shared/surfaces/words.ts';
+import type { RunStatus } from '../../shared/model/run/report.ts';
+import { statusStyles } from '../../shared/render/text/labels.ts';
 import type { Expectation } from './expectation.ts';
 import { scenarioFiles } from './run-files.ts';
 import { readScenario } from './scenario.ts';

@@ -1,5 +1,5 @@
-import { spellingsOf } from '../canaries/spellings.ts';
-import { canaries } from '../canaries/values.ts';
+import { spellingsOf } from '../support/canaries/spellings.ts';
+import { canaries } from '../support/canaries/values.ts';
 import type { Scenario, Step } from './scenario.ts';
 
 type File = Scenario['plan'];

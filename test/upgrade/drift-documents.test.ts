@@ -2,10 +2,10 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { driftDocumentDigest, parseDriftDocument } from '../../shared/drift/document.ts';
-import { foldDriftLines } from '../../shared/drift/fold-stream.ts';
-import { statuses } from '../../shared/drift/record.ts';
-import { decodeDriftLines } from '../../shared/drift/stream.ts';
+import { driftDocumentDigest, parseDriftDocument } from '../../shared/drift/format/document.ts';
+import { foldDriftLines } from '../../shared/drift/format/fold-stream.ts';
+import { statuses } from '../../shared/drift/format/record.ts';
+import { decodeDriftLines } from '../../shared/drift/format/stream.ts';
 
 const folder = join(import.meta.dirname, 'drift');
 const textOf = (file: string): string => readFileSync(join(folder, file), 'utf8');

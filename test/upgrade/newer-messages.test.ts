@@ -3,8 +3,8 @@ import { describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { controlMessage } from '../../events/control-message.ts';
 import { lineMessage } from '../../events/line-message.ts';
-import { queueJob } from '../../functions/queue-job.ts';
-import { openWorkbench } from '../ports/workbench.ts';
+import { queueJob } from '../../functions/runtime/queue-job.ts';
+import { openWorkbench } from '../support/ports/workbench.ts';
 
 const wake = { format: 1, run: 'r-1', group: '7101' };
 const line = { ...wake, round: 1, phase: 'applying', line: 'a' };

@@ -7,8 +7,8 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import type { Queued } from '../ports/memory-queues.ts';
-import type { Workbench } from '../ports/workbench.ts';
+import type { Queued } from '../support/ports/memory-queues.ts';
+import type { Workbench } from '../support/ports/workbench.ts';
 import { type Fixture, withoutSets } from './fixture.ts';
 
 /** Made, waiting for what made it; a secret; an output that comes with a deployment. */
@@ -70,7 +70,7 @@ const states: Readonly<Record<string, { readonly about: string; readonly changes
 };
 
 /** What a person does to a question, in the words of the code that is recorded. */
-type Code = { decide: typeof import('../../shared/approvals/decision.ts').recordDecision };
+type Code = { decide: typeof import('../../shared/store/approvals/decision.ts').recordDecision };
 
 /** Delivers in order until every message that lies there is one to be kept. */
 async function deliverUntil(bench: Workbench, kept: (message: Queued) => boolean): Promise<void> {
@@ -88,7 +88,7 @@ const noDecisions: Code['decide'] = () => {
 async function recorded(checkout: string, state: string): Promise<Fixture> {
   const found = states[state];
   if (found === undefined) throw new Error(`there is no state ${state}: ${Object.keys(states).join(', ')}`);
-  const { openWorkbench } = (await import(join(resolve(checkout), 'test/ports/workbench.ts'))) as typeof import('../ports/workbench.ts');
+  const { openWorkbench } = (await import(join(resolve(checkout), 'test/ports/workbench.ts'))) as typeof import('../support/ports/workbench.ts');
   const bench = openWorkbench();
   bench.secrets.set('STRIPE_KEY', 'a secret value of the fixture');
   bench.pull(number, commit, found.changes);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { controlMessage } from '../../events/control-message.ts';
 import { lineMessage } from '../../events/line-message.ts';
 import type { Item } from '../../shared/ports/table.ts';
-import { openWorkbench, type Workbench } from '../ports/workbench.ts';
+import { openWorkbench, type Workbench } from '../support/ports/workbench.ts';
 import { type Fixture, fixture, withSets } from './fixture.ts';
 
 export const readFixture = (state: string): Fixture => fixture.parse(JSON.parse(readFileSync(join(import.meta.dirname, 'fixtures', `${state}.json`), 'utf8')));

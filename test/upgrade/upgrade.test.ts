@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { recordDecision } from '../../shared/approvals/decision.ts';
-import { verifyChain } from '../../shared/receipts/verify-chain.ts';
-import type { Run } from '../../shared/run/items.ts';
+import type { Run } from '../../shared/model/run/run.ts';
+import { recordDecision } from '../../shared/store/approvals/decision.ts';
+import { verifyChain } from '../../shared/store/receipts/verify-chain.ts';
 import { scopePath } from '../../shared/table/keys.ts';
-import { repository, type Workbench } from '../ports/workbench.ts';
+import { repository, type Workbench } from '../support/ports/workbench.ts';
 import { readFixture, restore } from './restore.ts';
 
 const three = ['first=1', 'second=id-1', 'third=a secret value of the fixture'];

@@ -1,7 +1,7 @@
-import { type Environment, s3Reads, s3Writes } from '../../../shared/platform/clients.ts';
-import { s3Objects } from '../../../shared/platform/s3-objects.ts';
-import { requireVariable } from '../../variable.ts';
-import { createBasePorts } from '../../worlds.ts';
+import { type Environment, s3Reads, s3Writes } from '../../../shared/platform/aws/aws-clients.ts';
+import { s3Objects } from '../../../shared/platform/aws/s3-objects.ts';
+import { createBasePorts } from '../../runtime/ports.ts';
+import { requireVariable } from '../../runtime/variable.ts';
 import type { Store } from '../model/session.ts';
 
 /** `environment`: the controller's variables, from the stack of this process or of the one that holds the folder. */

@@ -2,9 +2,9 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { registry } from '../../../shared/adapters/registry.ts';
 import { LockkeeperError, type Problem } from '../../../shared/errors/error.ts';
+import type { ActiveLine, Plan, ReleaseContext } from '../../../shared/model/config/plan.ts';
 import { activateLines } from '../../../shared/plan/activate.ts';
 import { readPlan } from '../../../shared/plan/read.ts';
-import type { ActiveLine, Plan, ReleaseContext } from '../../../shared/plan/types.ts';
 
 /** A plan file that has no mistake in it. */
 export interface PlanFile {

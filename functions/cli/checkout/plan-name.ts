@@ -1,7 +1,7 @@
+import type { Policy } from '../../../shared/model/config/policy.ts';
 import { planWithPath } from '../../../shared/plan/plan-path.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { readPolicy } from '../../../shared/policy/read.ts';
-import type { Policy } from '../../../shared/policy/types.ts';
 import { git } from './git.ts';
 import { pathInRepository } from './pushed.ts';
 

@@ -1,6 +1,6 @@
 import { LockkeeperError } from '../../../shared/errors/error.ts';
+import type { ReleaseContext } from '../../../shared/model/config/plan.ts';
 import { scopeName } from '../../../shared/plan/scope.ts';
-import type { ReleaseContext } from '../../../shared/plan/types.ts';
 import type { Repository } from '../../../shared/ports/code-host.ts';
 import { scopeKey, scopePath } from '../../../shared/table/keys.ts';
 import type { Selector } from '../model/input.ts';

@@ -1,7 +1,7 @@
 import { LockkeeperError } from '../../../shared/errors/error.ts';
+import type { Policy } from '../../../shared/model/config/policy.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { policyFrom } from '../../../shared/policy/read.ts';
-import type { Policy } from '../../../shared/policy/types.ts';
 import { git } from './git.ts';
 import { remoteAddress } from './repository.ts';
 

@@ -1,8 +1,8 @@
 import { beforeEach, expect, it } from 'vitest';
-import { submitDecision } from '../../../shared/run/answer-question.ts';
-import type { Run } from '../../../shared/run/items.ts';
-import { retryRun } from '../../../shared/run/retry.ts';
-import { openWorkbench, repository, type Workbench } from '../../../test/ports/workbench.ts';
+import { submitDecision } from '../../../shared/approvals/submit-decision.ts';
+import { retryRun } from '../../../shared/lifecycle/control/retry.ts';
+import type { Run } from '../../../shared/model/run/run.ts';
+import { openWorkbench, repository, type Workbench } from '../../../test/support/ports/workbench.ts';
 import type { Store } from '../model/session.ts';
 import { answered } from './decide.ts';
 

@@ -1,10 +1,10 @@
-import type { Decision } from '../../../shared/approvals/decision.ts';
+import { alreadyDecided, submitDecision, verdictPastTense } from '../../../shared/approvals/submit-decision.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { alreadyDecided, submitDecision, verdictPastTense } from '../../../shared/run/answer-question.ts';
-import { findPendingApproval, findPreviousDecision, type PreviousDecision } from '../../../shared/run/questions.ts';
-import type { RunReport } from '../../../shared/run/report.ts';
-import { nextStepHint } from '../../../shared/run/what-became.ts';
-import { formatUtc } from '../../../shared/surfaces/words.ts';
+import type { Decision } from '../../../shared/model/approval/decision.ts';
+import type { RunReport } from '../../../shared/model/run/report.ts';
+import { formatUtc } from '../../../shared/render/text/labels.ts';
+import { nextStepHint } from '../../../shared/store/approvals/closed-request.ts';
+import { findPendingApproval, findPreviousDecision, type PreviousDecision } from '../../../shared/store/approvals/find-request.ts';
 import type { Give } from '../backends/backend.ts';
 import type { Input, VerdictCommand } from '../model/input.ts';
 import type { Answer } from '../model/result.ts';

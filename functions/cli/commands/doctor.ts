@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { codeHash } from '../../../shared/platform/code-hash.ts';
+import { codeHash } from '../../../shared/platform/aws/code-hash.ts';
 import { throughAws } from '../backends/remote/aws-problem.ts';
 import { awsProbes } from '../doctor/aws-probes.ts';
 import { examine } from '../doctor/examine.ts';

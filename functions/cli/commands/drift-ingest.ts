@@ -1,11 +1,11 @@
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { failedRead, type ReadDocument, readDocument } from '../../../shared/drift/read-document.ts';
+import { failedRead, type ReadDocument, readDocument } from '../../../shared/drift/format/read-document.ts';
+import type { DriftRecord } from '../../../shared/drift/format/record.ts';
+import { coversType, parseShowPattern } from '../../../shared/drift/readers/parsing/show.ts';
+import { UnreadableError } from '../../../shared/drift/readers/parsing/unreadable.ts';
 import { type ReadOutput, readToolOutput } from '../../../shared/drift/readers/read-output.ts';
-import { coversType, parseShowPattern } from '../../../shared/drift/readers/show.ts';
-import { UnreadableError } from '../../../shared/drift/readers/unreadable.ts';
-import type { DriftRecord } from '../../../shared/drift/record.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { quoted } from '../../../shared/errors/quoted.ts';
 import { systemClock } from '../../../shared/platform/clock.ts';

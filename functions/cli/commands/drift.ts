@@ -1,4 +1,4 @@
-import { failedRead, type ReadDocument } from '../../../shared/drift/read-document.ts';
+import { failedRead, type ReadDocument } from '../../../shared/drift/format/read-document.ts';
 import { LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
 import { declaredIn, readPlanFile } from '../checkout/plan-file.ts';
 import { documentOfScan } from '../drift/live.ts';

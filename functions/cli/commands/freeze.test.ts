@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { Freeze } from '../../../shared/freeze/freeze.ts';
-import { painter } from '../../../shared/surfaces/paint.ts';
-import { lineOf, reportOf } from '../../../test/reports/report.ts';
+import type { Freeze } from '../../../shared/model/approval/freeze.ts';
+import { painter } from '../../../shared/render/terminal/paint.ts';
+import { lineOf, reportOf } from '../../../test/support/reports/report.ts';
 import { type Frozen, freezeAnswer } from './freeze.ts';
 
 const screen = { paint: painter(false), colour: false, width: 400 };

@@ -1,10 +1,11 @@
-import { type Freeze, maxFreezeDays, readFreeze } from '../../../shared/freeze/freeze.ts';
-import { freezeText } from '../../../shared/freeze/frozen.ts';
-import type { FreezeChange } from '../../../shared/freeze/say-freeze.ts';
-import { parseUntil } from '../../../shared/rulings/until.ts';
-import { plain } from '../../../shared/surfaces/escape.ts';
-import { outcomeOf } from '../../../shared/surfaces/outcome.ts';
-import { wrapLines } from '../../../shared/surfaces/wrap.ts';
+import type { FreezeChange } from '../../../shared/approvals/set-freeze.ts';
+import type { Freeze } from '../../../shared/model/approval/freeze.ts';
+import { plain } from '../../../shared/render/text/escape.ts';
+import { outcomeOf } from '../../../shared/render/text/outcome.ts';
+import { wrapLines } from '../../../shared/render/text/wrap.ts';
+import { freezeText } from '../../../shared/store/freezes/active-freeze.ts';
+import { maxFreezeDays, readFreeze } from '../../../shared/store/freezes/freeze.ts';
+import { parseUntil } from '../../../shared/store/overrides/until.ts';
 import type { FreezeOutcome } from '../backends/backend.ts';
 import type { FreezeCommand, Input, Invocation } from '../model/input.ts';
 import type { Answer } from '../model/result.ts';

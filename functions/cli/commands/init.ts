@@ -2,11 +2,12 @@ import { chmodSync, existsSync, realpathSync, renameSync, statSync, writeFileSyn
 import { resolve } from 'node:path';
 import { registry } from '../../../shared/adapters/registry.ts';
 import { LockkeeperError, type Problem } from '../../../shared/errors/error.ts';
+import type { DriftItem } from '../../../shared/model/ledger/drift.ts';
+import type { LineReport } from '../../../shared/model/run/report.ts';
 import { readPlan } from '../../../shared/plan/read.ts';
-import type { DriftItem, LineReport } from '../../../shared/run/report.ts';
-import { plain } from '../../../shared/surfaces/escape.ts';
-import { count } from '../../../shared/surfaces/words.ts';
-import { wrapLines } from '../../../shared/surfaces/wrap.ts';
+import { plain } from '../../../shared/render/text/escape.ts';
+import { count } from '../../../shared/render/text/labels.ts';
+import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { judgeWhere } from '../backends/check-target.ts';
 import { type PlanFile, readPlanBytes, readPlanFile } from '../checkout/plan-file.ts';
 import { chosen, linesFor, type Taken, type Unmanaged, unmanagedIn } from '../init/adoptable.ts';

@@ -1,10 +1,10 @@
 import type { Problem } from '../../../shared/errors/error.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { type Chain, verifyChain } from '../../../shared/receipts/verify-chain.ts';
-import { findRun } from '../../../shared/run/find-run.ts';
-import { renderTerminal } from '../../../shared/surfaces/terminal.ts';
-import { validateStoredReport } from '../../../shared/surfaces/whole-report.ts';
-import { count } from '../../../shared/surfaces/words.ts';
+import { renderTerminal } from '../../../shared/render/terminal/terminal.ts';
+import { count } from '../../../shared/render/text/labels.ts';
+import { validateStoredReport } from '../../../shared/render/text/validate-report.ts';
+import { type Chain, verifyChain } from '../../../shared/store/receipts/verify-chain.ts';
+import { findRun } from '../../../shared/store/runs/find-run.ts';
 import type { ScopePlace } from '../checkout/release.ts';
 import type { Input } from '../model/input.ts';
 import type { Answer } from '../model/result.ts';

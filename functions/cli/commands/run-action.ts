@@ -1,5 +1,5 @@
-import { findRun } from '../../../shared/run/find-run.ts';
-import type { RunReport } from '../../../shared/run/report.ts';
+import type { RunReport } from '../../../shared/model/run/report.ts';
+import { findRun } from '../../../shared/store/runs/find-run.ts';
 import type { RunAction } from '../backends/backend.ts';
 import type { Input } from '../model/input.ts';
 import type { Answer } from '../model/result.ts';

@@ -1,4 +1,4 @@
-import type { Said } from '../../../events/said.ts';
+import type { Said } from '../../../events/line-command.ts';
 import type { Input, LineCommand, RunCommand } from '../model/input.ts';
 import { ledgerOptions, saidOf } from '../model/input.ts';
 import { lateAnswer, runAnswer } from '../output/run-result.ts';

@@ -1,6 +1,6 @@
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { findRun } from '../../../shared/run/find-run.ts';
-import { readRunLine } from '../../../shared/run/run-store.ts';
+import { findRun } from '../../../shared/store/runs/find-run.ts';
+import { readRunLine } from '../../../shared/store/runs/run-store.ts';
 import type { Input } from '../model/input.ts';
 import type { Answer } from '../model/result.ts';
 import { diffText, printable, readSealed } from '../output/tool-text.ts';

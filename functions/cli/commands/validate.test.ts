@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { painter } from '../../../shared/surfaces/paint.ts';
+import { painter } from '../../../shared/render/terminal/paint.ts';
 import type { Invocation } from '../model/input.ts';
 import type { Answer } from '../model/result.ts';
 import { validate } from './validate.ts';

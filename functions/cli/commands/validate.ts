@@ -1,13 +1,13 @@
 import { registry } from '../../../shared/adapters/registry.ts';
 import { type Problem, problemOf } from '../../../shared/errors/error.ts';
+import type { Plan, ReleaseContext } from '../../../shared/model/config/plan.ts';
+import type { Policy } from '../../../shared/model/config/policy.ts';
 import { activateLines } from '../../../shared/plan/activate.ts';
 import { readPlan } from '../../../shared/plan/read.ts';
-import type { Plan, ReleaseContext } from '../../../shared/plan/types.ts';
 import { unknownLineWarnings } from '../../../shared/policy/drift-rules.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
-import type { Policy } from '../../../shared/policy/types.ts';
-import { plain } from '../../../shared/surfaces/escape.ts';
-import { count } from '../../../shared/surfaces/words.ts';
+import { plain } from '../../../shared/render/text/escape.ts';
+import { count } from '../../../shared/render/text/labels.ts';
 import { readPlanBytes } from '../checkout/plan-file.ts';
 import { policyFileIn } from '../checkout/policy-file.ts';
 import type { Surroundings } from '../model/context.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { painter } from '../../../shared/surfaces/paint.ts';
-import { reportOf } from '../../../test/reports/report.ts';
+import { painter } from '../../../shared/render/terminal/paint.ts';
+import { reportOf } from '../../../test/support/reports/report.ts';
 import { answerOfWithdrawal } from './withdraw.ts';
 
 const screen = { paint: painter(false), colour: false, width: 80 };

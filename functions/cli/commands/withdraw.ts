@@ -1,7 +1,7 @@
-import type { RunReport } from '../../../shared/run/report.ts';
-import { shortDigest } from '../../../shared/surfaces/approval.ts';
-import { formatUtc } from '../../../shared/surfaces/words.ts';
-import { wrapLines } from '../../../shared/surfaces/wrap.ts';
+import type { RunReport } from '../../../shared/model/run/report.ts';
+import { shortDigest } from '../../../shared/render/text/approval-text.ts';
+import { formatUtc } from '../../../shared/render/text/labels.ts';
+import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { Input } from '../model/input.ts';
 import type { Answer } from '../model/result.ts';
 import type { Typed } from '../output/next-command.ts';

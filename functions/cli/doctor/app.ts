@@ -1,6 +1,6 @@
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { AppDescription, GithubApp, HookDescription, Installation } from '../../../shared/platform/github/app.ts';
-import { appEvents, appPermissions, covers, organizationPermissions } from '../../../shared/platform/github/app-needs.ts';
+import { appEvents, appPermissions, covers, organizationPermissions } from '../../../shared/platform/github/app-permissions.ts';
 import type { Delivery } from '../../../shared/ports/code-host.ts';
 import { type Finding, fine, noted, wrong } from './finding.ts';
 import { entriesOf } from './stack.ts';

@@ -7,12 +7,12 @@ import { paginateListSecrets, SecretsManagerClient } from '@aws-sdk/client-secre
 import { ServiceQuotasClient } from '@aws-sdk/client-service-quotas';
 import { GetTopicAttributesCommand, SNSClient } from '@aws-sdk/client-sns';
 import { GetQueueAttributesCommand, SQSClient } from '@aws-sdk/client-sqs';
-import type { Environment } from '../../../shared/platform/clients.ts';
+import type { Environment } from '../../../shared/platform/aws/aws-clients.ts';
 import { systemClock } from '../../../shared/platform/clock.ts';
 import { githubApp } from '../../../shared/platform/github/app.ts';
 import { GITHUB_API_URL } from '../../../shared/platform/github/code-host.ts';
 import { githubSend } from '../../../shared/platform/github/send.ts';
-import { secretText } from '../../../shared/platform/secrets-manager.ts';
+import { secretText } from '../../../shared/platform/secrets/secrets-manager.ts';
 import { SLACK_API_URL, slackChat } from '../../../shared/platform/slack/chat.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
 import { callersSettings } from '../backends/remote/outputs.ts';

@@ -1,5 +1,5 @@
 import { GetAWSDefaultServiceQuotaCommand, GetServiceQuotaCommand, type ServiceQuotasClient } from '@aws-sdk/client-service-quotas';
-import { exceptionName } from '../../../shared/platform/failure.ts';
+import { exceptionName } from '../../../shared/platform/aws/aws-errors.ts';
 import { type Finding, fine, noted, wrong } from './finding.ts';
 
 /** "Concurrently running builds for Linux/Small environment": the compute type of both tool projects. */

@@ -1,5 +1,5 @@
-import { plain } from '../../../shared/surfaces/escape.ts';
-import { count } from '../../../shared/surfaces/words.ts';
+import { plain } from '../../../shared/render/text/escape.ts';
+import { count } from '../../../shared/render/text/labels.ts';
 import type { Answer } from '../model/result.ts';
 import type { Finding } from './finding.ts';
 

@@ -1,5 +1,5 @@
-import { inputBytes, inputLines, maxInputBytes } from '../../../shared/drift/readers/input.ts';
-import { UnreadableError } from '../../../shared/drift/readers/unreadable.ts';
+import { inputBytes, inputLines, maxInputBytes } from '../../../shared/drift/readers/parsing/input.ts';
+import { UnreadableError } from '../../../shared/drift/readers/parsing/unreadable.ts';
 
 /**
  * A tool's output as UTF-8, without what a shell or a CI wrapper added while capturing it. Line numbers stay those of the file.

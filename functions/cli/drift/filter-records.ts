@@ -1,7 +1,7 @@
-import { graphPositionOf } from '../../../shared/drift/address.ts';
-import { driftRecord } from '../../../shared/drift/drift-record.ts';
-import { anyGraph, type MemberGraph, nodeOf } from '../../../shared/drift/placement.ts';
-import type { DriftRecord, Engine, Read } from '../../../shared/drift/record.ts';
+import { graphPositionOf } from '../../../shared/drift/format/address.ts';
+import { driftRecord } from '../../../shared/drift/format/drift-record.ts';
+import { anyGraph, type MemberGraph, nodeOf } from '../../../shared/drift/format/placement.ts';
+import type { DriftRecord, Engine, Read } from '../../../shared/drift/format/record.ts';
 
 /**
  * The records of the one address that was asked for: of a line, or a block, those of all its resources. One that nothing was found out about is not-observed,

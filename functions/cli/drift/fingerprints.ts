@@ -1,4 +1,4 @@
-import type { DriftRecord } from '../../../shared/drift/record.ts';
+import type { DriftRecord } from '../../../shared/drift/format/record.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { deriveMemberKey, type FingerprintKey, fingerprintKey } from '../../../shared/secrets/keys.ts';
 import type { Surroundings } from '../model/context.ts';

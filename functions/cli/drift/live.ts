@@ -1,11 +1,11 @@
-import { driftDocument } from '../../../shared/drift/document.ts';
-import type { ReadDocument } from '../../../shared/drift/read-document.ts';
+import { driftDocument } from '../../../shared/drift/format/document.ts';
+import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { quoted } from '../../../shared/errors/quoted.ts';
+import type { Run } from '../../../shared/model/run/run.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
-import type { Run } from '../../../shared/run/items.ts';
-import type { Findings } from '../../../shared/scans/findings.ts';
-import { scanDocument } from '../../../shared/scans/scan-document.ts';
+import { scanDocument } from '../../../shared/reporting/drift/scan-document.ts';
+import type { Findings } from '../../../shared/store/scans/findings.ts';
 import type { ScanOutcome } from '../backends/backend.ts';
 import { only } from './filter-records.ts';
 import type { ReadAsked } from './read-request.ts';

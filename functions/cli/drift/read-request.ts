@@ -1,4 +1,4 @@
-import { graphPositionOf } from '../../../shared/drift/address.ts';
+import { graphPositionOf } from '../../../shared/drift/format/address.ts';
 import { listed, quoted } from '../../../shared/errors/quoted.ts';
 import type { DriftInput } from '../model/input.ts';
 import { ReadRefused } from './refused-read.ts';

@@ -1,4 +1,4 @@
-import type { ReadError } from '../../../shared/drift/read-document.ts';
+import type { ReadError } from '../../../shared/drift/format/read-document.ts';
 
 /** A read that cannot run as it was asked for, with the code that the document of it has (R3.28). */
 export class ReadRefused extends Error {

@@ -1,7 +1,7 @@
-import { type ReadDocument, readDocument } from '../../../shared/drift/read-document.ts';
-import { readLedger } from '../../../shared/ledger/ledger-line.ts';
-import type { Plan } from '../../../shared/plan/types.ts';
-import { recordsOfLedger } from '../../../shared/scans/records-of-ledger.ts';
+import { type ReadDocument, readDocument } from '../../../shared/drift/format/read-document.ts';
+import type { Plan } from '../../../shared/model/config/plan.ts';
+import { recordsOfLedger } from '../../../shared/reporting/drift/records-of-ledger.ts';
+import { readLedger } from '../../../shared/store/ledger/ledger-line.ts';
 import type { ScopePlace } from '../checkout/release.ts';
 import type { Store } from '../model/session.ts';
 import { only } from './filter-records.ts';

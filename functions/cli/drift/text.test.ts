@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { driftRecord } from '../../../shared/drift/drift-record.ts';
-import { readDocument } from '../../../shared/drift/read-document.ts';
+import { driftRecord } from '../../../shared/drift/format/drift-record.ts';
+import { readDocument } from '../../../shared/drift/format/read-document.ts';
+import type { ShowPattern } from '../../../shared/drift/readers/parsing/show.ts';
 import { readToolOutput } from '../../../shared/drift/readers/read-output.ts';
-import type { ShowPattern } from '../../../shared/drift/readers/show.ts';
-import { painter } from '../../../shared/surfaces/paint.ts';
+import { painter } from '../../../shared/render/terminal/paint.ts';
 import { only } from './filter-records.ts';
 import { driftText } from './text.ts';
 import { graphOf } from './tool/tool-read.ts';

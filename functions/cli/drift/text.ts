@@ -1,14 +1,14 @@
-import type { ReadDocument } from '../../../shared/drift/read-document.ts';
-import { parseAttributePath } from '../../../shared/drift/readers/paths.ts';
-import { formatShowPattern } from '../../../shared/drift/readers/show.ts';
-import { type Attribute, type DriftRecord, type Status, statuses, type Unobserved, type UnobservedReason } from '../../../shared/drift/record.ts';
-import { type Block, rollUpByBlock, rollUpOrder } from '../../../shared/drift/roll-up.ts';
-import { isTime } from '../../../shared/drift/rules.ts';
-import { plain } from '../../../shared/surfaces/escape.ts';
-import { showLiteral } from '../../../shared/surfaces/literal.ts';
-import type { Painter } from '../../../shared/surfaces/paint.ts';
-import { formatUtc } from '../../../shared/surfaces/words.ts';
-import { wrapLines } from '../../../shared/surfaces/wrap.ts';
+import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
+import { type Attribute, type DriftRecord, type Status, statuses, type Unobserved, type UnobservedReason } from '../../../shared/drift/format/record.ts';
+import { type Block, rollUpByBlock, rollUpOrder } from '../../../shared/drift/format/roll-up.ts';
+import { isTime } from '../../../shared/drift/format/validate-record.ts';
+import { parseAttributePath } from '../../../shared/drift/readers/parsing/paths.ts';
+import { formatShowPattern } from '../../../shared/drift/readers/parsing/show.ts';
+import type { Painter } from '../../../shared/render/terminal/paint.ts';
+import { plain } from '../../../shared/render/text/escape.ts';
+import { formatUtc } from '../../../shared/render/text/labels.ts';
+import { showLiteral } from '../../../shared/render/text/literal.ts';
+import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { Screen } from '../model/result.ts';
 
 const marks: Readonly<Record<Status, readonly [mark: string, tone: Parameters<Painter>[0], words: string]>> = {

@@ -1,4 +1,4 @@
-import { parseShowPattern, type ShowPattern } from '../../../shared/drift/readers/show.ts';
+import { parseShowPattern, type ShowPattern } from '../../../shared/drift/readers/parsing/show.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { quoted } from '../../../shared/errors/quoted.ts';
 import { defaultEnvironments, environmentPolicy } from '../../../shared/policy/policy.ts';

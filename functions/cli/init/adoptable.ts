@@ -1,8 +1,9 @@
-import type { AdoptedLine, OpRegistry } from '../../../shared/engine/op.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { listed } from '../../../shared/errors/quoted.ts';
+import type { DriftItem } from '../../../shared/model/ledger/drift.ts';
+import type { AdoptedLine, OpRegistry } from '../../../shared/model/op/op.ts';
+import type { LineReport } from '../../../shared/model/run/report.ts';
 import { redacted } from '../../../shared/redact/redactor.ts';
-import type { DriftItem, LineReport } from '../../../shared/run/report.ts';
 import type { NewLine } from './line-text.ts';
 
 /** A resource that no plan manages, and the op that sees it. */

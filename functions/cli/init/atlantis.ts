@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { parse, YAMLError } from 'yaml';
 import { z } from 'zod';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { minimumVersions, versionFault } from '../../../shared/stacks/version.ts';
+import { minimumVersions, versionFault } from '../../../shared/iac/values/version.ts';
 import { convertWorkflow, type Workflow } from './atlantis-workflow.ts';
 import { type FoundStack, toolOf } from './find-roots.ts';
 import type { RepositoryFiles } from './repository-files.ts';

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { PlanValue } from '../../../shared/plan/types.ts';
+import type { PlanValue } from '../../../shared/model/config/plan.ts';
 import type { RepositoryFiles } from './repository-files.ts';
 import { type Dependencies, remoteStates, stackReferenceNotes, unitDependencies } from './stack-dependencies.ts';
 

@@ -1,4 +1,4 @@
-import type { PlanValue } from '../../../shared/plan/types.ts';
+import type { PlanValue } from '../../../shared/model/config/plan.ts';
 
 /** A line to be written down. */
 export interface NewLine {

@@ -2,8 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { painter } from '../../../shared/surfaces/paint.ts';
-import { type Files, scratchFolder, writeFiles } from '../../../test/tools/git/repository.ts';
+import { painter } from '../../../shared/render/terminal/paint.ts';
+import { type Files, scratchFolder, writeFiles } from '../../../test/support/tools/git/repository.ts';
 import { parseCommandLine } from '../command-line.ts';
 import { initialize } from '../commands/init.ts';
 

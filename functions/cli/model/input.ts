@@ -1,7 +1,7 @@
-import type { Said } from '../../../events/said.ts';
-import type { Engine, Read } from '../../../shared/drift/record.ts';
+import type { Said } from '../../../events/line-command.ts';
+import type { Engine, Read } from '../../../shared/drift/format/record.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import type { RunOptions } from '../../../shared/run/items.ts';
+import type { RunOptions } from '../../../shared/model/run/run.ts';
 
 /** The commands that start a run. */
 export type RunCommand = 'plan' | 'apply' | 'destroy' | 'prune' | 'recover';

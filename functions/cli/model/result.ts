@@ -1,5 +1,5 @@
 import type { Problem } from '../../../shared/errors/error.ts';
-import type { Painter } from '../../../shared/surfaces/paint.ts';
+import type { Painter } from '../../../shared/render/terminal/paint.ts';
 
 /** What text is made for. */
 export interface Screen {

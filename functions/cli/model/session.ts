@@ -1,5 +1,5 @@
 import type { Objects } from '../../../shared/ports/objects.ts';
-import type { BasePorts } from '../../../shared/run/world.ts';
+import type { BasePorts } from '../../../shared/runtime/ports.ts';
 
 /** What a command reads and starts runs through: the ports, on whatever endpoints the variables name. */
 export type Store = BasePorts & { readonly objects: Objects };

@@ -1,9 +1,9 @@
-import type { Approvals } from '../../../shared/approvals/judge-decisions.ts';
-import type { Freeze } from '../../../shared/freeze/freeze.ts';
-import type { Run } from '../../../shared/run/items.ts';
-import type { PendingApproval } from '../../../shared/run/questions.ts';
-import { plain } from '../../../shared/surfaces/escape.ts';
-import { formatUtc } from '../../../shared/surfaces/words.ts';
+import type { Approvals } from '../../../shared/approvals/evaluate-decisions.ts';
+import type { Freeze } from '../../../shared/model/approval/freeze.ts';
+import type { Run } from '../../../shared/model/run/run.ts';
+import { plain } from '../../../shared/render/text/escape.ts';
+import { formatUtc } from '../../../shared/render/text/labels.ts';
+import type { PendingApproval } from '../../../shared/store/approvals/find-request.ts';
 import type { Screen } from '../model/result.ts';
 import { type Typed, withFlags } from './next-command.ts';
 

@@ -1,8 +1,8 @@
 import { maskStream } from '../../../shared/redact/mask-stream.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
 import { maskUrlPasswords } from '../../../shared/redact/url-passwords.ts';
-import { painter } from '../../../shared/surfaces/paint.ts';
-import { wrapLines } from '../../../shared/surfaces/wrap.ts';
+import { painter } from '../../../shared/render/terminal/paint.ts';
+import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { Progress } from '../model/context.ts';
 import type { Screen } from '../model/result.ts';
 import { createProgress } from './progress.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { lineOf, reportOf } from '../../../test/reports/report.ts';
+import { lineOf, reportOf } from '../../../test/support/reports/report.ts';
 import { exitOfReport, problemOfReport } from './exit-code.ts';
 
 const param = { code: 'PARAM_INVALID', message: 'm' } as const;

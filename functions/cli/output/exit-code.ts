@@ -1,10 +1,10 @@
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
-import { frozenProblem } from '../../../shared/freeze/frozen.ts';
-import { isRemoval, type RunReport, type RunStatus } from '../../../shared/run/report.ts';
-import { approvalsText, blockingFreeze, expiresDuringFreeze, retryApprovalHint } from '../../../shared/surfaces/approval.ts';
-import { failedLines, waitsForManualStep } from '../../../shared/surfaces/outcome.ts';
-import { formatUtc } from '../../../shared/surfaces/words.ts';
+import { isRemoval, type RunReport, type RunStatus } from '../../../shared/model/run/report.ts';
+import { approvalsText, blockingFreeze, expiresDuringFreeze, retryApprovalHint } from '../../../shared/render/text/approval-text.ts';
+import { formatUtc } from '../../../shared/render/text/labels.ts';
+import { failedLines, waitsForManualStep } from '../../../shared/render/text/outcome.ts';
+import { frozenProblem } from '../../../shared/store/freezes/active-freeze.ts';
 import { answersTo, goesOnText, type Typed } from './next-command.ts';
 
 /** How a run ends a command, by its status, where lines were worked on. */

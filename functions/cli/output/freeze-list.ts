@@ -1,7 +1,8 @@
-import { type Freeze, type FreezePorts, readFreeze } from '../../../shared/freeze/freeze.ts';
-import { freezeText } from '../../../shared/freeze/frozen.ts';
+import type { Freeze } from '../../../shared/model/approval/freeze.ts';
 import { defaultEnvironments } from '../../../shared/policy/policy.ts';
-import { plain } from '../../../shared/surfaces/escape.ts';
+import { plain } from '../../../shared/render/text/escape.ts';
+import { freezeText } from '../../../shared/store/freezes/active-freeze.ts';
+import { type FreezePorts, readFreeze } from '../../../shared/store/freezes/freeze.ts';
 import type { Screen } from '../model/result.ts';
 
 /** The freezes that hold, of the environments that everybody has and of those that are listed. */

@@ -1,6 +1,6 @@
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
-import type { RunReport } from '../../../shared/run/report.ts';
+import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Invocation } from '../model/input.ts';
 
 /** The flags that say which state a command is about: the next command needs the same. */

@@ -1,7 +1,7 @@
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
-import { plain } from '../../../shared/surfaces/escape.ts';
-import { wrapLines } from '../../../shared/surfaces/wrap.ts';
+import { plain } from '../../../shared/render/text/escape.ts';
+import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { Screen } from '../model/result.ts';
 
 /** One finding a line, `file:line:column CODE message`, and what to do below it: once below several that say the same. */

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import type { LineStatus, RunStatus } from '../../../shared/model/run/report.ts';
 import type { CheckConclusion } from '../../../shared/ports/code-host.ts';
-import type { LineStatus, RunStatus } from '../../../shared/run/report.ts';
-import { conclusionOf } from '../../../shared/surfaces/check.ts';
-import { renderComment } from '../../../shared/surfaces/comment.ts';
-import { outcomeOf } from '../../../shared/surfaces/outcome.ts';
-import { lineOf, reportOf } from '../../../test/reports/report.ts';
+import { conclusionOf } from '../../../shared/render/github/check.ts';
+import { renderComment } from '../../../shared/render/github/comment.ts';
+import { outcomeOf } from '../../../shared/render/text/outcome.ts';
+import { lineOf, reportOf } from '../../../test/support/reports/report.ts';
 import { exitOfReport } from './exit-code.ts';
 
 /** Exit code, conclusion and headline of each status a run ends with. The compiler sees to it that none is missing; each has a scenario (`test/scenarios/statuses.test.ts` names it). */

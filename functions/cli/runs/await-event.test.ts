@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { Run } from '../../../shared/run/items.ts';
-import { commitOf, openWorkbench, type Workbench } from '../../../test/ports/workbench.ts';
+import type { Run } from '../../../shared/model/run/run.ts';
+import { commitOf, openWorkbench, type Workbench } from '../../../test/support/ports/workbench.ts';
 import { Interrupted } from '../model/interrupted.ts';
 import type { LastingSession } from '../model/session.ts';
 import { type Staying, untilOver } from './await-event.ts';

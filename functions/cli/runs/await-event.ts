@@ -1,8 +1,8 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Problem } from '../../../shared/errors/error.ts';
-import type { Run, RunLine } from '../../../shared/run/items.ts';
-import { queueStep } from '../../../shared/run/phase.ts';
-import { readRun, readRunLines } from '../../../shared/run/run-store.ts';
+import type { Run, RunLine } from '../../../shared/model/run/run.ts';
+import { queueStep } from '../../../shared/store/runs/phase.ts';
+import { readRun, readRunLines } from '../../../shared/store/runs/run-store.ts';
 import { Interrupted } from '../model/interrupted.ts';
 import type { LastingSession } from '../model/session.ts';
 import { type Patience, restOf } from './await-run.ts';

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { askedRun } from '../../../test/ports/people.ts';
-import { openWorkbench } from '../../../test/ports/workbench.ts';
+import { askedRun } from '../../../test/support/ports/people.ts';
+import { openWorkbench } from '../../../test/support/ports/workbench.ts';
 import type { Progress } from '../model/context.ts';
 import type { LastingSession } from '../model/session.ts';
 import { finishSuperseded, untilRest } from './await-run.ts';

@@ -1,7 +1,7 @@
-import { readDecisions } from '../../../shared/approvals/decision.ts';
-import { findActiveFreeze } from '../../../shared/freeze/frozen.ts';
-import { approvalRequestOf, type Run } from '../../../shared/run/items.ts';
-import { listPendingApprovals } from '../../../shared/run/questions.ts';
+import { approvalRequestOf, type Run } from '../../../shared/model/run/run.ts';
+import { readDecisions } from '../../../shared/store/approvals/decision.ts';
+import { listPendingApprovals } from '../../../shared/store/approvals/find-request.ts';
+import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts';
 import type { Store } from '../model/session.ts';
 
 /** Whether the person of this machine has answered the question that a run is parked at: one word is enough there, whatever policy says. */

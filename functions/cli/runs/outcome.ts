@@ -1,8 +1,8 @@
 import type { Problem } from '../../../shared/errors/error.ts';
-import { isLive, readLease } from '../../../shared/lease/lease.ts';
-import type { Run } from '../../../shared/run/items.ts';
-import type { RunReport } from '../../../shared/run/report.ts';
-import { runScope } from '../../../shared/run/run-scope.ts';
+import type { RunReport } from '../../../shared/model/run/report.ts';
+import type { Run } from '../../../shared/model/run/run.ts';
+import { runScope } from '../../../shared/model/run/run-scope.ts';
+import { isLive, readLease } from '../../../shared/store/lease/lease.ts';
 import type { Invocation } from '../model/input.ts';
 import type { LastingSession, Store } from '../model/session.ts';
 import type { Stayed, Staying } from './await-event.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { setFreeze } from '../../../shared/freeze/say-freeze.ts';
+import { setFreeze } from '../../../shared/approvals/set-freeze.ts';
 import { policyOf } from '../../../shared/policy/policy.ts';
-import { openWorkbench, repository } from '../../../test/ports/workbench.ts';
+import { openWorkbench, repository } from '../../../test/support/ports/workbench.ts';
 import { reportOfRun } from './run-report.ts';
 
 it('a question says that its environment is frozen, whether its run has heard of that or not, and no longer than it is', async () => {

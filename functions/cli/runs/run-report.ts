@@ -1,9 +1,9 @@
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { findActiveFreeze } from '../../../shared/freeze/frozen.ts';
-import type { Run } from '../../../shared/run/items.ts';
-import { withApprovalProgress } from '../../../shared/run/read-asked.ts';
-import type { RunReport } from '../../../shared/run/report.ts';
-import { validateStoredReport } from '../../../shared/surfaces/whole-report.ts';
+import type { RunReport } from '../../../shared/model/run/report.ts';
+import type { Run } from '../../../shared/model/run/run.ts';
+import { validateStoredReport } from '../../../shared/render/text/validate-report.ts';
+import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts';
+import { withApprovalProgress } from '../../../shared/store/runs/read-report.ts';
 import type { Store } from '../model/session.ts';
 
 /**

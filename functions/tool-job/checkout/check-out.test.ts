@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { packCheckout, submoduleGap } from '../../../shared/platform/checkout/checkout.ts';
-import { git, scratchFolder, writeFiles } from '../../../test/tools/git/repository.ts';
+import { git, scratchFolder, writeFiles } from '../../../test/support/tools/git/repository.ts';
 import { openStage, workOn } from '../stage.fixture.ts';
 import { ToolFailed } from '../tool-failed.ts';
 import { checkFetchedModules, checkOut, withGapNamed } from './check-out.ts';

@@ -7,9 +7,9 @@ import { attributesIn } from '../../../shared/platform/checkout/attributes.ts';
 import { openCheckout, packCheckout } from '../../../shared/platform/checkout/checkout.ts';
 import { gitCodeHost } from '../../../shared/platform/git/code-host.ts';
 import { githubCodeHost } from '../../../shared/platform/github/code-host.ts';
-import { manualClock } from '../../../test/ports/manual-clock.ts';
-import { githubOver } from '../../../test/tools/git/github.ts';
-import { cloneOf, commitFiles, git, gitBytes, scratchFolder } from '../../../test/tools/git/repository.ts';
+import { manualClock } from '../../../test/support/ports/manual-clock.ts';
+import { githubOver } from '../../../test/support/tools/git/github.ts';
+import { cloneOf, commitFiles, git, gitBytes, scratchFolder } from '../../../test/support/tools/git/repository.ts';
 import { unpackSource } from '../source.ts';
 
 const host = mkdtempSync(join(tmpdir(), 'lockkeeper-host-'));

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
-import type { Tool, ToolWork } from '../../../shared/stacks/tool-work.ts';
-import { minimumVersions, versionFault } from '../../../shared/stacks/version.ts';
+import { minimumVersions, versionFault } from '../../../shared/iac/values/version.ts';
+import type { Tool, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { foldersUp, resolvePath, type SourceTree } from '../checkout/tree.ts';
 import { ToolFailed } from '../tool-failed.ts';
 import { defaultVersions } from './releases.ts';

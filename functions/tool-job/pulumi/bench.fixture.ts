@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { onTestFinished } from 'vitest';
-import type { StackPlan, ToolFailure, ToolWork } from '../../../shared/stacks/tool-work.ts';
-import { inThisProcess } from '../../../test/tools/pulumi/in-this-process.ts';
-import { type Backend, type Mischief, openBackend, type Properties } from '../../../test/tools/pulumi/stack.ts';
+import type { StackPlan, ToolFailure, ToolWork } from '../../../shared/model/iac/tool-work.ts';
+import { inThisProcess } from '../../../test/support/tools/pulumi/in-this-process.ts';
+import { type Backend, type Mischief, openBackend, type Properties } from '../../../test/support/tools/pulumi/stack.ts';
 import type { ApplyResult, DriverContext, PlanToApply, ToolDriver } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';
-import { createToolLog } from '../words.ts';
+import { createToolLog } from '../tool-log.ts';
 import { pulumiDriver } from './driver.ts';
 
 /** A stack of the Pulumi that is none, and jobs on it in this process: the program is called as a function. */

@@ -1,8 +1,8 @@
-import { UnreadableError } from '../../../shared/drift/readers/unreadable.ts';
-import { pulumiEnvironment } from '../../../shared/stacks/pulumi/commands.ts';
-import type { PulumiMessage } from '../../../shared/stacks/pulumi/event.ts';
-import { causeOf, diagnosticOfExit, diagnosticsOf, parseLockHolder } from '../../../shared/stacks/pulumi/said.ts';
-import type { ToolFailure, ToolFailureCause } from '../../../shared/stacks/tool-work.ts';
+import { UnreadableError } from '../../../shared/drift/readers/parsing/unreadable.ts';
+import { pulumiEnvironment } from '../../../shared/iac/pulumi/commands.ts';
+import { causeOf, diagnosticOfExit, diagnosticsOf, parseLockHolder } from '../../../shared/iac/pulumi/diagnostics.ts';
+import type { PulumiMessage } from '../../../shared/iac/pulumi/event.ts';
+import type { ToolFailure, ToolFailureCause } from '../../../shared/model/iac/tool-work.ts';
 import type { DriverContext } from '../driver.ts';
 import type { ProcessOutput, ToolCall, ToolExit } from '../run-tool.ts';
 import { ToolFailed } from '../tool-failed.ts';

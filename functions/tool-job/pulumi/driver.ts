@@ -1,7 +1,7 @@
-import type { DriftRecord } from '../../../shared/drift/record.ts';
-import { compareChanges } from '../../../shared/stacks/compare-changes.ts';
-import { knownOutputs, outputNamesOfPreview } from '../../../shared/stacks/pulumi/outputs.ts';
-import type { StackChange, StackPlan } from '../../../shared/stacks/tool-work.ts';
+import type { DriftRecord } from '../../../shared/drift/format/record.ts';
+import { knownOutputs, outputNamesOfPreview } from '../../../shared/iac/pulumi/outputs.ts';
+import { compareChanges } from '../../../shared/iac/values/compare-changes.ts';
+import type { StackChange, StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import type { ApplyResult, DriverContext, PlanToApply, ToolDriver } from '../driver.ts';
 import { rejectMissingOutputs } from '../missing-outputs.ts';
 import { ToolFailed } from '../tool-failed.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { configSetArgs, installArgs, versionArgs } from '../../../shared/stacks/pulumi/commands.ts';
-import { minimumVersions, versionFault } from '../../../shared/stacks/version.ts';
+import { configSetArgs, installArgs, versionArgs } from '../../../shared/iac/pulumi/commands.ts';
+import { minimumVersions, versionFault } from '../../../shared/iac/values/version.ts';
 import type { DriverContext } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';
 import { callFailed, pulumi, requireSuccess } from './call.ts';

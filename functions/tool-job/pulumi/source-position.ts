@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
-import type { Diagnostic } from '../../../shared/stacks/tool-work.ts';
+import type { Diagnostic } from '../../../shared/model/iac/tool-work.ts';
 import type { DriverContext } from '../driver.ts';
 
 /** `index.ts:3:9` (Node.js, Go, Java), `index.ts(3,9)` (tsc, .NET), `"main.py", line 3`, `Program.cs:line 3`, `Pulumi.yaml line 3`. */

@@ -1,10 +1,10 @@
-import { inputBytes } from '../../../shared/drift/readers/input.ts';
-import type { Json } from '../../../shared/drift/readers/json.ts';
-import { parseJson } from '../../../shared/drift/readers/json-text.ts';
-import { rootNode } from '../../../shared/drift/readers/place.ts';
+import { inputBytes } from '../../../shared/drift/readers/parsing/input.ts';
+import type { Json } from '../../../shared/drift/readers/parsing/json.ts';
+import { rootNode } from '../../../shared/drift/readers/parsing/json-node.ts';
+import { parseJson } from '../../../shared/drift/readers/parsing/parse-json.ts';
 import { markState } from '../../../shared/drift/readers/pulumi.ts';
-import { exportArgs } from '../../../shared/stacks/pulumi/commands.ts';
-import { type ExportedState, parseExportedState } from '../../../shared/stacks/pulumi/exported.ts';
+import { exportArgs } from '../../../shared/iac/pulumi/commands.ts';
+import { type ExportedState, parseExportedState } from '../../../shared/iac/pulumi/exported-state.ts';
 import type { DriverContext } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';
 import { pulumi } from './call.ts';

@@ -1,16 +1,16 @@
-import { unapprovedAddresses } from '../../../shared/stacks/compare-changes.ts';
-import { applyArgs } from '../../../shared/stacks/terraform/commands.ts';
-import { type ApplyProgress, applyProgress } from '../../../shared/stacks/terraform/done.ts';
-import { outputsOfState } from '../../../shared/stacks/terraform/outputs.ts';
-import { sameState } from '../../../shared/stacks/terraform/state-mark.ts';
-import { withVarFiles } from '../../../shared/stacks/terraform/variables.ts';
-import type { StackChange, StateVersion, ToolFailure } from '../../../shared/stacks/tool-work.ts';
+import { type ApplyProgress, applyProgress } from '../../../shared/iac/terraform/apply-progress.ts';
+import { applyArgs } from '../../../shared/iac/terraform/commands.ts';
+import { outputsOfState } from '../../../shared/iac/terraform/outputs.ts';
+import { sameState } from '../../../shared/iac/terraform/state-version.ts';
+import { withVarFiles } from '../../../shared/iac/terraform/variables.ts';
+import { unapprovedAddresses } from '../../../shared/iac/values/compare-changes.ts';
+import type { StackChange, StateVersion, ToolFailure } from '../../../shared/model/iac/tool-work.ts';
 import type { ApplyResult, DriverContext, PlanToApply } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';
-import { callFailed, type StreamResult } from './call.ts';
+import { callFailed, type StreamResult } from './call-result.ts';
 import { type Calls, isSuccess } from './calls.ts';
 import { warnOfFailedChecks } from './checks.ts';
-import { pushErroredState, removeErroredState } from './left-state.ts';
+import { pushErroredState, removeErroredState } from './errored-state.ts';
 import { showPlan } from './plan.ts';
 import { applyVariableFiles } from './variable-files.ts';
 

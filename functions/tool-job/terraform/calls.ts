@@ -1,11 +1,11 @@
 import { resolve } from 'node:path';
-import { showArgs, statePullArgs, terraformEnvironment } from '../../../shared/stacks/terraform/commands.ts';
-import { parseStateVersion } from '../../../shared/stacks/terraform/state-mark.ts';
-import { withEarlyVariables } from '../../../shared/stacks/terraform/variables.ts';
-import type { StateVersion, ToolFailureCause } from '../../../shared/stacks/tool-work.ts';
+import { showArgs, statePullArgs, terraformEnvironment } from '../../../shared/iac/terraform/commands.ts';
+import { parseStateVersion } from '../../../shared/iac/terraform/state-version.ts';
+import { withEarlyVariables } from '../../../shared/iac/terraform/variables.ts';
+import type { StateVersion, ToolFailureCause } from '../../../shared/model/iac/tool-work.ts';
 import type { DriverContext } from '../driver.ts';
 import type { ToolCall, ToolExit } from '../run-tool.ts';
-import { callFailed, collectEvents, type StreamResult } from './call.ts';
+import { callFailed, collectEvents, type StreamResult } from './call-result.ts';
 import { readState, type StateDocument } from './documents.ts';
 import { variableFiles } from './variable-files.ts';
 

@@ -1,5 +1,5 @@
-import { publicDiagnostic } from '../diagnostic-places.ts';
 import type { DriverContext } from '../driver.ts';
+import { publicDiagnostic } from '../public-diagnostic.ts';
 import { summarizeDiagnostics } from './diagnostics.ts';
 import type { ToolDiagnostic } from './events.ts';
 

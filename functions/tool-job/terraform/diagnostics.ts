@@ -1,4 +1,4 @@
-import type { Diagnostic, ToolFailure } from '../../../shared/stacks/tool-work.ts';
+import type { Diagnostic, ToolFailure } from '../../../shared/model/iac/tool-work.ts';
 import type { ToolDiagnostic } from './events.ts';
 
 /** Maps Terraform and OpenTofu error summaries, stable since 1.5, to diagnostic kinds. Unknown summaries map to `failed`. */

@@ -4,11 +4,11 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, readlinkSync, realpat
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import type { StackPlan, ToolWarning, ToolWork } from '../../../shared/stacks/tool-work.ts';
+import type { StackPlan, ToolWarning, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import type { ApplyResult, DriverContext } from '../driver.ts';
 import type { ProcessOutput, ToolCall } from '../run-tool.ts';
 import { workOn } from '../stage.fixture.ts';
-import { createToolLog } from '../words.ts';
+import { createToolLog } from '../tool-log.ts';
 import { terraformDriver } from './driver.ts';
 import { type PlanFile, packBundle, unpackBundle } from './plan-bundle.ts';
 import { restoreFiles } from './plan-files.ts';

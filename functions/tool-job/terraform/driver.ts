@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { unapprovedAddresses } from '../../../shared/stacks/compare-changes.ts';
-import { isHcp } from '../../../shared/stacks/terraform/backend.ts';
-import type { StackPlan } from '../../../shared/stacks/tool-work.ts';
+import { isHcp } from '../../../shared/iac/terraform/backend.ts';
+import { unapprovedAddresses } from '../../../shared/iac/values/compare-changes.ts';
+import type { StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import type { ApplyResult, DriverContext, PlanToApply, ToolDriver } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';
 import { applyPlan } from './apply.ts';

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
-import { isMap, type Json, memberOf } from '../../../shared/drift/readers/json.ts';
-import { valueAt } from '../../../shared/drift/readers/paths.ts';
-import type { StackAction } from '../../../shared/stacks/tool-work.ts';
+import { isMap, type Json, memberOf } from '../../../shared/drift/readers/parsing/json.ts';
+import { valueAt } from '../../../shared/drift/readers/parsing/paths.ts';
+import type { StackAction } from '../../../shared/model/iac/tool-work.ts';
 
 /** A raw diagnostic from the tool. Its text may contain secrets. */
 export interface ToolDiagnostic {

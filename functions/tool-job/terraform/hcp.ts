@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import type { DriverContext } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';
-import type { StreamResult } from './call.ts';
+import type { StreamResult } from './call-result.ts';
 
 /**
  * With remote execution, `backend "remote"` refuses to save a plan and `cloud` saves only the id of a run, so an approval would cover neither

@@ -1,16 +1,16 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { type Backend, isHcp, missingLockSetting } from '../../../shared/iac/terraform/backend.ts';
+import { initArgs, terraformEnvironment, versionArgs, versionIn } from '../../../shared/iac/terraform/commands.ts';
+import { isConfigurationFile } from '../../../shared/iac/terraform/declarations.ts';
+import { minimumVersions, versionFault } from '../../../shared/iac/values/version.ts';
 import { optionalText } from '../../../shared/platform/terraform-files.ts';
-import { type Backend, isHcp, missingLockSetting } from '../../../shared/stacks/terraform/backend.ts';
-import { initArgs, terraformEnvironment, versionArgs, versionIn } from '../../../shared/stacks/terraform/commands.ts';
-import { isConfigurationFile } from '../../../shared/stacks/terraform/declarations.ts';
-import { minimumVersions, versionFault } from '../../../shared/stacks/version.ts';
 import type { DriverContext } from '../driver.ts';
 import type { ToolExit } from '../run-tool.ts';
 import { ToolFailed } from '../tool-failed.ts';
-import { callFailed } from './call.ts';
+import { callFailed } from './call-result.ts';
 import { type CallOptions, type Calls, isSuccess } from './calls.ts';
-import { requireDurableState } from './state-place.ts';
+import { requireDurableState } from './durable-state.ts';
 import { lineFile, privateJson } from './variable-files.ts';
 import { noWorkspace, openWorkspace, type WorkspaceStatus, workspaceOf } from './workspace.ts';
 

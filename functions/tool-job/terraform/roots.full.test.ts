@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { zipSync } from 'fflate';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { sha256Of } from '../../../shared/stacks/sealed-object.ts';
-import type { StackPlan, Tool, ToolOutcome, ToolWork } from '../../../shared/stacks/tool-work.ts';
+import { sha256Of } from '../../../shared/iac/jobs/encrypted-object.ts';
+import type { StackPlan, Tool, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { openStage, workOn } from '../stage.fixture.ts';
 
 const quiet = { PATH: process.env['PATH'] ?? '', CHECKPOINT_DISABLE: '1' };

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { engineOutput, terragruntArgs, terragruntEnvironment, terragruntVersionIn, unitIn } from '../../../shared/stacks/terraform/terragrunt.ts';
+import { engineOutput, terragruntArgs, terragruntEnvironment, terragruntVersionIn, unitIn } from '../../../shared/iac/terraform/terragrunt.ts';
 import type { DriverContext, ToolDriver } from '../driver.ts';
 import type { RunTool, ToolExit } from '../run-tool.ts';
 import { ToolFailed } from '../tool-failed.ts';
-import { callFailed } from './call.ts';
+import { callFailed } from './call-result.ts';
 import { isSuccess } from './calls.ts';
 import { terraformDriver } from './driver.ts';
 import { validateVersion } from './prepare.ts';

@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { toPlainJson } from '../../../shared/drift/readers/disclose.ts';
-import type { Json } from '../../../shared/drift/readers/json.ts';
+import { toPlainJson } from '../../../shared/drift/readers/parsing/disclose.ts';
+import type { Json } from '../../../shared/drift/readers/parsing/json.ts';
+import { variableValues } from '../../../shared/iac/terraform/variables.ts';
 import { readDeclarations } from '../../../shared/platform/terraform-files.ts';
-import { variableValues } from '../../../shared/stacks/terraform/variables.ts';
 import type { DriverContext } from '../driver.ts';
 import { pathInSource } from '../source.ts';
 

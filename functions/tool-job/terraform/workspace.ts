@@ -1,10 +1,10 @@
 /** Creates and deletes named workspaces. Only apply jobs do either: a plan's role may be read-only. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { splitInitArgs } from '../../../shared/stacks/terraform/backend.ts';
-import { initArgs, workspaceListArgs, workspacesIn } from '../../../shared/stacks/terraform/commands.ts';
+import { splitInitArgs } from '../../../shared/iac/terraform/backend.ts';
+import { initArgs, workspaceListArgs, workspacesIn } from '../../../shared/iac/terraform/commands.ts';
 import type { DriverContext } from '../driver.ts';
-import { callFailed } from './call.ts';
+import { callFailed } from './call-result.ts';
 import { type CallOptions, type Calls, isSuccess } from './calls.ts';
 
 /** `simulated`: it does not exist, and the job works on an empty local state under its name. */

@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AssumeRoleCommand } from '@aws-sdk/client-sts';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { assumedRoles } from '../../../shared/platform/assumed-roles.ts';
-import { codebuild, sts } from '../../../shared/platform/clients.ts';
-import { codebuildRunner } from '../../../shared/platform/codebuild-runner.ts';
+import { assumedRoles } from '../../../shared/platform/aws/assumed-roles.ts';
+import { codebuild, sts } from '../../../shared/platform/aws/aws-clients.ts';
+import { codebuildRunner } from '../../../shared/platform/aws/codebuild-runner.ts';
 import type { ToolJobState, ToolRunner } from '../../../shared/ports/tool-runner.ts';
-import { manualClock } from '../../../test/ports/manual-clock.ts';
+import { manualClock } from '../../../test/support/ports/manual-clock.ts';
 import { type LocalStack, startLocalStack } from '../stack.ts';
 
 /** Writes down what it was given, then does what the first letter of its token says. */

@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import type { Applied, LiveResource, Op, OpCall, Reading, ResourceChange } from '../../engine/op.ts';
-import { fieldHashes } from '../../engine/value.ts';
 import { LockkeeperError } from '../../errors/error.ts';
+import type { Applied, LiveResource, Op, OpCall, Reading, ResourceChange } from '../../model/op/op.ts';
+import { fieldHashes } from '../../model/op/value.ts';
 import { value } from '../../plan/value-forms.ts';
-import { sha256 } from '../digest.ts';
 import { refusedAsExisting } from '../http/refused-create.ts';
-import { keyText, oneValue } from '../param.ts';
+import { sha256 } from '../params/digest.ts';
+import { keyText, oneValue } from '../params/param.ts';
 import { baseUrl, credential, identity, provider } from './provider.ts';
 import { createRedirectUrl, deleteRedirectUrl, findRedirectUrl, listRedirectUrls, type RedirectUrl } from './redirect-url.ts';
 

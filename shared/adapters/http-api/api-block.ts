@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import { didYouMean } from '../../errors/nearest.ts';
 import { isPlainMap, listed, quoted } from '../../errors/quoted.ts';
-import type { Params, ProviderBlock } from '../../plan/types.ts';
+import type { Params, ProviderBlock } from '../../model/config/plan.ts';
 
 const matching = (pattern: RegExp, error: string) => z.string().regex(pattern, { error, abort: true });
 

@@ -1,5 +1,5 @@
-import type { Connection, CredentialSpec } from '../../engine/op.ts';
-import type { ProviderBlock } from '../../plan/types.ts';
+import type { ProviderBlock } from '../../model/config/plan.ts';
+import type { Connection, CredentialSpec } from '../../model/op/op.ts';
 import { type ApiBlock, apiBlock, apiOf, baseOf } from './api-block.ts';
 
 /** Lists the credential variables that the line's API needs. */

@@ -1,4 +1,4 @@
-import type { UnquotedParam } from '../../engine/op.ts';
+import type { UnquotedParam } from '../../model/op/op.ts';
 import { valueAt } from '../../yaml/shape-problems.ts';
 
 /** Whether a parameter is sent as JSON or compared with a JSON response. Path variables, form bodies, map keys and delimited items are text. */

@@ -1,15 +1,15 @@
-import type { WriteGuard } from '../../engine/bind.ts';
-import type { CredentialSpec, ProviderHttp, ProviderRequest } from '../../engine/op.ts';
 import type { Code } from '../../errors/codes.ts';
 import { LockkeeperError } from '../../errors/error.ts';
+import type { WriteGuard } from '../../model/op/bind.ts';
+import type { CredentialSpec, ProviderHttp, ProviderRequest } from '../../model/op/op.ts';
 import type { Clock } from '../../ports/clock.ts';
-import { buildUrl } from './address.ts';
-import { parseResponse } from './answer.ts';
 import { classify, isBusy } from './classify.ts';
 import { credentialHint } from './credential.ts';
 import { errorText } from './error-text.ts';
 import { type Attempt, exchange } from './exchange.ts';
+import { parseResponse } from './parse-response.ts';
 import { nextStep } from './retry.ts';
+import { buildUrl } from './url.ts';
 import { encodeBody } from './wire-body.ts';
 
 /** The timeout covers one attempt, including reading the body. */

@@ -1,4 +1,4 @@
-import type { ProviderRequest } from '../../engine/op.ts';
+import type { ProviderRequest } from '../../model/op/op.ts';
 
 export interface WireBody {
   readonly type: string;

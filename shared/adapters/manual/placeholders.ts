@@ -1,6 +1,6 @@
 import { didYouMean } from '../../errors/nearest.ts';
 import { quoted } from '../../errors/quoted.ts';
-import { invalid } from '../param.ts';
+import { invalid } from '../params/param.ts';
 
 /** Same syntax as in HTTP adapter paths. */
 const placeholder = /(?<!\$)\{([a-z][a-z0-9_]*)\}/g;

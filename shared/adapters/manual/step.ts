@@ -1,16 +1,16 @@
 import { z } from 'zod';
-import type { Op, Reading, ResourceChange, Step } from '../../engine/op.ts';
-import { leaves } from '../../engine/resolve.ts';
-import { fieldHashes, isValue, type ResolvedParams, sideOf, type Value } from '../../engine/value.ts';
 import { isPlainMap } from '../../errors/quoted.ts';
-import type { Params } from '../../plan/types.ts';
+import type { Params } from '../../model/config/plan.ts';
+import type { Op, Reading, ResourceChange, Step } from '../../model/op/op.ts';
+import { fieldHashes, isValue, type ResolvedParams, sideOf, type Value } from '../../model/op/value.ts';
+import { leaves } from '../../plan/resolve.ts';
 import { fromForm, scalar, templateText } from '../../plan/value-forms.ts';
-import { stateDigest } from '../digest.ts';
 import { provider } from '../http-api/api-block.ts';
 import { credentialsFor } from '../http-api/auth.ts';
 import { keepsType } from '../http-api/keeps-type.ts';
-import { noResource } from '../no-resource.ts';
-import { invalid, oneValue } from '../param.ts';
+import { stateDigest } from '../params/digest.ts';
+import { noResource } from '../params/no-resource.ts';
+import { invalid, oneValue } from '../params/param.ts';
 import { interpolate, validatePlaceholders } from './placeholders.ts';
 import { connectionOf, providerOf, verify, verifyStep } from './verify.ts';
 

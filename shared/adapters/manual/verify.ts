@@ -1,16 +1,16 @@
 import { z } from 'zod';
-import { canonicalJson } from '../../approvals/canonical-json.ts';
-import type { Connection, CredentialSpec, OpCall } from '../../engine/op.ts';
-import { isValue, type ResolvedParams, type Value } from '../../engine/value.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { isPlainMap } from '../../errors/quoted.ts';
-import type { Params, ProviderBlock } from '../../plan/types.ts';
+import { canonicalJson } from '../../json/canonical-json.ts';
+import type { Params, ProviderBlock } from '../../model/config/plan.ts';
+import type { Connection, CredentialSpec, OpCall } from '../../model/op/op.ts';
+import { isValue, type ResolvedParams, type Value } from '../../model/op/value.ts';
 import { fromForm, scalar, templateText } from '../../plan/value-forms.ts';
 import { providerFor } from '../http-api/api-block.ts';
 import { connection } from '../http-api/auth.ts';
 import { expandPath } from '../http-api/placeholders.ts';
 import { isField, valueAt } from '../http-api/pointer.ts';
-import { known } from '../param.ts';
+import { known } from '../params/param.ts';
 
 const field = z.string().min(1).refine(isField, 'expected a field name or a JSON Pointer such as `/data/id`');
 

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { context, resolve } from '../../../test/contract/op-contract.ts';
+import { context, resolve } from '../../../infra/adapter-testing/op-contract.ts';
+import { demo } from '../../../infra/simulator/seed.ts';
 import { simWorld } from '../../../test/contract/sim-world.ts';
-import { demo } from '../../../test/sim/seed.ts';
-import type { OpCall } from '../../engine/op.ts';
-import type { Value } from '../../engine/value.ts';
-import type { Params } from '../../plan/types.ts';
+import type { Params } from '../../model/config/plan.ts';
+import type { OpCall } from '../../model/op/op.ts';
+import type { Value } from '../../model/op/value.ts';
 import { branch } from './branch.ts';
 
 const usual = 'lockkeeper/preview/pr-7';

@@ -1,18 +1,18 @@
 import { z } from 'zod';
-import type { Applied, LiveResource, Op, OpCall, Reading, ResourceChange } from '../../engine/op.ts';
-import { fieldHashes, type Side, sideOf, type Value } from '../../engine/value.ts';
 import { LockkeeperError } from '../../errors/error.ts';
+import type { Applied, LiveResource, Op, OpCall, Reading, ResourceChange } from '../../model/op/op.ts';
+import { fieldHashes, type Side, sideOf, type Value } from '../../model/op/value.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { value } from '../../plan/value-forms.ts';
-import { stateDigest } from '../digest.ts';
 import { refusedAsExisting } from '../http/refused-create.ts';
-import { invalid, keyText, known, oneValue } from '../param.ts';
-import type { BranchRecord } from './answers.ts';
+import { stateDigest } from '../params/digest.ts';
+import { invalid, keyText, known, oneValue } from '../params/param.ts';
 import { connectionOf, resolveSelection, selectionOf } from './connection.ts';
 import { isRoot, lineageOf, parentOf, reservedAs } from './parent.ts';
 import { checkPassword, reservedBranchWarning, secureBranch } from './password.ts';
 import { baseUrl, credential, type NeonCall, projectOf, provider } from './provider.ts';
 import { createBranch, deleteBranch, findBranch, listBranches } from './requests.ts';
+import type { BranchRecord } from './responses.ts';
 
 /** The existing branch, or the parent for a new one. Both are absent while the parent's name is pending. */
 interface LiveBranch {

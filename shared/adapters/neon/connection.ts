@@ -1,11 +1,11 @@
 import { unescape as percentDecoded } from 'node:querystring';
-import type { Outputs } from '../../engine/op.ts';
-import type { ResolvedParams } from '../../engine/value.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import { invalid, known, oneValue } from '../param.ts';
-import type { BranchRecord } from './answers.ts';
+import type { Outputs } from '../../model/op/op.ts';
+import type { ResolvedParams } from '../../model/op/value.ts';
+import { invalid, known, oneValue } from '../params/param.ts';
 import type { NeonCall } from './provider.ts';
 import { connectionUriOf, listDatabases, listEndpoints, listRoles } from './requests.ts';
+import type { BranchRecord } from './responses.ts';
 
 /** The database that Neon creates with a project. */
 const defaultDatabase = 'neondb';

@@ -1,5 +1,5 @@
-import { invalid } from '../param.ts';
-import type { BranchRecord } from './answers.ts';
+import { invalid } from '../params/param.ts';
+import type { BranchRecord } from './responses.ts';
 
 /** Finds the parent by name or id. Defaults to `main`, then the default branch, then the root. @throws LockkeeperError PARAM_INVALID if there is no match. */
 export function parentOf(branches: readonly BranchRecord[], wanted: string | undefined): BranchRecord {

@@ -1,10 +1,11 @@
 /** A Neon branch inherits its parent's passwords. An ancestor's password is only compared here, never stored or returned. */
-import type { Applied, Outputs } from '../../engine/op.ts';
+
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
-import type { BranchRecord } from './answers.ts';
+import type { Applied, Outputs } from '../../model/op/op.ts';
 import { connectionOf, type Login, type Selection } from './connection.ts';
 import type { NeonCall } from './provider.ts';
 import { isMarkedForReset, listOperations, resetPassword, revealPassword } from './requests.ts';
+import type { BranchRecord } from './responses.ts';
 
 type Waiting = Extract<Applied, { done: false }>;
 

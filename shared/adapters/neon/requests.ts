@@ -1,8 +1,9 @@
 import { z } from 'zod';
-import { sha256 } from '../digest.ts';
 import { orAbsent } from '../http/absent.ts';
 import { fetchAllPages } from '../http/pages.ts';
 import { path } from '../http/path.ts';
+import { sha256 } from '../params/digest.ts';
+import { type NeonCall, projectOf } from './provider.ts';
 import {
   annotatedBranch,
   type BranchRecord,
@@ -17,8 +18,7 @@ import {
   operationList,
   roleList,
   rolePassword,
-} from './answers.ts';
-import { type NeonCall, projectOf } from './provider.ts';
+} from './responses.ts';
 
 /** Neon allows up to 10,000. */
 const pageSize = 1_000;

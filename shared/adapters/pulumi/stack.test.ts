@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ResolvedParams, Value } from '../../engine/value.ts';
+import type { ResolvedParams, Value } from '../../model/op/value.ts';
 import { stack } from './stack.ts';
 
 const known = (value: string | number | boolean, sensitive = false): Value => ({ kind: 'known', value, sensitive });

@@ -1,12 +1,12 @@
 import { z } from 'zod';
-import type { StackLine } from '../../engine/op.ts';
-import { leaves } from '../../engine/resolve.ts';
-import { isValue, outputsOf, type Resolved, type ResolvedParams } from '../../engine/value.ts';
-import { backendId } from '../../stacks/terraform/backend.ts';
-import type { BackendConfig } from '../../stacks/tool-work.ts';
-import { valueTree } from '../http-api/value-tree.ts';
-import { invalid } from '../param.ts';
-import { mapLeaves, relativeFile, secretsIn } from '../stack-params.ts';
+import { backendId } from '../../iac/terraform/backend.ts';
+import type { BackendConfig } from '../../model/iac/tool-work.ts';
+import type { StackLine } from '../../model/op/op.ts';
+import { isValue, outputsOf, type Resolved, type ResolvedParams } from '../../model/op/value.ts';
+import { leaves } from '../../plan/resolve.ts';
+import { invalid } from '../params/param.ts';
+import { mapLeaves, relativeFile, secretsIn } from '../params/stack-params.ts';
+import { valueTree } from '../params/value-tree.ts';
 
 const settings = z.record(z.string().regex(/^[a-z][a-z0-9_]*$/, 'expected a backend setting name, such as `bucket`'), valueTree);
 

@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import type { Op, StackLine } from '../../engine/op.ts';
-import { isValue, type ResolvedParams } from '../../engine/value.ts';
+import type { Op, StackLine } from '../../model/op/op.ts';
+import { isValue, type ResolvedParams } from '../../model/op/value.ts';
 import { templated } from '../../plan/value-forms.ts';
-import { valueTree } from '../http-api/value-tree.ts';
-import { noResource } from '../no-resource.ts';
-import { declaredOutputs, exactVersion, invalidName, optionalText, relativeFile, repositoryPath, stackVariables } from '../stack-params.ts';
+import { noResource } from '../params/no-resource.ts';
+import { declaredOutputs, exactVersion, invalidName, optionalText, relativeFile, repositoryPath, stackVariables } from '../params/stack-params.ts';
+import { valueTree } from '../params/value-tree.ts';
 import { backendConfigParam, parseBackendConfig } from './backend-config.ts';
 
 const outputName = z

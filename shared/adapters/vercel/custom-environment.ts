@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { path } from '../http/path.ts';
-import { invalid } from '../param.ts';
+import { invalid } from '../params/param.ts';
 import { projectOf, teamQuery, type VercelCall } from './provider.ts';
 import { isTarget } from './target.ts';
 

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { context } from '../../../test/contract/op-contract.ts';
+import { context } from '../../../infra/adapter-testing/op-contract.ts';
+import { demo } from '../../../infra/simulator/seed.ts';
 import { simWorld } from '../../../test/contract/sim-world.ts';
-import { demo } from '../../../test/sim/seed.ts';
-import type { OpCall } from '../../engine/op.ts';
+import type { OpCall } from '../../model/op/op.ts';
 import { deploy } from './deploy.ts';
 
 const { sha, branch } = context;

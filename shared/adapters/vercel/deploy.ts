@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import type { Applied, LiveResource, Op, OpCall, Reading, ResourceChange } from '../../engine/op.ts';
-import { fieldHashes, type ResolvedParams, sideOf, type Value } from '../../engine/value.ts';
-import type { ReleaseContext } from '../../plan/types.ts';
-import { stateDigest } from '../digest.ts';
-import { keyText } from '../param.ts';
+import type { ReleaseContext } from '../../model/config/plan.ts';
+import type { Applied, LiveResource, Op, OpCall, Reading, ResourceChange } from '../../model/op/op.ts';
+import { fieldHashes, type ResolvedParams, sideOf, type Value } from '../../model/op/value.ts';
+import { stateDigest } from '../params/digest.ts';
+import { keyText } from '../params/param.ts';
 import { startBuild } from './build.ts';
 import { commitBuilds } from './commit-builds.ts';
 import {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import type { Applied, OpCall, Outputs } from '../../engine/op.ts';
 import { LockkeeperError } from '../../errors/error.ts';
+import type { Applied, OpCall, Outputs } from '../../model/op/op.ts';
 import { orAbsent } from '../http/absent.ts';
 import { path } from '../http/path.ts';
 import { requireCustomEnvironment } from './custom-environment.ts';

@@ -1,10 +1,10 @@
-import type { Applied, LiveResource, OpCall, Reading, ResourceChange } from '../../engine/op.ts';
-import { PartlyApplied } from '../../engine/partly-applied.ts';
-import type { Value } from '../../engine/value.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import { sha256 } from '../digest.ts';
+import type { Applied, LiveResource, OpCall, Reading, ResourceChange } from '../../model/op/op.ts';
+import { PartlyApplied } from '../../model/op/partly-applied.ts';
+import type { Value } from '../../model/op/value.ts';
 import { isBusy, mentionsExisting } from '../http/classify.ts';
-import { known } from '../param.ts';
+import { sha256 } from '../params/digest.ts';
+import { known } from '../params/param.ts';
 import { branchHint } from './preflight.ts';
 import { isAt, keyOf, type LiveVariables, parseVariableKey, resourceAt, type VariableRecord } from './variable.ts';
 import { createVariables, type RefusedVariable, updateVariable, type VariableWrite, withCustomTarget } from './variable-requests.ts';

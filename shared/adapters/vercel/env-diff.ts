@@ -1,7 +1,7 @@
-import type { ResourceChange } from '../../engine/op.ts';
-import { fieldHashes, sideOf, type Value } from '../../engine/value.ts';
-import { sha256 } from '../digest.ts';
-import { invalid } from '../param.ts';
+import type { ResourceChange } from '../../model/op/op.ts';
+import { fieldHashes, sideOf, type Value } from '../../model/op/value.ts';
+import { sha256 } from '../params/digest.ts';
+import { invalid } from '../params/param.ts';
 import {
   isShared,
   keptHash,

@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { context, resolve } from '../../../test/contract/op-contract.ts';
+import { context, resolve } from '../../../infra/adapter-testing/op-contract.ts';
+import { demo } from '../../../infra/simulator/seed.ts';
+import type { VercelTarget } from '../../../infra/simulator/vercel/state.ts';
 import { simWorld } from '../../../test/contract/sim-world.ts';
-import { demo } from '../../../test/sim/seed.ts';
-import type { VercelTarget } from '../../../test/sim/vercel/state.ts';
-import type { OpCall, Remembered } from '../../engine/op.ts';
-import type { Resolved, ResolvedParams } from '../../engine/value.ts';
-import type { PlanValue } from '../../plan/types.ts';
-import { sha256 } from '../digest.ts';
+import type { PlanValue } from '../../model/config/plan.ts';
+import type { OpCall, Remembered } from '../../model/op/op.ts';
+import type { Resolved, ResolvedParams } from '../../model/op/value.ts';
+import { sha256 } from '../params/digest.ts';
 import { env } from './env.ts';
 
 const { sha, branch } = context;

@@ -1,13 +1,13 @@
 import { z } from 'zod';
-import type { LiveResource, Op, OpCall, Outputs, Previous, Reading, Remembered } from '../../engine/op.ts';
-import type { ResolvedParams } from '../../engine/value.ts';
-import type { Params, ReleaseContext } from '../../plan/types.ts';
+import type { Params, ReleaseContext } from '../../model/config/plan.ts';
+import type { LiveResource, Op, OpCall, Outputs, Previous, Reading, Remembered } from '../../model/op/op.ts';
+import type { ResolvedParams } from '../../model/op/value.ts';
 import { scalar, value } from '../../plan/value-forms.ts';
-import { invalid, keyText, manyValues } from '../param.ts';
+import { invalid, keyText, manyValues } from '../params/param.ts';
+import { adoptVariables } from './adopt-variables.ts';
 import { requireCustomEnvironment } from './custom-environment.ts';
 import { applyVariables } from './env-apply.ts';
 import { diffVariables } from './env-diff.ts';
-import { adoptVariables } from './kept-lines.ts';
 import { checkBranches, checkPromotion } from './preflight.ts';
 import { identity } from './project.ts';
 import { baseUrl, credential, provider, type VercelCall } from './provider.ts';

@@ -1,7 +1,8 @@
 /** Checks a plan against the Vercel project's settings before any line runs. */
-import type { OpCall, Preflight, PreflightFinding } from '../../engine/op.ts';
+
 import type { Problem } from '../../errors/error.ts';
-import type { Params } from '../../plan/types.ts';
+import type { Params } from '../../model/config/plan.ts';
+import type { OpCall, Preflight, PreflightFinding } from '../../model/op/op.ts';
 import { deploymentsOfBranch } from './deployment.ts';
 import { findProject, promotesAutomatically } from './project.ts';
 import { projectOf } from './provider.ts';

@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import type { Applied, LiveResource, Op, OpCall, Reading, ResourceChange } from '../../engine/op.ts';
-import { fieldHashes, type Side, sideOf, type Value } from '../../engine/value.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import type { Params, ReleaseContext } from '../../plan/types.ts';
-import { stateDigest } from '../digest.ts';
-import { invalid } from '../param.ts';
+import type { Params, ReleaseContext } from '../../model/config/plan.ts';
+import type { Applied, LiveResource, Op, OpCall, Reading, ResourceChange } from '../../model/op/op.ts';
+import { fieldHashes, type Side, sideOf, type Value } from '../../model/op/value.ts';
+import { stateDigest } from '../params/digest.ts';
+import { invalid } from '../params/param.ts';
 import { startBuild } from './build.ts';
 import { commitBuilds } from './commit-builds.ts';
 import { type Deployment, deploymentFailed, isCanceled, isFailed, isReady, isSkipped, outputsOf, startedByLockkeeper, stillBuilding } from './deployment.ts';

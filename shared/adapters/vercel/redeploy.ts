@@ -2,8 +2,9 @@
  * A deployment keeps the variables it was built with, so a write needs a newer build. All timestamps come from Vercel, so a retry after a
  * crash or lost response finds the build that was already started.
  */
-import type { OpCall, Outputs, RedeployStatus, Remembered } from '../../engine/op.ts';
+
 import { LockkeeperError } from '../../errors/error.ts';
+import type { OpCall, Outputs, RedeployStatus, Remembered } from '../../model/op/op.ts';
 import { startBuild } from './build.ts';
 import { commitBuilds } from './commit-builds.ts';
 import { type Deployment, deploymentFailed, deploymentsOfBranch, isFailed, isReady, outputsOf, startedByLockkeeper, withBranchUrl } from './deployment.ts';

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { leaves } from '../../engine/resolve.ts';
-import type { ResolvedParams } from '../../engine/value.ts';
-import type { Params } from '../../plan/types.ts';
-import { invalid, manyValues } from '../param.ts';
+import type { Params } from '../../model/config/plan.ts';
+import type { ResolvedParams } from '../../model/op/value.ts';
+import { leaves } from '../../plan/resolve.ts';
+import { invalid, manyValues } from '../params/param.ts';
 
 export const sensitiveParam = z
   .union([z.boolean(), z.array(z.string())])

@@ -1,8 +1,8 @@
 /** An environment variable as the Vercel API returns it. */
 import { z } from 'zod';
-import type { LiveResource } from '../../engine/op.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import { sha256, stateDigest } from '../digest.ts';
+import type { LiveResource } from '../../model/op/op.ts';
+import { sha256, stateDigest } from '../params/digest.ts';
 import { everyBranch } from './target.ts';
 
 export const variableRecord = z.object({

@@ -1,14 +1,14 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { openSearch } from '../../../test/canaries/search.ts';
-import { canaries } from '../../../test/canaries/values.ts';
+import { openSearch } from '../../../test/support/canaries/search.ts';
+import { canaries } from '../../../test/support/canaries/values.ts';
 import { problemOf } from '../../errors/error.ts';
 import { fingerprintKey } from '../../secrets/keys.ts';
-import { driftDocument } from '../document.ts';
-import { driftLine, encodeDriftLine } from '../stream.ts';
-import { isList, isMap, type Json } from './json.ts';
+import { driftDocument } from '../format/document.ts';
+import { driftLine, encodeDriftLine } from '../format/stream.ts';
+import { isList, isMap, type Json } from './parsing/json.ts';
+import type { ShowPattern } from './parsing/show.ts';
 import { bytesOf, read, recorded, recording } from './reader.fixture.ts';
-import type { ShowPattern } from './show.ts';
 
 const folder = new URL('../../../test/recordings/', import.meta.url);
 const all = readdirSync(folder, { recursive: true, encoding: 'utf8' })

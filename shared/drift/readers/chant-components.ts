@@ -1,8 +1,8 @@
-import { createMasking } from '../masking.ts';
+import { createMasking } from '../format/masking.ts';
 import { unobservedOf } from './chant-live-diff.ts';
-import type { Json } from './json.ts';
-import { childNode, flagIn, hasValue, itemsIn, type JsonNode, namePattern, rootNode, textOf, tokenPattern, unreadable } from './place.ts';
-import { buildReading, type DriftReading, type Finding, type ReaderContext } from './reading.ts';
+import type { Json } from './parsing/json.ts';
+import { childNode, flagIn, hasValue, itemsIn, type JsonNode, namePattern, rootNode, textOf, tokenPattern, unreadable } from './parsing/json-node.ts';
+import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 
 /**
  * Reads `chant components status <env> --live --json`, which compares each component's recorded release with live state. Based on chant's

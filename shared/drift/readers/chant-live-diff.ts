@@ -1,8 +1,7 @@
-import { createMasking } from '../masking.ts';
-import type { Unobserved, UnobservedReason } from '../record.ts';
-import { attributesOf, type Disclosure, type MarkedDifference } from './disclose.ts';
-import { type Json, memberOf } from './json.ts';
-import { parseAttributePath } from './paths.ts';
+import { createMasking } from '../format/masking.ts';
+import type { Unobserved, UnobservedReason } from '../format/record.ts';
+import { attributesOf, type Disclosure, type MarkedDifference } from './parsing/disclose.ts';
+import { type Json, memberOf } from './parsing/json.ts';
 import {
   childNode,
   hasValue,
@@ -17,8 +16,9 @@ import {
   textOrNone,
   tokenPattern,
   unreadable,
-} from './place.ts';
-import { buildReading, type DriftReading, type Finding, type ReaderContext } from './reading.ts';
+} from './parsing/json-node.ts';
+import { parseAttributePath } from './parsing/paths.ts';
+import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 
 /**
  * Reads `chant lifecycle diff <env> --live --json`, which compares live, snapshot and declared resources per lexicon, optionally with a deep

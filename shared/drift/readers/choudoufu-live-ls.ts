@@ -1,8 +1,8 @@
-import { createMasking } from '../masking.ts';
+import { createMasking } from '../format/masking.ts';
 import { liveAddress, livePlanEvidence, livePlanFindings } from './choudoufu-live-plan.ts';
-import type { Json } from './json.ts';
-import { childNode, flagIn, hasValue, itemsIn, type JsonNode, rootNode, textOf, tokenPattern, unreadable } from './place.ts';
-import { buildReading, type DriftReading, type Finding, type ReaderContext } from './reading.ts';
+import type { Json } from './parsing/json.ts';
+import { childNode, flagIn, hasValue, itemsIn, type JsonNode, rootNode, textOf, tokenPattern, unreadable } from './parsing/json-node.ts';
+import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 import { addressIn } from './terraform.ts';
 
 /**

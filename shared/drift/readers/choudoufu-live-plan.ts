@@ -1,6 +1,6 @@
-import { createMasking } from '../masking.ts';
-import type { Ownership, UnobservedReason } from '../record.ts';
-import { type Json, memberOf } from './json.ts';
+import { createMasking } from '../format/masking.ts';
+import type { Ownership, UnobservedReason } from '../format/record.ts';
+import { type Json, memberOf } from './parsing/json.ts';
 import {
   childNode,
   hasValue,
@@ -14,8 +14,8 @@ import {
   tokenPattern,
   unreadable,
   versionPattern,
-} from './place.ts';
-import { buildReading, type DriftReading, type Finding, type ReaderContext } from './reading.ts';
+} from './parsing/json-node.ts';
+import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 import { addressIn } from './terraform.ts';
 
 /**

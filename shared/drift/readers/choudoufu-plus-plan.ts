@@ -1,9 +1,9 @@
-import { createMasking } from '../masking.ts';
+import { createMasking } from '../format/masking.ts';
 import { livePlanEvidence, livePlanFindings } from './choudoufu-live-plan.ts';
-import { attributesOf, type Disclosure } from './disclose.ts';
-import type { Json } from './json.ts';
-import { childNode, itemsIn, type JsonNode, rootNode, textIn } from './place.ts';
-import { buildReading, type DriftReading, type Finding, type ReaderContext } from './reading.ts';
+import { attributesOf, type Disclosure } from './parsing/disclose.ts';
+import type { Json } from './parsing/json.ts';
+import { childNode, itemsIn, type JsonNode, rootNode, textIn } from './parsing/json-node.ts';
+import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 import { markChange, objectsIn } from './terraform.ts';
 import { differsIn } from './terraform-plan.ts';
 

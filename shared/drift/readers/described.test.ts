@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { driftRecord } from '../drift-record.ts';
-import { driftLine, driftSettle, driftStart, encodeDriftLine } from '../stream.ts';
+import { driftRecord } from '../format/drift-record.ts';
+import { driftLine, driftSettle, driftStart, encodeDriftLine } from '../format/stream.ts';
 import { readPlungeResource } from './plunge-stream.ts';
 import { bytesOf, context, line, lines, read } from './reader.fixture.ts';
 

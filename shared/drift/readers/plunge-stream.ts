@@ -1,14 +1,14 @@
 import { LockkeeperError } from '../../errors/error.ts';
-import { driftRecord } from '../drift-record.ts';
-import { foldDriftLines } from '../fold-stream.ts';
-import { nodeOf } from '../placement.ts';
-import type { DriftFields, DriftRecord } from '../record.ts';
-import { decodeDriftLines } from '../stream.ts';
-import { parseAttributePath } from './paths.ts';
-import { tokenPattern } from './place.ts';
-import type { DriftReading, ReaderContext } from './reading.ts';
-import { mayShow, type ShowPattern } from './show.ts';
-import { UnreadableError } from './unreadable.ts';
+import { driftRecord } from '../format/drift-record.ts';
+import { foldDriftLines } from '../format/fold-stream.ts';
+import { nodeOf } from '../format/placement.ts';
+import type { DriftFields, DriftRecord } from '../format/record.ts';
+import { decodeDriftLines } from '../format/stream.ts';
+import { tokenPattern } from './parsing/json-node.ts';
+import { parseAttributePath } from './parsing/paths.ts';
+import type { DriftReading, ReaderContext } from './parsing/reading.ts';
+import { mayShow, type ShowPattern } from './parsing/show.ts';
+import { UnreadableError } from './parsing/unreadable.ts';
 
 /**
  * Reads `plunge drift --stream`, which already uses Lockkeeper's stream format. Records keep their status and get the caller's member and

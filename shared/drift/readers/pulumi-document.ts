@@ -1,7 +1,8 @@
-import { createMasking } from '../masking.ts';
-import type { Disclosure } from './disclose.ts';
-import { type Json, jsonEquals } from './json.ts';
-import { childNode, countIn, flagIn, hasValue, itemsIn, type JsonNode, membersIn, rootNode, textOf, tokenPattern, unreadable } from './place.ts';
+import { createMasking } from '../format/masking.ts';
+import type { Disclosure } from './parsing/disclose.ts';
+import { type Json, jsonEquals } from './parsing/json.ts';
+import { childNode, countIn, flagIn, hasValue, itemsIn, type JsonNode, membersIn, rootNode, textOf, tokenPattern, unreadable } from './parsing/json-node.ts';
+import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 import {
   corruptNote,
   differsIn,
@@ -15,7 +16,6 @@ import {
   simpleFinding,
   unobservedFinding,
 } from './pulumi.ts';
-import { buildReading, type DriftReading, type Finding, type ReaderContext } from './reading.ts';
 
 /**
  * Reads the single-document form of `pulumi refresh --preview-only --json`. Drifted resources can appear there with two equal states and show

@@ -1,9 +1,11 @@
-import { createMasking, type Masking } from '../masking.ts';
-import type { Disclosure } from './disclose.ts';
-import { type InputLine, inputLines } from './input.ts';
-import { isMap, jsonEquals } from './json.ts';
-import { parseJson } from './json-text.ts';
-import { childNode, countIn, flagIn, hasValue, type JsonNode, membersIn, rootNode, textOf, textOrNone, tokenPattern, unreadable } from './place.ts';
+import { createMasking, type Masking } from '../format/masking.ts';
+import type { Disclosure } from './parsing/disclose.ts';
+import { type InputLine, inputLines } from './parsing/input.ts';
+import { isMap, jsonEquals } from './parsing/json.ts';
+import { childNode, countIn, flagIn, hasValue, type JsonNode, membersIn, rootNode, textOf, textOrNone, tokenPattern, unreadable } from './parsing/json-node.ts';
+import { parseJson } from './parsing/parse-json.ts';
+import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
+import { UnreadableError } from './parsing/unreadable.ts';
 import {
   corruptNote,
   differsIn,
@@ -16,8 +18,6 @@ import {
   simpleFinding,
   unobservedFinding,
 } from './pulumi.ts';
-import { buildReading, type DriftReading, type Finding, type ReaderContext } from './reading.ts';
-import { UnreadableError } from './unreadable.ts';
 
 /**
  * Reads the event stream of `pulumi refresh --preview-only --json` with `PULUMI_ENABLE_STREAMING_JSON_PREVIEW=true`. Rejects invalid events, a

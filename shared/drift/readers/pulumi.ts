@@ -1,12 +1,12 @@
 /** Parsing shared by the document and stream forms of `pulumi refresh --preview-only --json`. */
 
-import type { Masking } from '../masking.ts';
-import { urnParts } from '../urn.ts';
-import { attributesOf, type Disclosure, type MarkedDifference } from './disclose.ts';
-import { isList, isMap, type Json, type JsonMap, memberOf } from './json.ts';
-import { type AttributePath, differences, parseAttributePath, valueAt } from './paths.ts';
-import { hasValue, itemsIn, type JsonNode, mapIn, optionalChild, textIn, unreadable } from './place.ts';
-import type { Finding } from './reading.ts';
+import type { Masking } from '../format/masking.ts';
+import { urnParts } from '../format/urn.ts';
+import { attributesOf, type Disclosure, type MarkedDifference } from './parsing/disclose.ts';
+import { isList, isMap, type Json, type JsonMap, memberOf } from './parsing/json.ts';
+import { hasValue, itemsIn, type JsonNode, mapIn, optionalChild, textIn, unreadable } from './parsing/json-node.ts';
+import { type AttributePath, differences, parseAttributePath, valueAt } from './parsing/paths.ts';
+import type { Finding } from './parsing/reading.ts';
 
 export const refreshHint = 'Pass the output of `pulumi refresh --preview-only --json`, run with PULUMI_ENABLE_STREAMING_JSON_PREVIEW=true.';
 

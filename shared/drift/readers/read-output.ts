@@ -1,18 +1,18 @@
-import type { Engine } from '../record.ts';
+import type { Engine } from '../format/record.ts';
 import { readComponentStatus } from './chant-components.ts';
 import { readLiveDiff } from './chant-live-diff.ts';
 import { readLiveListing } from './choudoufu-live-ls.ts';
 import { readLivePlan } from './choudoufu-live-plan.ts';
 import { readLivePlanWithPlan } from './choudoufu-plus-plan.ts';
-import type { Json } from './json.ts';
+import { type DocumentKind, detectInput, type Input, type InputKind } from './detect-input.ts';
+import type { Json } from './parsing/json.ts';
+import type { DriftReading, ReaderContext } from './parsing/reading.ts';
+import { UnreadableError } from './parsing/unreadable.ts';
 import { readPlungeStream } from './plunge-stream.ts';
 import { readPulumiDocument } from './pulumi-document.ts';
 import { readPulumiStream } from './pulumi-stream.ts';
-import type { DriftReading, ReaderContext } from './reading.ts';
-import { type DocumentKind, detectInput, type Input, type InputKind } from './recognise.ts';
 import { readTerraformPlan } from './terraform-plan.ts';
 import { readTerraformState } from './terraform-state.ts';
-import { UnreadableError } from './unreadable.ts';
 
 /** A tool's output, validated by `inputBytes`. */
 export interface ToolOutput {

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
-import type { DriftRecord } from '../record.ts';
-import { inputBytes } from './input.ts';
-import type { Json } from './json.ts';
-import { parseJson } from './json-text.ts';
+import type { DriftRecord } from '../format/record.ts';
+import { inputBytes } from './parsing/input.ts';
+import type { Json } from './parsing/json.ts';
+import { parseJson } from './parsing/parse-json.ts';
+import type { ReaderContext } from './parsing/reading.ts';
 import { type ReadOutput, readToolOutput, type ToolOutput } from './read-output.ts';
-import type { ReaderContext } from './reading.ts';
 
 export const context: ReaderContext = { member: 'shop', observedAt: '2026-12-01T00:00:00Z', show: [], graph: { root: 'shop', has: () => true } };
 

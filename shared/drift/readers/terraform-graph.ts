@@ -1,6 +1,6 @@
-import { graphPositionOf } from '../address.ts';
-import type { MemberGraph } from '../placement.ts';
-import { isMap, type Json, memberOf } from './json.ts';
+import { graphPositionOf } from '../format/address.ts';
+import type { MemberGraph } from '../format/placement.ts';
+import { isMap, type Json, memberOf } from './parsing/json.ts';
 
 /** The blocks that a plan's configuration declares, as nodes below the root: `module.app/aws_eip.pool`. */
 export function declaredBlocks(document: Json): ReadonlySet<string> {

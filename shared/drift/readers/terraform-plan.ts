@@ -1,9 +1,7 @@
-import { createMasking, type Masking } from '../masking.ts';
-import type { Engine, Status } from '../record.ts';
-import { attributesOf, type Disclosure, type MarkedDifference } from './disclose.ts';
-import type { Json } from './json.ts';
-import { isMarked } from './marks.ts';
-import { differences } from './paths.ts';
+import { createMasking, type Masking } from '../format/masking.ts';
+import type { Engine, Status } from '../format/record.ts';
+import { attributesOf, type Disclosure, type MarkedDifference } from './parsing/disclose.ts';
+import type { Json } from './parsing/json.ts';
 import {
   childNode,
   flagIn,
@@ -19,8 +17,10 @@ import {
   textOrNone,
   tokenPattern,
   unreadable,
-} from './place.ts';
-import { buildReading, type DriftReading, type Finding, type ReaderContext } from './reading.ts';
+} from './parsing/json-node.ts';
+import { differences } from './parsing/paths.ts';
+import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
+import { isMarked } from './parsing/sensitive-marks.ts';
 import {
   engineOf,
   evidenceOf,

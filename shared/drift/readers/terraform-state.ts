@@ -1,10 +1,10 @@
-import { createMasking } from '../masking.ts';
-import type { Engine } from '../record.ts';
-import type { Json } from './json.ts';
-import { childNode, hasValue, rootNode } from './place.ts';
-import { buildReading, type DriftReading, type Finding, type ReaderContext } from './reading.ts';
+import { createMasking } from '../format/masking.ts';
+import type { Engine } from '../format/record.ts';
+import type { Json } from './parsing/json.ts';
+import { childNode, hasValue, rootNode } from './parsing/json-node.ts';
+import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
+import { UnreadableError } from './parsing/unreadable.ts';
 import { engineOf, evidenceOf, markState, objectsOfState } from './terraform.ts';
-import { UnreadableError } from './unreadable.ts';
 
 /**
  * Reads `terraform show -json` of a state. All resources are `recorded`, because a state describes neither live nor declared resources. Tested

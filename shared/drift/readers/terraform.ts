@@ -1,11 +1,23 @@
 /** Parsing shared by the plan and state output of `terraform show -json` and `tofu show -json` (JSON Output Format 1.x). */
-import { graphPositionOf } from '../address.ts';
-import type { Masking } from '../masking.ts';
-import type { Engine, Evidence } from '../record.ts';
-import { isMap, memberOf } from './json.ts';
-import { markSensitive } from './marks.ts';
-import { childNode, hasValue, itemsIn, type JsonNode, membersIn, textIn, textOf, textOrNone, tokenPattern, unreadable, versionPattern } from './place.ts';
-import { deposedAddress } from './reading.ts';
+import { graphPositionOf } from '../format/address.ts';
+import type { Masking } from '../format/masking.ts';
+import type { Engine, Evidence } from '../format/record.ts';
+import { isMap, memberOf } from './parsing/json.ts';
+import {
+  childNode,
+  hasValue,
+  itemsIn,
+  type JsonNode,
+  membersIn,
+  textIn,
+  textOf,
+  textOrNone,
+  tokenPattern,
+  unreadable,
+  versionPattern,
+} from './parsing/json-node.ts';
+import { deposedAddress } from './parsing/reading.ts';
+import { markSensitive } from './parsing/sensitive-marks.ts';
 
 /** Uses the caller's engine or infers it from provider registries. Defaults to Terraform, because built-in providers name no registry. */
 export function engineOf(root: JsonNode, given: Engine | undefined, providers: Iterable<string>): Engine {

@@ -4,7 +4,7 @@
  */
 import { gzipSync } from 'node:zlib';
 import { z } from 'zod';
-import { maxSourceBytes, sourceTooLarge } from '../../stacks/source-size.ts';
+import { maxSourceBytes, sourceTooLarge } from '../../iac/jobs/source-size.ts';
 import { maxEntries, packedFiles, readTar, type TarFile } from '../tar-file.ts';
 import { submodulesIn } from './gitmodules.ts';
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { LockkeeperError } from '../../errors/error.ts';
-import { loadPolicy } from '../../run/load-policy.ts';
+import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { gitCodeHost } from './code-host.ts';
 
 const repository = { id: 'r', owner: 'acme', name: 'storefront', defaultBranch: 'main' };

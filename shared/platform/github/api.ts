@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { GithubIdentity } from './identity.ts';
-import { parseGithubResponse } from './parsed.ts';
+import { parseGithubResponse } from './parse-response.ts';
 import type { GithubCall, GithubResponse, GithubSend } from './send.ts';
 
 /** A request relative to a repository, such as `GET /pulls/{number}`. `GET ` reads the repository itself. `/orgs/…` and `/graphql` are absolute. */

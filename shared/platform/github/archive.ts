@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import { LockkeeperError } from '../../errors/error.ts';
+import { sourceTooLarge } from '../../iac/jobs/source-size.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import { sourceTooLarge } from '../../stacks/source-size.ts';
 import { type Checkout, mergeCheckouts, mountedAt, onlyGap, packCheckout, submoduleGap } from '../checkout/checkout.ts';
 import { submodulesIn } from '../checkout/gitmodules.ts';
 import { maxEntries, maxUnpackedBytes, readTar, type TarFile, TarTooLargeError } from '../tar-file.ts';

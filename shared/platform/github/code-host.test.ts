@@ -2,12 +2,12 @@ import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { inspect } from 'node:util';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { type ManualClock, manualClock } from '../../../test/ports/manual-clock.ts';
-import { demo } from '../../../test/sim/seed.ts';
-import { type Sim, startSim } from '../../../test/sim/sim.ts';
+import { demo } from '../../../infra/simulator/seed.ts';
+import { type Sim, startSim } from '../../../infra/simulator/sim.ts';
+import { type ManualClock, manualClock } from '../../../test/support/ports/manual-clock.ts';
 import type { LockkeeperError } from '../../errors/error.ts';
 import type { CheckRun, CodeHost, HostChannels, Repository } from '../../ports/code-host.ts';
-import { loadPolicy } from '../../run/load-policy.ts';
+import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { githubCodeHost } from './code-host.ts';
 
 const { privateKey } = generateKeyPairSync('rsa', {

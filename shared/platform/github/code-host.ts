@@ -8,10 +8,10 @@ import { appDeliveries } from './deliveries.ts';
 import { ancestryOf, branchTip, defaultTip, mergeBaseOf } from './history.ts';
 import { type GithubCredentials, githubIdentity } from './identity.ts';
 import { githubIssues } from './issues.ts';
-import { authorsOf, inTeam, isPerson, permissionOf } from './people.ts';
 import { openPullRequests, pullRequestAt, pullRequestMergedAs, pullRequestsWithHead } from './pull-requests.ts';
 import { repositoryAt } from './repository.ts';
 import { type GithubTransport, githubSend } from './send.ts';
+import { authorsOf, inTeam, isPerson, permissionOf } from './users.ts';
 
 export interface GithubCodeHostOptions extends GithubTransport {
   readonly credentials: GithubCredentials;

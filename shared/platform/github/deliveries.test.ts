@@ -1,7 +1,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { manualClock } from '../../../test/ports/manual-clock.ts';
-import { type Sim, startSim } from '../../../test/sim/sim.ts';
+import { type Sim, startSim } from '../../../infra/simulator/sim.ts';
+import { manualClock } from '../../../test/support/ports/manual-clock.ts';
 import type { Delivery, HostDeliveries } from '../../ports/code-host.ts';
 import { githubCodeHost } from './code-host.ts';
 

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Delivery, HostDeliveries } from '../../ports/code-host.ts';
 import { type AppKey, sendAsApp } from './as-app.ts';
-import { parseGithubResponse } from './parsed.ts';
+import { parseGithubResponse } from './parse-response.ts';
 import type { GithubResponse, GithubSend } from './send.ts';
 
 /** https://docs.github.com/en/rest/apps/webhooks#list-deliveries-for-an-app-webhook */

@@ -3,7 +3,7 @@ import { LockkeeperError } from '../../errors/error.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { type AppKey, asApp } from './as-app.ts';
-import { parseGithubResponse } from './parsed.ts';
+import { parseGithubResponse } from './parse-response.ts';
 import type { GithubSend } from './send.ts';
 
 export type GithubCredentials = AppKey | { readonly token: string };

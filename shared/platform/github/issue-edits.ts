@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { withLineFeeds } from '../../dashboard/marker.ts';
 import { LockkeeperError } from '../../errors/error.ts';
+import { withLineFeeds } from '../../model/dashboard/marker.ts';
 import type { IssueEdit, Repository } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
 import type { Author } from './identity.ts';

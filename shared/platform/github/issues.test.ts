@@ -1,10 +1,10 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { manualClock } from '../../../test/ports/manual-clock.ts';
-import { demo } from '../../../test/sim/seed.ts';
-import { type Sim, startSim } from '../../../test/sim/sim.ts';
-import { rootMarker, rootPattern } from '../../dashboard/marker.ts';
+import { demo } from '../../../infra/simulator/seed.ts';
+import { type Sim, startSim } from '../../../infra/simulator/sim.ts';
+import { manualClock } from '../../../test/support/ports/manual-clock.ts';
 import { problemOf as asProblem } from '../../errors/error.ts';
+import { rootMarker, rootPattern } from '../../model/dashboard/marker.ts';
 import type { HostIssues, Repository } from '../../ports/code-host.ts';
 import { githubCodeHost } from './code-host.ts';
 

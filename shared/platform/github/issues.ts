@@ -1,12 +1,12 @@
 import { z } from 'zod';
 import { orAbsent } from '../../adapters/http/absent.ts';
-import { withLineFeeds } from '../../dashboard/marker.ts';
 import { LockkeeperError } from '../../errors/error.ts';
+import { withLineFeeds } from '../../model/dashboard/marker.ts';
 import type { HostIssues, Issue, Repository } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
+import { createOrFind } from './create-or-find.ts';
 import type { Author } from './identity.ts';
 import { issueEdits } from './issue-edits.ts';
-import { createOrFind } from './or-found.ts';
 
 /** Issue lists include pull requests, marked by `pull_request`. https://docs.github.com/en/rest/issues/issues#get-an-issue */
 const issueResponse = z.object({

@@ -1,6 +1,6 @@
 import { LockkeeperError } from '../../errors/error.ts';
+import { maxSourceBytes, sourceTooLarge } from '../../iac/jobs/source-size.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import { maxSourceBytes, sourceTooLarge } from '../../stacks/source-size.ts';
 import type { RepositoryApi } from './api.ts';
 import { ResponseTooLarge } from './read-bytes.ts';
 import { repositoryAt } from './repository.ts';

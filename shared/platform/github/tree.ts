@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { sourceTooLarge } from '../../stacks/source-size.ts';
+import { sourceTooLarge } from '../../iac/jobs/source-size.ts';
 import { maxEntries } from '../tar-file.ts';
 import type { RepositoryApi } from './api.ts';
 

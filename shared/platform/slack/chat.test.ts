@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { fakeBotToken, fakeSlack } from '../../../test/ports/fake-slack.ts';
-import { manualClock } from '../../../test/ports/manual-clock.ts';
+import { fakeBotToken, fakeSlack } from '../../../test/support/ports/fake-slack.ts';
+import { manualClock } from '../../../test/support/ports/manual-clock.ts';
 import { problemOf } from '../../errors/error.ts';
 import type { ChatMessage } from '../../ports/chat.ts';
 import { slackChat } from './chat.ts';

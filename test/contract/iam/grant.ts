@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { account, arn, region } from '../../../infra/local/template/place.ts';
 import type { Template } from '../../../infra/template.ts';
-import { purposeVariable } from '../../../shared/stacks/job-environment.ts';
-import { functionsOf, mappingsOf, propertiesOf } from '../../template/reading.ts';
+import { purposeVariable } from '../../../shared/iac/jobs/job-environment.ts';
+import { functionsOf, mappingsOf, propertiesOf } from '../../support/template/reading.ts';
 import type { AwsCall } from './call.ts';
 
 /** One action on one resource pattern that a function's role allows or denies. */

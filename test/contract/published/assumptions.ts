@@ -1,4 +1,4 @@
-/** Departures from what is published that are meant, each with the numbered assumption in `test/sim/<provider>/routes.ts` that says why. */
+/** Departures from what is published that are meant, each with the numbered assumption in `infra/simulator/<provider>/routes.ts` that says why. */
 export const meant: Readonly<Record<string, string>> = {
   'vercel GET /v10/projects/:project/env: query until: not published': 'V3',
   'vercel GET /v9/projects/:project: query rollbackInfo: not published': 'V18',

@@ -1,4 +1,4 @@
-import type { Answer, Incoming } from '../../sim/wire/answer.ts';
+import type { Answer, Incoming } from '../../../infra/simulator/wire/answer.ts';
 
 /**
  * What a provider's published description says about a request or an answer: where it departs from it, or `unchecked`, where the

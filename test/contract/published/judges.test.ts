@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Incoming } from '../../sim/wire/answer.ts';
+import type { Incoming } from '../../../infra/simulator/wire/answer.ts';
 import { judgesOf, verdictOf } from './record.ts';
 
 const judges = await judgesOf();

@@ -1,10 +1,10 @@
 import { generateKeyPairSync } from 'node:crypto';
+import { demo } from '../../../infra/simulator/seed.ts';
 import { systemClock } from '../../../shared/platform/clock.ts';
 import { githubApp } from '../../../shared/platform/github/app.ts';
 import { githubCodeHost } from '../../../shared/platform/github/code-host.ts';
 import { appDeliveries } from '../../../shared/platform/github/deliveries.ts';
 import { githubSend } from '../../../shared/platform/github/send.ts';
-import { demo } from '../../sim/seed.ts';
 
 /** What is asked of GitHub outside of a run: about the App by the doctor, about lost deliveries, about people where one decides, about a comment that somebody decides by, about the dashboard issue, and for the files of a stack. */
 export async function lookedUp(baseUrl: string, comment: number, mergeCommit: string): Promise<void> {

@@ -1,5 +1,5 @@
-import { type Answered, check, type Description, type Operation, type Parameter, resolve, type Schema } from '../../sim/published/conform.ts';
-import type { Answer, Incoming } from '../../sim/wire/answer.ts';
+import { type Answered, check, type Description, type Operation, type Parameter, resolve, type Schema } from '../../../infra/simulator/published/conform.ts';
+import type { Answer, Incoming } from '../../../infra/simulator/wire/answer.ts';
 import { type Judge, type Judgement, type Place, placeOf } from './judge.ts';
 import { strangers } from './strangers.ts';
 

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { type Sim, startSim } from '../../../infra/simulator/sim.ts';
+import type { Exchange } from '../../../infra/simulator/wire/exchange.ts';
 import { openStage, type Stage } from '../../e2e/stage.ts';
-import { type Sim, startSim } from '../../sim/sim.ts';
-import type { Exchange } from '../../sim/wire/exchange.ts';
 import { drive } from '../drive.ts';
 import { meant, notDriven, unpublished } from './assumptions.ts';
 import { lookedUp } from './looked-up.ts';
@@ -49,7 +49,7 @@ describe('what is sent to providers and what the fakes answer', () => {
 
   it('rests on assumptions that stand in the fakes, numbered (R1.9)', () => {
     for (const [what, number] of [meant, unpublished, notDriven].flatMap((list) => Object.entries(list))) {
-      const routes = readFileSync(new URL(`../../sim/${what.split(' ')[0]}/routes.ts`, import.meta.url), 'utf8');
+      const routes = readFileSync(new URL(`../../../infra/simulator/${what.split(' ')[0]}/routes.ts`, import.meta.url), 'utf8');
       expect(routes, what).toMatch(new RegExp(`^ \\* - ${number} `, 'm'));
     }
   });

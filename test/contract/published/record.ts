@@ -1,8 +1,8 @@
-import { faces } from '../../sim/provider-table.ts';
-import { description } from '../../sim/published/conform.ts';
-import type { Exchange } from '../../sim/wire/exchange.ts';
-import { route } from '../../sim/wire/router.ts';
-import type { Provider } from '../../sim/wire/rule.ts';
+import { faces } from '../../../infra/simulator/provider-table.ts';
+import { description } from '../../../infra/simulator/published/conform.ts';
+import type { Exchange } from '../../../infra/simulator/wire/exchange.ts';
+import { route } from '../../../infra/simulator/wire/router.ts';
+import type { Provider } from '../../../infra/simulator/wire/rule.ts';
 import type { Judge } from './judge.ts';
 import { openapiJudge } from './openapi.ts';
 import { vercelJudge } from './vercel.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Incoming } from '../../sim/wire/answer.ts';
-import type { Exchange } from '../../sim/wire/exchange.ts';
+import type { Incoming } from '../../../infra/simulator/wire/answer.ts';
+import type { Exchange } from '../../../infra/simulator/wire/exchange.ts';
 import { sentRoutes, undriven } from './sent-routes.ts';
 
 const sent = (method: string, path: string): Exchange => {

@@ -1,6 +1,6 @@
 import { globSync, readFileSync } from 'node:fs';
-import type { Exchange } from '../../sim/wire/exchange.ts';
-import type { Provider } from '../../sim/wire/rule.ts';
+import type { Exchange } from '../../../infra/simulator/wire/exchange.ts';
+import type { Provider } from '../../../infra/simulator/wire/rule.ts';
 
 /**
  * One place in the source that sends a request: `github POST /check-runs`, with `*` where a value stands, and `**` where one does that

@@ -1,4 +1,4 @@
-import { type Description, resolve, type Schema } from '../../sim/published/conform.ts';
+import { type Description, resolve, type Schema } from '../../../infra/simulator/published/conform.ts';
 
 /**
  * Members of a value that no part of its schema names. JSON Schema lets them pass where nothing forbids them; a request or a fake

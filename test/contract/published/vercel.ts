@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { Answer, Incoming } from '../../sim/wire/answer.ts';
+import type { Answer, Incoming } from '../../../infra/simulator/wire/answer.ts';
 import { type Judge, type Judgement, type Place, placeOf } from './judge.ts';
 
 /**

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'vitest';
-import { commitFiles, git, scratchFolder } from '../../tools/git/repository.ts';
+import { commitFiles, git, scratchFolder } from '../../support/tools/git/repository.ts';
 import { approvedLayouts, driftLayouts, unprotectedLayouts } from './layouts.ts';
 import { startMiniStack, zipProvider } from './services.ts';
 import { openTrial, resourcesIn, type Snapshot } from './trial.ts';

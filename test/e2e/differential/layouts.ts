@@ -1,4 +1,4 @@
-import type { Files } from '../../tools/git/repository.ts';
+import type { Files } from '../../support/tools/git/repository.ts';
 
 /** One way to lay out a root. It lives in a folder named after its key. */
 export interface Layout {

@@ -5,7 +5,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { zipSync } from 'fflate';
-import { writeFiles } from '../../tools/git/repository.ts';
+import { writeFiles } from '../../support/tools/git/repository.ts';
 
 export interface MiniStack {
   readonly url: string;

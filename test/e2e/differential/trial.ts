@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { inject } from 'vitest';
 import { awsTiming } from '../../../infra/timing.ts';
-import { cloneOf, commitFiles } from '../../tools/git/repository.ts';
+import { cloneOf, commitFiles } from '../../support/tools/git/repository.ts';
 import { packCli } from '../cli-package.ts';
 import { type Layouts, libraries, localBackend, unrelated } from './layouts.ts';
 

@@ -1,8 +1,8 @@
-import type { Chapter } from '../../e2e/story/chapter.ts';
-import { check } from '../../e2e/story/expect.ts';
-import { checksOf, mark, push, redirects, reportOf, runOf, short, statuses, writesSince } from '../../e2e/story/moves.ts';
-import { checkoutPlan } from '../../e2e/story/plans.ts';
-import { quiet } from '../../e2e/story/world.ts';
+import type { Chapter } from '../../e2e/demo/chapter.ts';
+import { check } from '../../e2e/demo/expect.ts';
+import { checksOf, mark, push, redirects, reportOf, runOf, short, statuses, writesSince } from '../../e2e/demo/moves.ts';
+import { checkoutPlan } from '../../e2e/demo/plans.ts';
+import { quiet } from '../../e2e/demo/world.ts';
 
 export const deployment: Chapter = {
   name: 'deployment',

@@ -1,6 +1,6 @@
+import type { Chapter } from '../../e2e/demo/chapter.ts';
+import { check } from '../../e2e/demo/expect.ts';
 import { canaries } from '../../e2e/house.ts';
-import type { Chapter } from '../../e2e/story/chapter.ts';
-import { check } from '../../e2e/story/expect.ts';
 import { stackName } from '../cdk.ts';
 import type { Endpoint } from '../endpoint.ts';
 import { lockkeeper } from '../lockkeeper.ts';

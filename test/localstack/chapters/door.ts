@@ -1,7 +1,7 @@
-import type { Chapter } from '../../e2e/story/chapter.ts';
-import { check } from '../../e2e/story/expect.ts';
-import { mark } from '../../e2e/story/moves.ts';
-import { deliver } from '../../sim/github/deliver.ts';
+import { deliver } from '../../../infra/simulator/github/deliver.ts';
+import type { Chapter } from '../../e2e/demo/chapter.ts';
+import { check } from '../../e2e/demo/expect.ts';
+import { mark } from '../../e2e/demo/moves.ts';
 
 export const door: Chapter = {
   name: 'door',

@@ -1,8 +1,8 @@
 import { runEndedLine, sweptLine } from '../../../infra/alarms.ts';
+import type { Chapter } from '../../e2e/demo/chapter.ts';
+import { check } from '../../e2e/demo/expect.ts';
+import { leaksIn } from '../../e2e/demo/leaks.ts';
 import { canaries } from '../../e2e/house.ts';
-import type { Chapter } from '../../e2e/story/chapter.ts';
-import { check } from '../../e2e/story/expect.ts';
-import { leaksIn } from '../../e2e/story/leaks.ts';
 
 /** Hands what the functions logged to the story's ending, which looks for secrets in it. `read` gives every line there is. */
 export const logs = (read: () => Promise<readonly string[]>): Chapter => ({

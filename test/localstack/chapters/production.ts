@@ -1,9 +1,9 @@
-import type { RunReport } from '../../../shared/run/report.ts';
-import type { Chapter } from '../../e2e/story/chapter.ts';
-import { check } from '../../e2e/story/expect.ts';
-import { mark, short, writesSince } from '../../e2e/story/moves.ts';
-import { quiet } from '../../e2e/story/world.ts';
-import { demo } from '../../sim/seed.ts';
+import { demo } from '../../../infra/simulator/seed.ts';
+import type { RunReport } from '../../../shared/model/run/report.ts';
+import type { Chapter } from '../../e2e/demo/chapter.ts';
+import { check } from '../../e2e/demo/expect.ts';
+import { mark, short, writesSince } from '../../e2e/demo/moves.ts';
+import { quiet } from '../../e2e/demo/world.ts';
 import { stackName } from '../cdk.ts';
 import type { Checkout, Document } from '../checkout.ts';
 import type { Person } from '../person.ts';

@@ -1,7 +1,7 @@
-import type { Chapter } from '../../e2e/story/chapter.ts';
-import { check } from '../../e2e/story/expect.ts';
-import { mark, writesSince } from '../../e2e/story/moves.ts';
-import { quiet } from '../../e2e/story/world.ts';
+import type { Chapter } from '../../e2e/demo/chapter.ts';
+import { check } from '../../e2e/demo/expect.ts';
+import { mark, writesSince } from '../../e2e/demo/moves.ts';
+import { quiet } from '../../e2e/demo/world.ts';
 
 export const tick: Chapter = {
   name: 'tick',

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { busySeconds } from '../../../shared/run/busy-provider.ts';
-import { type ClockedCloud, openCloud } from '../../house/cloud.ts';
+import { busySeconds } from '../../../shared/lifecycle/control/busy-provider.ts';
+import { type ClockedCloud, openCloud } from '../../support/house/cloud.ts';
 import { leakScan } from '../leaks.ts';
 import { code } from '../moves/code.ts';
 import type { Scenario, Step } from '../scenario.ts';

@@ -1,7 +1,7 @@
 /** What people do on GitHub, and what GitHub tells of it. */
 import { z } from 'zod';
-import { queueBot } from '../../sim/github/merge-queue.ts';
-import { demo } from '../../sim/seed.ts';
+import { queueBot } from '../../../infra/simulator/github/merge-queue.ts';
+import { demo } from '../../../infra/simulator/seed.ts';
 import { move } from '../move.ts';
 import { filesOf, type Outcome, pullOf, type Stage, tell } from '../stage.ts';
 

@@ -1,7 +1,7 @@
 /** What people press in Slack, and what Slack tells of it. */
 import { z } from 'zod';
-import { signingSecret } from '../../house/house.ts';
-import { pressed, type SlackRequest, signed } from '../../sim/slack/press.ts';
+import { pressed, type SlackRequest, signed } from '../../../infra/simulator/slack/press.ts';
+import { signingSecret } from '../../support/house/house.ts';
 import { move } from '../move.ts';
 import type { Step } from '../scenario.ts';
 import { type Outcome, type Stage, settle } from '../stage.ts';

@@ -1,9 +1,9 @@
 /** What happens behind Lockkeeper's back: at the providers, in the secret store, in the bucket and the table. */
 import { z } from 'zod';
-import { latestKey } from '../../../shared/receipts/chain.ts';
+import { demo } from '../../../infra/simulator/seed.ts';
+import { latestKey } from '../../../shared/store/receipts/chain.ts';
 import { type ScopeAddress, scopeKey, scopePath } from '../../../shared/table/keys.ts';
-import { toolFailed } from '../../ports/fake-stacks.ts';
-import { demo } from '../../sim/seed.ts';
+import { toolFailed } from '../../support/ports/fake-stacks.ts';
 import { editNames } from '../edit-names.ts';
 import { move } from '../move.ts';
 import { makeEdits, pullOf, type Stage, setSecret } from '../stage.ts';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { answer, throughAws } from '../../ports/people.ts';
-import { openStackBench } from '../../ports/stack-bench.ts';
-import { commitOf, planOf, planPath } from '../../ports/workbench.ts';
+import { answer, throughAws } from '../../support/ports/people.ts';
+import { openStackBench } from '../../support/ports/stack-bench.ts';
+import { commitOf, planOf, planPath } from '../../support/ports/workbench.ts';
 import { goesOn, liveOn, plant, queueAgain } from '../restore.ts';
 import { changes, deployedFixture, policy } from './deployed-plan.ts';
 

@@ -5,8 +5,8 @@ import { withoutSets } from '../fixture.ts';
 import { changes, deployedFixture, policy } from './deployed-plan.ts';
 
 const checkout = resolve(process.argv[2] ?? '.');
-const { openStackBench } = (await import(`${checkout}/test/ports/stack-bench.ts`)) as typeof import('../../ports/stack-bench.ts');
-const { commitOf } = (await import(`${checkout}/test/ports/workbench.ts`)) as typeof import('../../ports/workbench.ts');
+const { openStackBench } = (await import(`${checkout}/test/ports/stack-bench.ts`)) as typeof import('../../support/ports/stack-bench.ts');
+const { commitOf } = (await import(`${checkout}/test/ports/workbench.ts`)) as typeof import('../../support/ports/workbench.ts');
 
 const { bench, states } = openStackBench({ thingId: (count) => `id-${count}` }, 'deployed');
 bench.secrets.set('STRIPE_KEY', 'a secret value of the fixture');

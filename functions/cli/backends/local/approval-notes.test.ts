@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { listPendingApprovals } from '../../../../shared/run/questions.ts';
-import { openWorkbench, repository } from '../../../../test/ports/workbench.ts';
-import { reportOf } from '../../../../test/reports/report.ts';
+import { listPendingApprovals } from '../../../../shared/store/approvals/find-request.ts';
+import { openWorkbench, repository } from '../../../../test/support/ports/workbench.ts';
+import { reportOf } from '../../../../test/support/reports/report.ts';
 import type { PlanFile } from '../../checkout/plan-file.ts';
 import { askedFrom, endedBy } from './approval-notes.ts';
 

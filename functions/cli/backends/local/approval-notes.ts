@@ -1,8 +1,8 @@
 import { relative, resolve } from 'node:path';
-import type { PendingApproval } from '../../../../shared/run/questions.ts';
-import type { RunReport } from '../../../../shared/run/report.ts';
-import { readRun } from '../../../../shared/run/run-store.ts';
-import { plain } from '../../../../shared/surfaces/escape.ts';
+import type { RunReport } from '../../../../shared/model/run/report.ts';
+import { plain } from '../../../../shared/render/text/escape.ts';
+import type { PendingApproval } from '../../../../shared/store/approvals/find-request.ts';
+import { readRun } from '../../../../shared/store/runs/run-store.ts';
 import { committedFile } from '../../checkout/local-git.ts';
 import type { PlanFile } from '../../checkout/plan-file.ts';
 import type { Release } from '../../checkout/release.ts';

@@ -1,7 +1,7 @@
-import { isLive, readLease } from '../../../../shared/lease/lease.ts';
-import { queueStep } from '../../../../shared/run/phase.ts';
-import { readRun } from '../../../../shared/run/run-store.ts';
-import { formatUtc } from '../../../../shared/surfaces/words.ts';
+import { formatUtc } from '../../../../shared/render/text/labels.ts';
+import { isLive, readLease } from '../../../../shared/store/lease/lease.ts';
+import { queueStep } from '../../../../shared/store/runs/phase.ts';
+import { readRun } from '../../../../shared/store/runs/run-store.ts';
 import type { LastingSession } from '../../model/session.ts';
 import { openRuns, type Patience, untilRest } from '../../runs/await-run.ts';
 import { wakeParked } from './wake-awaiting.ts';

@@ -1,7 +1,7 @@
 import type { Problem } from '../../../../shared/errors/error.ts';
-import { readHead } from '../../../../shared/ledger/head.ts';
-import { latestRuns } from '../../../../shared/run/latest-runs.ts';
-import type { RunReport } from '../../../../shared/run/report.ts';
+import type { RunReport } from '../../../../shared/model/run/report.ts';
+import { readHead } from '../../../../shared/store/ledger/head.ts';
+import { latestRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import { inCi } from '../../checkout/ci-variables.ts';
 import type { Surroundings } from '../../model/context.ts';
 import type { Invocation } from '../../model/input.ts';

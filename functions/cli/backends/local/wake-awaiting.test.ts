@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { withdrawDecision } from '../../../../shared/approvals/decision.ts';
-import { freeze, unfreeze } from '../../../../shared/freeze/freeze.ts';
-import { submitDecision } from '../../../../shared/run/answer-question.ts';
-import { queueStep } from '../../../../shared/run/phase.ts';
-import { listPendingApprovals } from '../../../../shared/run/questions.ts';
-import { openWorkbench, repository, type Workbench } from '../../../../test/ports/workbench.ts';
+import { submitDecision } from '../../../../shared/approvals/submit-decision.ts';
+import { withdrawDecision } from '../../../../shared/store/approvals/decision.ts';
+import { listPendingApprovals } from '../../../../shared/store/approvals/find-request.ts';
+import { freeze, unfreeze } from '../../../../shared/store/freezes/freeze.ts';
+import { queueStep } from '../../../../shared/store/runs/phase.ts';
+import { openWorkbench, repository, type Workbench } from '../../../../test/support/ports/workbench.ts';
 import type { LastingSession } from '../../model/session.ts';
 import { untilRest } from '../../runs/await-run.ts';
 import { wakeParked } from './wake-awaiting.ts';

@@ -1,6 +1,6 @@
-import { parseRun, type Run } from '../../../../shared/run/items.ts';
-import { queueStep } from '../../../../shared/run/phase.ts';
-import { readRun } from '../../../../shared/run/run-store.ts';
+import { parseRun, type Run } from '../../../../shared/model/run/run.ts';
+import { queueStep } from '../../../../shared/store/runs/phase.ts';
+import { readRun } from '../../../../shared/store/runs/run-store.ts';
 import type { LastingSession, Store } from '../../model/session.ts';
 import { type Patience, untilRest } from '../../runs/await-run.ts';
 import { isAnswered, isOnItsWay } from '../../runs/decided-runs.ts';

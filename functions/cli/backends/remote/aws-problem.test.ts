@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
-import { awsRequestError } from '../../../../shared/platform/failure.ts';
+import { awsRequestError } from '../../../../shared/platform/aws/aws-errors.ts';
 import { awsProblem, throughAws } from './aws-problem.ts';
 import { ours } from './outputs.ts';
 

@@ -1,5 +1,5 @@
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
-import { exceptionName, statusOf } from '../../../../shared/platform/failure.ts';
+import { exceptionName, statusOf } from '../../../../shared/platform/aws/aws-errors.ts';
 
 const refusedCredentials = new Set([
   'ExpiredToken',

@@ -1,9 +1,9 @@
 import { STSClient } from '@aws-sdk/client-sts';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
-import { postAs, stackAs } from '../../../../test/ports/cli-api.ts';
-import { principalOf } from '../../../../test/ports/people.ts';
-import { commitOf, openWorkbench, repository } from '../../../../test/ports/workbench.ts';
+import { postAs, stackAs } from '../../../../test/support/ports/cli-api.ts';
+import { principalOf } from '../../../../test/support/ports/people.ts';
+import { commitOf, openWorkbench, repository } from '../../../../test/support/ports/workbench.ts';
 import { cloned } from '../../checkout/clone.fixture.ts';
 import { execute } from '../../execute.ts';
 import type { Surroundings } from '../../model/context.ts';

@@ -1,8 +1,8 @@
-import type { Decision } from '../../../../shared/approvals/decision.ts';
-import { readFreeze } from '../../../../shared/freeze/freeze.ts';
+import type { Decision } from '../../../../shared/model/approval/decision.ts';
+import type { Run } from '../../../../shared/model/run/run.ts';
 import { scopeName } from '../../../../shared/plan/scope.ts';
-import type { Run } from '../../../../shared/run/items.ts';
-import { readFindings } from '../../../../shared/scans/store-findings.ts';
+import { readFreeze } from '../../../../shared/store/freezes/freeze.ts';
+import { readFindings } from '../../../../shared/store/scans/store-findings.ts';
 import { planName } from '../../checkout/plan-name.ts';
 import { judgePushed, pathInRepository } from '../../checkout/pushed.ts';
 import type { Release } from '../../checkout/release.ts';

@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { type CommandRecord, commandRecord } from '../../../../events/command-intake.ts';
+import { type CommandRecord, commandRecord } from '../../../../events/command-record.ts';
 import { commandKey } from '../../../../shared/table/keys.ts';
-import { stackAs } from '../../../../test/ports/cli-api.ts';
-import type { MemoryQueues } from '../../../../test/ports/memory-queues.ts';
-import type { MemoryTable } from '../../../../test/ports/memory-table.ts';
-import { openWorkbench } from '../../../../test/ports/workbench.ts';
+import { stackAs } from '../../../../test/support/ports/cli-api.ts';
+import type { MemoryQueues } from '../../../../test/support/ports/memory-queues.ts';
+import type { MemoryTable } from '../../../../test/support/ports/memory-table.ts';
+import { openWorkbench } from '../../../../test/support/ports/workbench.ts';
 import { Interrupted } from '../../model/interrupted.ts';
 import { type Asked, sendCommand, startedRun } from './command.ts';
 import type { DeployedStack } from './installation.ts';

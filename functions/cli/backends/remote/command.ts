@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import type { RunRequest } from '../../../../events/cli-request.ts';
-import { type CommandRecord, commandRecord } from '../../../../events/command-intake.ts';
+import { type CommandRecord, commandRecord } from '../../../../events/command-record.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { commandIdOf, commandKey } from '../../../../shared/table/keys.ts';
 import { Interrupted } from '../../model/interrupted.ts';

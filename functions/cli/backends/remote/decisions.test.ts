@@ -1,9 +1,10 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { type Decision, markDecisionIgnored, recordDecision } from '../../../../shared/approvals/decision.ts';
-import type { Run } from '../../../../shared/run/items.ts';
+import type { Decision } from '../../../../shared/model/approval/decision.ts';
+import type { Run } from '../../../../shared/model/run/run.ts';
+import { markDecisionIgnored, recordDecision } from '../../../../shared/store/approvals/decision.ts';
 import { runKey } from '../../../../shared/table/keys.ts';
-import { stackAs } from '../../../../test/ports/cli-api.ts';
-import { openWorkbench, type Workbench } from '../../../../test/ports/workbench.ts';
+import { stackAs } from '../../../../test/support/ports/cli-api.ts';
+import { openWorkbench, type Workbench } from '../../../../test/support/ports/workbench.ts';
 import { Interrupted } from '../../model/interrupted.ts';
 import { untilHeard } from './decisions.ts';
 

@@ -1,10 +1,11 @@
 import { setTimeout } from 'node:timers/promises';
 import { z } from 'zod';
-import { accountOf, type Decision, decision, readDecisions } from '../../../../shared/approvals/decision.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
-import type { Run } from '../../../../shared/run/items.ts';
-import { findWithdrawableRequest } from '../../../../shared/run/questions.ts';
-import { readRun } from '../../../../shared/run/run-store.ts';
+import { type Decision, decision } from '../../../../shared/model/approval/decision.ts';
+import type { Run } from '../../../../shared/model/run/run.ts';
+import { accountOf, readDecisions } from '../../../../shared/store/approvals/decision.ts';
+import { findWithdrawableRequest } from '../../../../shared/store/approvals/find-request.ts';
+import { readRun } from '../../../../shared/store/runs/run-store.ts';
 import type { Patience } from '../../runs/await-run.ts';
 import type { ApprovalRef, Give } from '../backend.ts';
 import { type DeployedStack, restInStack, stillRunning } from './installation.ts';

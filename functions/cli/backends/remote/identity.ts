@@ -1,9 +1,9 @@
 import { GetCallerIdentityCommand, STSClient } from '@aws-sdk/client-sts';
 import { LockkeeperError, problemOf } from '../../../../shared/errors/error.ts';
-import type { Environment } from '../../../../shared/platform/clients.ts';
-import { unmappedPrincipalError } from '../../../../shared/policy/not-a-person.ts';
+import type { Policy } from '../../../../shared/model/config/policy.ts';
+import type { Environment } from '../../../../shared/platform/aws/aws-clients.ts';
 import { loginForPrincipal } from '../../../../shared/policy/policy.ts';
-import type { Policy } from '../../../../shared/policy/types.ts';
+import { unmappedPrincipalError } from '../../../../shared/policy/unmapped-principal.ts';
 import { stackExists } from '../../checkout/configured-installation.ts';
 import { fetchedPolicy, type Remote, remoteOf, remotePolicy } from '../../checkout/remote.ts';
 import type { Surroundings } from '../../model/context.ts';

@@ -1,8 +1,8 @@
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
-import type { Environment } from '../../../../shared/platform/clients.ts';
+import type { Run } from '../../../../shared/model/run/run.ts';
+import type { Environment } from '../../../../shared/platform/aws/aws-clients.ts';
 import type { Repository } from '../../../../shared/ports/code-host.ts';
-import type { Run } from '../../../../shared/run/items.ts';
-import { knownRepository } from '../../../../shared/run/known-repository.ts';
+import { knownRepository } from '../../../../shared/store/repositories/known-repository.ts';
 import type { Remote } from '../../checkout/remote.ts';
 import { Interrupted } from '../../model/interrupted.ts';
 import type { LastingSession, Store } from '../../model/session.ts';

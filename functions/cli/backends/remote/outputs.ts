@@ -1,7 +1,7 @@
 import { CloudFormationClient, DescribeStacksCommand } from '@aws-sdk/client-cloudformation';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
-import type { Environment } from '../../../../shared/platform/clients.ts';
-import { exceptionName } from '../../../../shared/platform/failure.ts';
+import type { Environment } from '../../../../shared/platform/aws/aws-clients.ts';
+import { exceptionName } from '../../../../shared/platform/aws/aws-errors.ts';
 import { type ProxySettings, proxySettings } from '../../../../shared/policy/proxy-settings.ts';
 
 /** Outputs of the stack by which a command finds what it reads and writes, and the variables the ports know them by. */

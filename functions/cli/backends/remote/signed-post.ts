@@ -1,4 +1,4 @@
-import { type Environment, sts } from '../../../../shared/platform/clients.ts';
+import { type Environment, sts } from '../../../../shared/platform/aws/aws-clients.ts';
 import type { Post } from './api.ts';
 import { webhookAddress } from './webhook-address.ts';
 

@@ -1,10 +1,10 @@
 /** A line's variables and backend settings, for a read in the user's working tree. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { locatesState, recordedBackend } from '../../../../shared/iac/terraform/backend.ts';
+import { attributesIn } from '../../../../shared/iac/terraform/declarations.ts';
+import { variableValues } from '../../../../shared/iac/terraform/variables.ts';
 import { optionalText, readDeclarations } from '../../../../shared/platform/terraform-files.ts';
-import { locatesState, recordedBackend } from '../../../../shared/stacks/terraform/backend.ts';
-import { attributesIn } from '../../../../shared/stacks/terraform/declarations.ts';
-import { variableValues } from '../../../../shared/stacks/terraform/variables.ts';
 import type { ToolRead } from './tool-read.ts';
 
 const valuesFile = (scratch: string): string => join(scratch, 'values.tfvars.json');

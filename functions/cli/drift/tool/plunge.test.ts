@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { driftRecord } from '../../../../shared/drift/drift-record.ts';
-import { driftLine, driftSettle, driftStart, encodeDriftLine } from '../../../../shared/drift/stream.ts';
+import { driftRecord } from '../../../../shared/drift/format/drift-record.ts';
+import { driftLine, driftSettle, driftStart, encodeDriftLine } from '../../../../shared/drift/format/stream.ts';
 import { readPulumi } from './pulumi.ts';
 import { failed, played, printed } from './tool-read.fixture.ts';
 

@@ -1,7 +1,7 @@
-import { inputBytes } from '../../../../shared/drift/readers/input.ts';
+import { inputBytes } from '../../../../shared/drift/readers/parsing/input.ts';
+import { UnreadableError } from '../../../../shared/drift/readers/parsing/unreadable.ts';
 import { readPlungeResource, readPlungeStream } from '../../../../shared/drift/readers/plunge-stream.ts';
-import { UnreadableError } from '../../../../shared/drift/readers/unreadable.ts';
-import { driftArgs } from '../../../../shared/stacks/plunge/commands.ts';
+import { driftArgs } from '../../../../shared/iac/plunge/commands.ts';
 import type { ToolFound, ToolRead } from './tool-read.ts';
 import { missingWords, unread } from './unread.ts';
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { CommandOutcome } from '../../../../shared/platform/command.ts';
+import type { CommandOutcome } from '../../../../shared/platform/secrets/run-command.ts';
 import { readPulumi } from './pulumi.ts';
 import { type Answers, failed, played, printed, recording } from './tool-read.fixture.ts';
 

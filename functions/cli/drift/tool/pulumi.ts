@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { inputBytes } from '../../../../shared/drift/readers/input.ts';
+import type { DriftRecord } from '../../../../shared/drift/format/record.ts';
+import { inputBytes } from '../../../../shared/drift/readers/parsing/input.ts';
+import type { DriftReading } from '../../../../shared/drift/readers/parsing/reading.ts';
+import { UnreadableError } from '../../../../shared/drift/readers/parsing/unreadable.ts';
 import { readPulumiStream } from '../../../../shared/drift/readers/pulumi-stream.ts';
-import type { DriftReading } from '../../../../shared/drift/readers/reading.ts';
-import { UnreadableError } from '../../../../shared/drift/readers/unreadable.ts';
-import type { DriftRecord } from '../../../../shared/drift/record.ts';
-import type { CommandOutcome } from '../../../../shared/platform/command.ts';
-import { noSuchStackExitCode, refreshArgs, streamingEnvironment, versionArgs } from '../../../../shared/stacks/pulumi/commands.ts';
+import { noSuchStackExitCode, refreshArgs, streamingEnvironment, versionArgs } from '../../../../shared/iac/pulumi/commands.ts';
+import type { CommandOutcome } from '../../../../shared/platform/secrets/run-command.ts';
 import { ReadRefused } from '../refused-read.ts';
 import { readPlunge } from './plunge.ts';
 import type { ToolFound, ToolRead } from './tool-read.ts';

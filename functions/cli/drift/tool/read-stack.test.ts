@@ -2,10 +2,10 @@ import { chmodSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { parseDriftDocument } from '../../../../shared/drift/document.ts';
-import { foldDriftLines } from '../../../../shared/drift/fold-stream.ts';
-import type { ReadDocument } from '../../../../shared/drift/read-document.ts';
-import { decodeDriftLines } from '../../../../shared/drift/stream.ts';
+import { parseDriftDocument } from '../../../../shared/drift/format/document.ts';
+import { foldDriftLines } from '../../../../shared/drift/format/fold-stream.ts';
+import type { ReadDocument } from '../../../../shared/drift/format/read-document.ts';
+import { decodeDriftLines } from '../../../../shared/drift/format/stream.ts';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
 import { type Clone, cloned } from '../../checkout/clone.fixture.ts';
 import { parseCommandLine } from '../../command-line.ts';

@@ -1,8 +1,8 @@
 import { registry } from '../../../../shared/adapters/registry.ts';
-import type { StackLine } from '../../../../shared/engine/op.ts';
-import { resolveParams } from '../../../../shared/engine/resolve.ts';
 import { quoted } from '../../../../shared/errors/quoted.ts';
-import type { ActiveLine } from '../../../../shared/plan/types.ts';
+import type { ActiveLine } from '../../../../shared/model/config/plan.ts';
+import type { StackLine } from '../../../../shared/model/op/op.ts';
+import { resolveParams } from '../../../../shared/plan/resolve.ts';
 import { parseReference } from '../../../../shared/secrets/reference.ts';
 import { linesOf, type PlanFile, readPlanFile } from '../../checkout/plan-file.ts';
 import { defaultPlanName } from '../../checkout/plan-name.ts';

@@ -1,15 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { driftRecord } from '../../../../shared/drift/drift-record.ts';
-import { mapDriftToGraph } from '../../../../shared/drift/placement.ts';
-import { inputBytes } from '../../../../shared/drift/readers/input.ts';
-import { parseJson } from '../../../../shared/drift/readers/json-text.ts';
+import { driftRecord } from '../../../../shared/drift/format/drift-record.ts';
+import { mapDriftToGraph } from '../../../../shared/drift/format/placement.ts';
+import type { DriftRecord } from '../../../../shared/drift/format/record.ts';
+import { inputBytes } from '../../../../shared/drift/readers/parsing/input.ts';
+import { parseJson } from '../../../../shared/drift/readers/parsing/parse-json.ts';
+import { UnreadableError } from '../../../../shared/drift/readers/parsing/unreadable.ts';
 import { graphOfPlan } from '../../../../shared/drift/readers/terraform-graph.ts';
 import { readTerraformPlan } from '../../../../shared/drift/readers/terraform-plan.ts';
 import { readTerraformState } from '../../../../shared/drift/readers/terraform-state.ts';
-import { UnreadableError } from '../../../../shared/drift/readers/unreadable.ts';
-import type { DriftRecord } from '../../../../shared/drift/record.ts';
-import type { CommandOutcome } from '../../../../shared/platform/command.ts';
 import {
   planArgs,
   showArgs,
@@ -18,9 +17,10 @@ import {
   versionIn,
   workspaceListArgs,
   workspacesIn,
-} from '../../../../shared/stacks/terraform/commands.ts';
-import { withEarlyVariables } from '../../../../shared/stacks/terraform/variables.ts';
-import { summarizeFailure } from '../../../../shared/stacks/terraform/why-failed.ts';
+} from '../../../../shared/iac/terraform/commands.ts';
+import { summarizeFailure } from '../../../../shared/iac/terraform/failure-summary.ts';
+import { withEarlyVariables } from '../../../../shared/iac/terraform/variables.ts';
+import type { CommandOutcome } from '../../../../shared/platform/secrets/run-command.ts';
 import { ReadRefused } from '../refused-read.ts';
 import { otherBackendSettings, varFilesOf } from './line-inputs.ts';
 import type { ToolFound, ToolRead } from './tool-read.ts';

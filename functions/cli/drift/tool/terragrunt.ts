@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { engineOutput, terragruntArgs, terragruntEnvironment, terragruntVersionIn, unitIn } from '../../../../shared/stacks/terraform/terragrunt.ts';
+import { engineOutput, terragruntArgs, terragruntEnvironment, terragruntVersionIn, unitIn } from '../../../../shared/iac/terraform/terragrunt.ts';
 import { writeValues } from './line-inputs.ts';
 import { readTerraform } from './terraform.ts';
 import type { Call, ToolFound, ToolRead } from './tool-read.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { StackLine } from '../../../../shared/engine/op.ts';
-import type { CommandOutcome } from '../../../../shared/platform/command.ts';
+import type { StackLine } from '../../../../shared/model/op/op.ts';
+import type { CommandOutcome } from '../../../../shared/platform/secrets/run-command.ts';
 import { graphOf, type ToolRead } from './tool-read.ts';
 
 const recordings = join(import.meta.dirname, '../../../../test/recordings');

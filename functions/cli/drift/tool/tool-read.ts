@@ -1,8 +1,8 @@
-import type { MemberGraph } from '../../../../shared/drift/placement.ts';
-import type { ReaderContext } from '../../../../shared/drift/readers/reading.ts';
-import type { DriftRecord, Engine, Read } from '../../../../shared/drift/record.ts';
-import type { StackLine } from '../../../../shared/engine/op.ts';
-import type { CommandOutcome } from '../../../../shared/platform/command.ts';
+import type { MemberGraph } from '../../../../shared/drift/format/placement.ts';
+import type { DriftRecord, Engine, Read } from '../../../../shared/drift/format/record.ts';
+import type { ReaderContext } from '../../../../shared/drift/readers/parsing/reading.ts';
+import type { StackLine } from '../../../../shared/model/op/op.ts';
+import type { CommandOutcome } from '../../../../shared/platform/secrets/run-command.ts';
 
 /** A tool called once in the stack's folder: its arguments, variables beside those of the person's own environment, and another program than the line's. */
 export type Call = (args: readonly string[], variables?: Readonly<Record<string, string>>, program?: string) => Promise<CommandOutcome>;

@@ -1,7 +1,7 @@
-import { driftRecord } from '../../../../shared/drift/drift-record.ts';
-import { nodeOf } from '../../../../shared/drift/placement.ts';
-import type { Engine, Read, UnobservedReason } from '../../../../shared/drift/record.ts';
-import { minimumVersions, versionFault } from '../../../../shared/stacks/version.ts';
+import { driftRecord } from '../../../../shared/drift/format/drift-record.ts';
+import { nodeOf } from '../../../../shared/drift/format/placement.ts';
+import type { Engine, Read, UnobservedReason } from '../../../../shared/drift/format/record.ts';
+import { minimumVersions, versionFault } from '../../../../shared/iac/values/version.ts';
 import type { ToolFound, ToolRead } from './tool-read.ts';
 
 /** One record that says why nothing is known, of the address that was asked for, else of the line. It is neither in sync nor drift. */

@@ -1,17 +1,17 @@
 import { z } from 'zod';
-import { canonicalJson } from '../../../approvals/canonical-json.ts';
-import type { Op, OpCall, ProviderRequest, ResourceChange, StoredRequest } from '../../../engine/op.ts';
-import { leaves } from '../../../engine/resolve.ts';
-import { fieldHashes, type Resolved, type ResolvedParams, sideOf, type Value } from '../../../engine/value.ts';
 import { LockkeeperError } from '../../../errors/error.ts';
-import { sha256 } from '../../digest.ts';
-import { noResource } from '../../no-resource.ts';
-import { invalid } from '../../param.ts';
+import { canonicalJson } from '../../../json/canonical-json.ts';
+import type { Op, OpCall, ProviderRequest, ResourceChange, StoredRequest } from '../../../model/op/op.ts';
+import { fieldHashes, type Resolved, type ResolvedParams, sideOf, type Value } from '../../../model/op/value.ts';
+import { leaves } from '../../../plan/resolve.ts';
+import { sha256 } from '../../params/digest.ts';
+import { noResource } from '../../params/no-resource.ts';
+import { invalid } from '../../params/param.ts';
+import { literalAt, numbersAt, partAt, textAt, toJsonValue } from '../../params/value-tree.ts';
 import { apiOf, identityOf, provider, providerFor, writesEnvironment } from '../api-block.ts';
 import { connection, credentialsFor } from '../auth.ts';
 import { keepsType } from '../keeps-type.ts';
 import { displayPath, expandPath } from '../placeholders.ts';
-import { literalAt, numbersAt, partAt, textAt, toJsonValue } from '../value-tree.ts';
 import { variablesOf } from '../variables.ts';
 import { params, validateActionParams } from './params.ts';
 

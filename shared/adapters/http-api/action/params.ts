@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../../errors/error.ts';
+import { isKeep, type Params, type PlanValue } from '../../../model/config/plan.ts';
 import { secretsIn } from '../../../plan/references.ts';
-import { isKeep, type Params, type PlanValue } from '../../../plan/types.ts';
+import { valueTree } from '../../params/value-tree.ts';
 import { apiName, checkPlaceholders, contentType, path, variables } from '../resource/params.ts';
-import { valueTree } from '../value-tree.ts';
 
 const method = z.enum(['POST', 'PUT', 'PATCH', 'DELETE']);
 

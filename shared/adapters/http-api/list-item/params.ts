@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { isPlainMap, quoted } from '../../../errors/quoted.ts';
-import { isKeep } from '../../../plan/types.ts';
+import { isKeep } from '../../../model/config/plan.ts';
 import { scalar, value } from '../../../plan/value-forms.ts';
+import { valueTree } from '../../params/value-tree.ts';
 import { apiName, checkPlaceholders, contentType, field, path, variables } from '../resource/params.ts';
-import { valueTree } from '../value-tree.ts';
 
 const parent = z.strictObject({
   path: path.meta({ description: 'Path for updating the parent object.' }),

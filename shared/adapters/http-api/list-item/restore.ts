@@ -1,4 +1,4 @@
-import type { LiveResource, OpCall, Previous } from '../../../engine/op.ts';
+import type { LiveResource, OpCall, Previous } from '../../../model/op/op.ts';
 import { findItem, type Item, itemMatches } from './collection.ts';
 import { writeUntil } from './parent.ts';
 import { type ItemRecall, recallOf } from './spec.ts';

@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import { canonicalJson } from '../../../approvals/canonical-json.ts';
-import type { OpCall } from '../../../engine/op.ts';
 import { LockkeeperError } from '../../../errors/error.ts';
+import { canonicalJson } from '../../../json/canonical-json.ts';
+import type { OpCall } from '../../../model/op/op.ts';
 import { fetchAllPages } from '../../http/pages.ts';
-import { orGone } from '../gone.ts';
 import { expandPath } from '../placeholders.ts';
 import { valueAt } from '../pointer.ts';
+import { orGone } from '../status-errors.ts';
 import { isMatch, type ResourceRecall } from './recall.ts';
 
 /** An object returned by the API. `id` is undefined if it has no `/id` and the line sets no `id_path`. */

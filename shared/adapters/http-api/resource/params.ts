@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import type { OutputSpec } from '../../../engine/op.ts';
 import { quoted } from '../../../errors/quoted.ts';
-import { isKeep, type Params } from '../../../plan/types.ts';
+import { isKeep, type Params } from '../../../model/config/plan.ts';
+import type { OutputSpec } from '../../../model/op/op.ts';
 import { scalar, templated, value } from '../../../plan/value-forms.ts';
+import { valueTree } from '../../params/value-tree.ts';
 import { placeholdersIn } from '../placeholders.ts';
 import { isField } from '../pointer.ts';
-import { valueTree } from '../value-tree.ts';
 
 export const path = z.string().regex(/^\/(?!\/)[^\s#]*$/, 'a path must start with a single `/` and contain no whitespace or `#`');
 export const field = z.string().refine(isField, 'expected a field name or a JSON Pointer such as `/data/id`');

@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import { canonicalJson } from '../../../approvals/canonical-json.ts';
-import type { Recall } from '../../../engine/op.ts';
 import { LockkeeperError } from '../../../errors/error.ts';
+import { canonicalJson } from '../../../json/canonical-json.ts';
+import type { Recall } from '../../../model/op/op.ts';
 import { scalar } from '../../../plan/value-forms.ts';
-import { sha256 } from '../../digest.ts';
+import { sha256 } from '../../params/digest.ts';
+import { sameJson } from '../../params/value-tree.ts';
 import { valueAt } from '../pointer.ts';
-import { sameJson } from '../value-tree.ts';
 
 /**
  * Stored in the ledger so that the object can be found, compared and deleted without the plan. Paths are expanded except for `{id}`. `fields`

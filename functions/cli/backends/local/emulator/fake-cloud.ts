@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { type Sim, startSim } from '../../../../../test/sim/sim.ts';
+import { type Sim, startSim } from '../../../../../infra/simulator/sim.ts';
 
 /** Long enough that a line is seen waiting for its deployment, short enough that the next command finds it done. */
 const buildMs = 1_500;

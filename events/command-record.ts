@@ -1,0 +1,64 @@
+import { z } from 'zod';
+import { lineCommand } from './line-command.ts';
+
+const name = z.string().min(1).max(512);
+const commitSha = z.string().regex(/^[0-9a-f]{40}([0-9a-f]{24})?$/);
+const instant = z.iso.datetime();
+
+/** Stored form of the `Problem` that prevented a command from running. */
+const problem = z.strictObject({
+  code: z.string().min(1),
+  message: z.string(),
+  hint: z.string().optional(),
+  at: z.strictObject({ file: z.string(), line: z.int(), column: z.int() }).optional(),
+  details: z.record(z.string(), z.unknown()).optional(),
+});
+
+/**
+ * A CLI command sent to an installation, stored as `COMMAND#<id>` / `COMMAND` (keys omitted). The CLI API (or an older CLI) writes it once and
+ * the controller adds the result (P6). The controller looks up the repository id, policy, commit and user itself.
+ */
+export const commandRecord = z.strictObject({
+  /** Format 2 marks a line command or intent that a format 1 reader would mistake for an apply. */
+  format: z.literal([1, 2]),
+  kind: z.literal('command'),
+  id: z.string().regex(/^command:[0-9A-Za-z]{20,64}$/),
+  intent: z.enum(['plan', 'apply', 'destroy', 'prune', 'recover', 'retry', 'cancel', 'undo', 'freeze', 'unfreeze', 'drift']),
+  /** The run that `retry` runs again, `cancel` stops, or `undo` undoes. */
+  again: name.optional(),
+  /** With `undo`: also restore the values that run updated. */
+  restore: z.literal(true).optional(),
+  /** Taken from the git remote. The CLI does not know the numeric id, so `id` is `owner/name` in lower case. */
+  repository: z.strictObject({ id: name, owner: name, name }),
+  /** Path of the plan file, relative to the repository root. */
+  path: name,
+  environment: name,
+  branch: name,
+  commit: commitSha,
+  pullRequest: z.int().min(1).optional(),
+  reconcile: z.boolean(),
+  /** Lines whose resources are deleted and created again. */
+  recreate: z.array(name).min(1).optional(),
+  /** Restricts a prune or scan to one line. */
+  only: name.optional(),
+  /** Performs the prune or recovery instead of previewing it. */
+  confirmed: z.literal(true).optional(),
+  /** A line command, recorded before the run starts. */
+  said: lineCommand.optional(),
+  /** For `freeze`: the end time as typed, and the reason. */
+  freeze: z.strictObject({ until: z.string().min(1).max(64), reason: z.string().min(1).max(1000) }).optional(),
+  /** The caller's AWS principal. An older CLI also writes the GitHub login that the policy maps it to. */
+  person: z.strictObject({ principal: name, name: name.optional() }),
+  receivedAt: instant,
+  /** Partition key of the `due` index, where the sweep finds unprocessed commands. `died` means dead-lettered. */
+  status: z.enum(['recorded', 'done', 'died']),
+  /** Sort key of the `due` index. Removed when the result is written. */
+  since: instant.optional(),
+  /** A processed command has either `run` or `problem`. A successful freeze has neither. */
+  run: name.optional(),
+  problem: problem.optional(),
+  writeId: name,
+  /** DynamoDB expiry time, in epoch seconds. */
+  ttl: z.int().positive(),
+});
+export type CommandRecord = z.infer<typeof commandRecord>;

@@ -1,0 +1,154 @@
+import { createHash } from 'node:crypto';
+import type * as z from 'zod/mini';
+import { parseButtonId } from '../../events/check-button.ts';
+import { isRetryComment, parseLineCommand, parsePruneComment } from '../../events/comment-commands.ts';
+import { parseDecisionComment } from '../../events/decision-comment.ts';
+import {
+  type CommonPayload,
+  checkRunPayload,
+  checkSuitePayload,
+  deploymentStatusPayload,
+  issueCommentPayload,
+  issuesPayload,
+  mergeGroupPayload,
+  pullRequestPayload,
+  pushPayload,
+} from '../../events/github.ts';
+import type { InboundEvent, InboundEventOf } from '../../events/inbound-event.ts';
+import { parseRunComment } from '../../events/run-comment.ts';
+import { parseDashboardVersion } from '../../shared/model/dashboard/marker.ts';
+
+type StorageField = 'kind' | 'id' | 'source' | 'deliveryId' | 'receivedAt' | 'status' | 'since' | 'writeId' | 'ttl';
+type WithoutStorageFields<One> = One extends InboundEvent ? Omit<One, StorageField> : never;
+/** An inbound event without the fields added when it is stored. */
+export type ParsedEvent = WithoutStorageFields<InboundEvent>;
+type ParsedEventOf<Event extends InboundEvent['event']> = WithoutStorageFields<InboundEventOf<Event>>;
+
+/** `nothing` means the event requires no action. Undefined means the payload is malformed. */
+export type ParseResult = ParsedEvent | 'nothing' | undefined;
+
+interface EventParser {
+  /** Actions to handle. Absent for events that have no action. */
+  readonly actions?: readonly string[];
+  readonly read: (payload: unknown) => ParseResult;
+}
+
+const parseWith =
+  <T>(shape: z.ZodMiniType<T>, convert: (payload: T) => ParsedEvent | 'nothing') =>
+  (payload: unknown): ParseResult => {
+    const read = shape.safeParse(payload);
+    return read.success ? convert(read.data) : undefined;
+  };
+
+/** All other events and actions are acknowledged and ignored. */
+const parsers: ReadonlyMap<string, EventParser> = new Map<string, EventParser>([
+  ['pull_request', { actions: ['opened', 'reopened', 'synchronize', 'closed', 'edited'], read: parseWith(pullRequestPayload, fromPullRequest) }],
+  ['deployment_status', { actions: ['created'], read: parseWith(deploymentStatusPayload, fromDeployment) }],
+  ['push', { read: parseWith(pushPayload, fromPush) }],
+  ['check_run', { actions: ['rerequested', 'requested_action'], read: parseWith(checkRunPayload, fromCheckRun) }],
+  ['check_suite', { actions: ['rerequested'], read: parseWith(checkSuitePayload, fromCheckSuite) }],
+  ['issue_comment', { actions: ['created'], read: parseWith(issueCommentPayload, fromComment) }],
+  ['issues', { actions: ['edited', 'closed', 'deleted', 'transferred', 'unlabeled'], read: parseWith(issuesPayload, fromIssue) }],
+  ['merge_group', { actions: ['checks_requested'], read: parseWith(mergeGroupPayload, fromMergeGroup) }],
+]);
+
+export const handledEvents: readonly string[] = [...parsers.keys()];
+
+export function parseEvent(event: string, payload: Readonly<Record<string, unknown>>): ParseResult {
+  const parser = parsers.get(event);
+  if (!parser || (parser.actions && !parser.actions.some((one) => one === payload['action']))) return 'nothing';
+  return parser.read(payload);
+}
+
+/** Derived from the delivery id, so a redelivery gets the same event id (P6). */
+export const inboundEventId = (deliveryId: string): string => createHash('sha256').update(`github:${deliveryId}`).digest('hex').slice(0, 32);
+
+function fromPullRequest(payload: z.infer<typeof pullRequestPayload>): ParsedEventOf<'pull_request'> | 'nothing' {
+  const { action, pull_request: pull, changes, ...common } = payload;
+  const { number, head, base } = pull;
+  const fork = head.repo === null || head.repo.id !== base.repo.id;
+  const what = { event: 'pull_request', ...repositoryAndSender(common), pullRequest: { number, headSha: head.sha, headBranch: head.ref, fork } } as const;
+  if (action !== 'edited') return { format: 1, ...what, action };
+  // A change of base branch is the only edit that affects what a merge would do.
+  return changes?.base === undefined ? 'nothing' : { format: 6, ...what, action };
+}
+
+function fromDeployment(payload: z.infer<typeof deploymentStatusPayload>): ParsedEventOf<'deployment_status'> {
+  const { action, deployment, deployment_status: status } = payload;
+  const targetUrl = sanitizeUrl(status.target_url);
+  const happened = { sha: deployment.sha, environment: deployment.environment, state: status.state, ...(targetUrl === undefined ? {} : { targetUrl }) };
+  return { format: 1, event: 'deployment_status', action, ...repositoryAndSender(payload), deployment: happened };
+}
+
+/**
+ * Ignores tags, deleted branches and non-default branches. Trusting the payload to skip an event is safe. The controller confirms the default
+ * branch with GitHub before acting.
+ */
+function fromPush({ ref, after, deleted, ...common }: z.infer<typeof pushPayload>): ParsedEventOf<'push'> | 'nothing' {
+  const branch = /^refs\/heads\/(.+)$/.exec(ref)?.[1];
+  if (branch === undefined || deleted || branch !== common.repository.default_branch) return 'nothing';
+  return { format: 2, event: 'push', ...repositoryAndSender(common), push: { branch, sha: after } };
+}
+
+function fromMergeGroup({ action, merge_group: group, ...common }: z.infer<typeof mergeGroupPayload>): ParsedEventOf<'merge_group'> {
+  const branch = group.head_ref.replace(/^refs\/heads\/(?=.)/, '');
+  return { format: 8, event: 'merge_group', action, ...repositoryAndSender(common), mergeGroup: { branch, sha: group.head_sha } };
+}
+
+function fromCheckRun({ action, check_run, requested_action, ...common }: z.infer<typeof checkRunPayload>): ParsedEventOf<'check_run'> | 'nothing' {
+  const { id, head_sha: sha, external_id: externalId } = check_run;
+  if (!externalId) return 'nothing';
+  const where = { event: 'check_run', action, ...repositoryAndSender(common) } as const;
+  if (action === 'rerequested') return { format: 2, ...where, check: { sha, externalId } };
+  const pressed = parseButtonId(requested_action?.identifier ?? '');
+  return pressed === undefined ? 'nothing' : { format: 4, ...where, check: { sha, externalId, id, pressed } };
+}
+
+function fromCheckSuite({ action, check_suite: suite, ...common }: z.infer<typeof checkSuitePayload>): ParsedEventOf<'check_suite'> {
+  return { format: 2, event: 'check_suite', action, ...repositoryAndSender(common), suite: { sha: suite.head_sha } };
+}
+
+function fromComment({ action, issue, comment, ...common }: z.infer<typeof issueCommentPayload>): ParsedEventOf<'issue_comment'> | 'nothing' {
+  const onPullRequest = issue.pull_request !== undefined && issue.pull_request !== null;
+  if (!onPullRequest || common.sender.type === 'Bot') return 'nothing';
+  const where = { event: 'issue_comment', action, ...repositoryAndSender(common) } as const;
+  const open = issue.state === 'open';
+  const at = { pullRequest: issue.number, id: comment.id };
+  if (isRetryComment(comment.body)) return !open ? 'nothing' : { format: 2, ...where, comment: at };
+  const prune = parsePruneComment(comment.body);
+  if (prune) return !open ? 'nothing' : { format: 3, ...where, comment: { ...at, prune } };
+  // Closed pull requests accept decisions, because a merge commit is approved on its merged pull request.
+  const answered = parseDecisionComment(comment.body);
+  if (answered) return { format: 4, ...where, comment: { ...at, answered } };
+  const wished = parseRunComment(comment.body);
+  if (wished) return { format: 5, ...where, comment: { ...at, wished } };
+  const said = parseLineCommand(comment.body);
+  // Cleanup after closing may wait for a manual step, so `confirm` also works on a closed pull request.
+  return said && (open || said.verb === 'confirm') ? { format: 3, ...where, comment: { ...at, said } } : 'nothing';
+}
+
+/**
+ * Recognizes the dashboard: an issue opened by an app whose current or previous body starts with the root marker. Ignores that app's own
+ * edits. The body is not stored, because GitHub's edit history shows who selected each checkbox.
+ */
+function fromIssue({ action, issue, changes, ...common }: z.infer<typeof issuesPayload>): ParsedEventOf<'issues'> | 'nothing' {
+  const bodies = [issue.body, changes?.body?.from];
+  const isDashboard = issue.user?.type === 'Bot' && bodies.some((body) => typeof body === 'string' && parseDashboardVersion(body) !== undefined);
+  if (!isDashboard || common.sender.login === issue.user?.login) return 'nothing';
+  return { format: 7, event: 'issues', action, ...repositoryAndSender(common), issue: { number: issue.number } };
+}
+
+function repositoryAndSender({ repository, sender }: CommonPayload): Pick<ParsedEvent, 'repository' | 'sender'> {
+  return {
+    repository: { id: String(repository.id), owner: repository.owner.login, name: repository.name, defaultBranch: repository.default_branch },
+    sender: { login: sender.login, type: sender.type },
+  };
+}
+
+/** Keeps only the origin and path, because the query, fragment and user info can contain tokens. */
+function sanitizeUrl(url: string | null | undefined): string | undefined {
+  const parsed = url ? URL.parse(url) : null;
+  if (parsed?.protocol !== 'https:' && parsed?.protocol !== 'http:') return undefined;
+  const address = `${parsed.origin}${parsed.pathname}`;
+  return address.length <= 2048 ? address : undefined;
+}

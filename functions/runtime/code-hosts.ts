@@ -1,0 +1,105 @@
+import { LockkeeperError } from '../../shared/errors/error.ts';
+import { type Environment, secretsManager } from '../../shared/platform/aws/aws-clients.ts';
+import { systemClock } from '../../shared/platform/clock.ts';
+import { gitCodeHost } from '../../shared/platform/git/code-host.ts';
+import { checkUrl, repositoryUrl } from '../../shared/platform/github/checks.ts';
+import { GITHUB_API_URL, githubCodeHost } from '../../shared/platform/github/code-host.ts';
+import { readSecret } from '../../shared/platform/secrets/secrets-manager.ts';
+import type { CodeHost } from '../../shared/ports/code-host.ts';
+
+/** Per-process cache of GitHub clients and their installation tokens. */
+const hosts = new Map<string, { readonly connection: Promise<Connection>; readonly until: number }>();
+/** A rotated private key takes effect after this long at most. */
+const SECRET_TTL_MS = 300_000;
+
+interface Connection {
+  readonly secret: string;
+  readonly host: CodeHost;
+}
+
+/** A GitHub App client that reads its secret on first use. */
+function deployedCodeHost(environment: Environment): CodeHost {
+  const host = () => getConnection(environment);
+  return {
+    repository: async (...args) => (await host()).repository(...args),
+    file: async (...args) => (await host()).file(...args),
+    archive: async (...args) => (await host()).archive(...args),
+    pullRequest: async (...args) => (await host()).pullRequest(...args),
+    pullRequestsAt: async (...args) => (await host()).pullRequestsAt(...args),
+    openPullRequests: async (...args) => (await host()).openPullRequests(...args),
+    mergedPullRequest: async (...args) => (await host()).mergedPullRequest(...args),
+    defaultTip: async (...args) => (await host()).defaultTip(...args),
+    branchTip: async (...args) => (await host()).branchTip(...args),
+    mergeBase: async (...args) => (await host()).mergeBase(...args),
+    ancestry: async (...args) => (await host()).ancestry(...args),
+    comment: async (...args) => (await host()).comment(...args),
+    permission: async (...args) => (await host()).permission(...args),
+    isPerson: async (...args) => (await host()).isPerson(...args),
+    inTeam: async (...args) => (await host()).inTeam(...args),
+    authorsOf: async (...args) => (await host()).authorsOf(...args),
+    issues: {
+      find: async (...args) => issuesOf(await host()).find(...args),
+      create: async (...args) => issuesOf(await host()).create(...args),
+      read: async (...args) => issuesOf(await host()).read(...args),
+      write: async (...args) => issuesOf(await host()).write(...args),
+      edits: async (...args) => issuesOf(await host()).edits(...args),
+    },
+    surfaces: {
+      upsertComment: async (...args) => surfacesOf(await host()).upsertComment(...args),
+      upsertCheck: async (...args) => surfacesOf(await host()).upsertCheck(...args),
+      checkUrl: (repository, id) => checkUrl(apiUrlOf(environment), repository, id),
+      repositoryUrl: (repository) => repositoryUrl(apiUrlOf(environment), repository),
+    },
+    deliveries: {
+      async *since(moment) {
+        yield* deliveriesOf(await host()).since(moment);
+      },
+      redeliver: async (id) => deliveriesOf(await host()).redeliver(id),
+    },
+  };
+}
+
+// A GitHub App client implements all the optional interfaces.
+const issuesOf = (host: CodeHost) => host.issues as NonNullable<CodeHost['issues']>;
+const surfacesOf = (host: CodeHost) => host.surfaces as NonNullable<CodeHost['surfaces']>;
+const deliveriesOf = (host: CodeHost) => host.deliveries as NonNullable<CodeHost['deliveries']>;
+
+const apiUrlOf = (environment: Environment): string => environment['GITHUB_API_URL'] || GITHUB_API_URL;
+
+async function getConnection(environment: Environment): Promise<CodeHost> {
+  const secretId = environment['GITHUB_APP_SECRET_ID'] ?? '';
+  const baseUrl = apiUrlOf(environment);
+  const cacheKey = JSON.stringify([secretId, baseUrl, environment['AWS_ENDPOINT_URL_SECRETS_MANAGER']]);
+  let cached = hosts.get(cacheKey);
+  if (!cached || cached.until <= systemClock.now()) {
+    cached = { connection: connect(environment, secretId, baseUrl, cached?.connection), until: systemClock.now() + SECRET_TTL_MS };
+    hosts.set(cacheKey, cached);
+    cached.connection.catch(() => hosts.delete(cacheKey));
+  }
+  return (await cached.connection).host;
+}
+
+/** Keeps the earlier connection, with its installation tokens, while the secret is unchanged. */
+async function connect(environment: Environment, secretId: string, baseUrl: string, earlier?: Promise<Connection>): Promise<Connection> {
+  const secret = await readSecret(secretsManager(environment), secretId);
+  const kept = await earlier;
+  return kept?.secret === secret ? kept : { secret, host: githubCodeHost({ baseUrl, credentials: parseAppSecret(secretId, secret), clock: systemClock }) };
+}
+
+function parseAppSecret(secretId: string, text: string): { appId: string; privateKey: string } {
+  try {
+    const { appId, privateKey } = JSON.parse(text) as Record<string, unknown>;
+    if ((typeof appId === 'string' || typeof appId === 'number') && typeof privateKey === 'string') return { appId: String(appId), privateKey };
+  } catch {
+    // Falls through to the error below.
+  }
+  throw new LockkeeperError({ code: 'CODE_HOST', message: `The secret ${secretId} must be JSON: {"appId": "…", "privateKey": "-----BEGIN…"}.` });
+}
+
+/** Uses the local git checkout if `GIT_FOLDER` is set, and GitHub otherwise. */
+export const createCodeHost = (environment: Environment): CodeHost => {
+  const folder = environment['GIT_FOLDER'];
+  // `--sim` works on any branch.
+  if (folder && environment['SECRETS_SOURCE'] === 'simulated') return { ...gitCodeHost(folder), isUnpushed: async () => false };
+  return folder ? gitCodeHost(folder) : deployedCodeHost(environment);
+};

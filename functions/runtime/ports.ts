@@ -1,0 +1,167 @@
+import { opBinder } from '../../shared/adapters/bind.ts';
+import { publicFetch } from '../../shared/adapters/http/public-fetch.ts';
+import { registry } from '../../shared/adapters/registry.ts';
+import { assumedRoles, localRoles } from '../../shared/platform/aws/assumed-roles.ts';
+import {
+  codebuild,
+  dynamoReads,
+  dynamoWrites,
+  type Environment,
+  eventBridge,
+  parameterStore,
+  s3Reads,
+  s3Writes,
+  secretsManager,
+  sfn,
+  sqs,
+  sts,
+} from '../../shared/platform/aws/aws-clients.ts';
+import { codebuildRunner } from '../../shared/platform/aws/codebuild-runner.ts';
+import { dynamoTable } from '../../shared/platform/aws/dynamo-table.ts';
+import { eventBus } from '../../shared/platform/aws/event-bus.ts';
+import { s3Objects } from '../../shared/platform/aws/s3-objects.ts';
+import { sqsQueues } from '../../shared/platform/aws/sqs-queues.ts';
+import { stepFunctions } from '../../shared/platform/aws/state-machine.ts';
+import { systemClock } from '../../shared/platform/clock.ts';
+import { ulids } from '../../shared/platform/ids.ts';
+import { commandSource } from '../../shared/platform/secrets/command-source.ts';
+import { environmentSource } from '../../shared/platform/secrets/environment-source.ts';
+import { type Keys, readKeys } from '../../shared/platform/secrets/keys.ts';
+import { parameterSource } from '../../shared/platform/secrets/parameter-store.ts';
+import { localOnlyReason, routeByScheme } from '../../shared/platform/secrets/secret-router.ts';
+import { anySecretSource, secretsManagerSource } from '../../shared/platform/secrets/secrets-manager.ts';
+import { simulatedSource } from '../../shared/platform/secrets/simulated-source.ts';
+import { proxySettings } from '../../shared/policy/proxy-settings.ts';
+import type { BasePorts, Ports, Timing, WorkerPorts } from '../../shared/runtime/ports.ts';
+import type { SecretSource } from '../../shared/secrets/source.ts';
+import { allowList } from '../github-webhook/allow-list.ts';
+import { createLogging, type Logging } from './chain.ts';
+import { createChat } from './chat.ts';
+import { createCodeHost } from './code-hosts.ts';
+import { requireVariable } from './variable.ts';
+
+/** Composition root: builds the ports from environment variables on each invocation. Clients and keys are cached per process. */
+
+export function createBasePorts(environment: Environment, { log, redactor }: Logging = createLogging(environment)): BasePorts & Pick<WorkerPorts, 'redactor'> {
+  const timing = timingOf(environment);
+  const queues = sqsQueues({
+    client: sqs(environment),
+    control: requireVariable(environment, 'CONTROL_QUEUE_URL'),
+    lines: environment['LINES_QUEUE_URL'] ?? '',
+    clock: systemClock,
+  });
+  return {
+    table: dynamoTable({
+      name: requireVariable(environment, 'TABLE_NAME'),
+      writes: dynamoWrites(environment),
+      reads: dynamoReads(environment),
+      writeTimeout: timing.storeTimeout,
+    }),
+    queues,
+    clock: systemClock,
+    ids: ulids(),
+    timing,
+    log,
+    redactor,
+  };
+}
+
+export async function createWorkerPorts(environment: Environment, logging?: Logging): Promise<WorkerPorts> {
+  const base = createBasePorts(environment, logging);
+  const http = {
+    baseUrls: environment,
+    ...simulatedApis(environment),
+    ...behindProxy(environment),
+    redact: base.redactor.mask,
+    clock: systemClock,
+    random: Math.random,
+    timeoutMs: base.timing.httpTimeout,
+  };
+  return { ...base, ...createToolPorts(environment), registry, bindOp: opBinder(http), keys: await loadKeys(environment) };
+}
+
+/** Returns no ports for templates that predate Terraform and Pulumi support. */
+function createToolPorts(environment: Environment): Pick<WorkerPorts, 'objects' | 'tools' | 'roles' | 'simulated'> {
+  const { BUCKET_NAME: bucket, TOOL_PLAN_PROJECT: plan, TOOL_APPLY_PROJECT: apply } = environment;
+  if (!bucket || !plan || !apply) return {};
+  return {
+    ...(environment['SECRETS_SOURCE'] === 'simulated' ? { simulated: true as const } : {}),
+    objects: s3Objects({ bucket, writes: s3Writes(environment), reads: s3Reads(environment), clock: systemClock }),
+    tools: codebuildRunner({ client: codebuild(environment), projects: { plan, apply }, clock: systemClock }),
+    roles: environment['GIT_FOLDER'] ? localRoles : assumedRoles(sts(environment)),
+  };
+}
+
+/** Redirects the plan's URLs to the simulator, but only if secrets are simulated too. */
+function simulatedApis(environment: Environment): { simulatedApis?: string } {
+  const address = environment['SIMULATED_APIS_URL'];
+  return address !== undefined && environment['SECRETS_SOURCE'] === 'simulated' ? { simulatedApis: address } : {};
+}
+
+export async function createControllerPorts(environment: Environment, logging?: Logging): Promise<Ports> {
+  const ports = await createWorkerPorts(environment, logging);
+  const chat = createChat(environment, ports);
+  return {
+    ...ports,
+    ...(chat ? { chat } : {}),
+    objects: s3Objects({ bucket: requireVariable(environment, 'BUCKET_NAME'), writes: s3Writes(environment), reads: s3Reads(environment), clock: systemClock }),
+    codeHost: createCodeHost(environment),
+    secrets: createSecretSource(environment, ports),
+    bus: eventBus(eventBridge(environment), requireVariable(environment, 'EVENT_BUS_NAME')),
+    machine: stepFunctions(sfn(environment), requireVariable(environment, 'STATE_MACHINE_ARN')),
+    // Only the local emulator sets this variable.
+    stack: environment['EMBEDDED_STACK'] === 'yes' ? 'embedded' : 'deployed',
+    // Commands suggested for the local emulator use its flag instead of `--stack <name>`.
+    ...(environment['STACK_NAME'] && environment['EMBEDDED_STACK'] !== 'yes' ? { stackName: environment['STACK_NAME'] } : {}),
+    serves: allowList(environment['REPOSITORIES'] ?? ''),
+    variable: (name) => environment[name],
+  };
+}
+
+/** An installation reads secrets from AWS. Local runs use environment variables and CLI tools. Simulations use fake values. */
+function createSecretSource(environment: Environment, { redactor, timing }: Pick<WorkerPorts, 'redactor' | 'timing'>): SecretSource {
+  const where = environment['SECRETS_SOURCE'];
+  if (where === 'simulated') return simulatedSource;
+  const prefix = where === 'environment' ? environment['SECRETS_PREFIX'] || 'lockkeeper' : requireVariable(environment, 'SECRETS_PREFIX');
+  // In local runs these clients call the emulator, which serves both schemes from its state file.
+  const aws = { 'aws-sm': anySecretSource(secretsManager(environment), prefix), ssm: parameterSource(parameterStore(environment), prefix) };
+  if (where !== 'environment') {
+    const refused = { doppler: localOnlyReason('doppler', prefix), op: localOnlyReason('op', prefix) };
+    return routeByScheme({ env: secretsManagerSource(secretsManager(environment), prefix), ...aws, ...refused });
+  }
+  const commands = { environment, redactor, timeoutMs: Math.min(30_000, timing.functionTimeout / 2) };
+  return routeByScheme({ env: environmentSource(environment), ...aws, doppler: commandSource('doppler', commands), op: commandSource('op', commands) });
+}
+
+/** All values are in milliseconds. Provider and DynamoDB timeouts are a fraction of the function timeout, capped at 30 s and 5 s. */
+function timingOf(environment: Environment): Timing {
+  const seconds = (name: string, fallback: number) => Number(environment[name] ?? fallback) * 1000;
+  const leaseTtl = seconds('LEASE_TTL_SECONDS', 900);
+  const functionTimeout = seconds('FUNCTION_TIMEOUT_SECONDS', 60);
+  return {
+    leaseTtl,
+    // P3: a lease must cover nine line attempts, and five minutes unless the installation's own lease duration is shorter.
+    leastLeaseTtl: Math.max(Math.min(300_000, leaseTtl), 9 * seconds('LINE_TIMEOUT_SECONDS', 0)),
+    skew: seconds('CLOCK_SKEW_SECONDS', 30),
+    functionTimeout,
+    storeTimeout: Math.min(5_000, functionTimeout / 2),
+    httpTimeout: Math.min(30_000, functionTimeout * 0.75),
+  };
+}
+
+const keys = new Map<string, Promise<Keys>>();
+
+/** Loads the fingerprint and encryption keys once per process. Failures are not cached. */
+function loadKeys(environment: Environment): Promise<Keys> {
+  const ids = { fingerprint: requireVariable(environment, 'FINGERPRINT_KEY_SECRET_ID'), sealing: requireVariable(environment, 'SEALING_KEY_SECRET_ID') };
+  const cacheKey = JSON.stringify([ids, environment['AWS_ENDPOINT_URL_SECRETS_MANAGER']]);
+  const cached = keys.get(cacheKey) ?? readKeys(secretsManager(environment), ids);
+  keys.set(cacheKey, cached);
+  cached.catch(() => keys.delete(cacheKey));
+  return cached;
+}
+
+function behindProxy(environment: Environment): { publicFetch?: typeof fetch } {
+  const proxies = proxySettings(environment);
+  return proxies ? { publicFetch: publicFetch(undefined, undefined, proxies) } : {};
+}

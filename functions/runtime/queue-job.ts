@@ -1,0 +1,84 @@
+import { BatchProcessor, EventType, processPartialResponse } from '@aws-lambda-powertools/batch';
+import type { Context, SQSBatchResponse, SQSEvent, SQSRecord } from 'aws-lambda';
+import type { z } from 'zod';
+import { problemOf } from '../../shared/errors/error.ts';
+import { RetryLater } from '../../shared/errors/retry-later.ts';
+import type { Log } from '../../shared/ports/log.ts';
+import type { WorkerPorts } from '../../shared/runtime/ports.ts';
+import { parseMessage } from './parse-message.ts';
+import { redeliverySeconds } from './redelivery.ts';
+
+/** Makes the message visible in its source queue again after `seconds`. */
+export type Requeue = (record: SQSRecord, seconds: number) => Promise<void>;
+
+type LoggingPorts = Pick<WorkerPorts, 'log' | 'redactor' | 'timing'>;
+
+export interface QueueJob<M extends object, W extends LoggingPorts> {
+  readonly message: z.ZodType<M>;
+  /** Creates the ports for one record. */
+  readonly open: () => W | Promise<W>;
+  /** Fallback logger for failures that occur before the ports exist. */
+  readonly log: () => Log;
+  readonly handBack: Requeue;
+  readonly work: (ports: W, message: M) => Promise<void>;
+  /** Retry delay in seconds when another worker holds the claim. Defaults to the claim's remaining time. */
+  readonly claimDelay?: (claimEnds: number, receives: number) => number;
+}
+
+/**
+ * Creates an SQS handler that reports failures per record. A job that must wait is requeued, with backoff after a failed AWS request. Any
+ * other error, including an unreadable body, is retried after the visibility timeout until the message is dead-lettered. Every failure is
+ * logged, but ordinary waits are not.
+ */
+export function queueJob<M extends object, W extends LoggingPorts>({
+  message,
+  open,
+  log,
+  handBack,
+  work,
+  claimDelay = (claimEnds) => claimEnds,
+}: QueueJob<M, W>) {
+  const processRecord = async (record: SQSRecord): Promise<void> => {
+    let parsed: M | undefined;
+    let ports: W | undefined;
+    try {
+      parsed = parseMessage(record.body, message);
+      ports = await open();
+      await work(ports, parsed);
+    } catch (error) {
+      if (error instanceof RetryLater && error.because !== 'unavailable') {
+        const seconds = error.because === 'claimed' ? claimDelay(error.seconds, Number(record.attributes.ApproximateReceiveCount)) : error.seconds;
+        await handBack(record, seconds);
+        throw error;
+      }
+      const retrySeconds = redeliverySeconds(error, record, visibilitySeconds(ports));
+      const fields = { ...messageFields(record, parsed), ...errorFields(error, ports), retrySeconds };
+      (ports?.log ?? log())[error instanceof RetryLater ? 'warn' : 'error'](
+        parsed ? 'job failed; the message will be retried' : 'cannot parse the queue message',
+        fields,
+      );
+      if (retrySeconds !== undefined) await handBack(record, retrySeconds);
+      throw error;
+    }
+  };
+  // BatchProcessor holds a batch's failures, and the local emulator runs invocations concurrently, so each invocation needs its own.
+  return (event: SQSEvent, context: Context): Promise<SQSBatchResponse> =>
+    processPartialResponse(event, processRecord, new BatchProcessor(EventType.SQS), { context, throwOnFullBatchFailure: false }) as Promise<SQSBatchResponse>;
+}
+
+/** The queue's visibility time-out, which a lease outlasts: six function time-outs. */
+const visibilitySeconds = (ports: LoggingPorts | undefined): number => (6 * (ports?.timing.functionTimeout ?? 30_000)) / 1000;
+
+/** Log fields that identify the message. The rest of the body is never logged. */
+function messageFields({ messageId, eventSourceARN, attributes }: SQSRecord, parsed: object | undefined): Record<string, unknown> {
+  const about = Object.entries(parsed ?? {}).filter(([field]) => ['run', 'line', 'phase', 'look', 'group'].includes(field));
+  return { messageId, queue: eventSourceARN?.split(':').at(-1), receives: Number(attributes.ApproximateReceiveCount), ...Object.fromEntries(about) };
+}
+
+function errorFields(error: unknown, ports: LoggingPorts | undefined): Record<string, unknown> {
+  const { code, message, hint } = error instanceof RetryLater ? { code: 'STORE_UNREACHABLE', message: error.message, hint: undefined } : problemOf(error);
+  return { code, why: ports?.redactor.mask(message) ?? message, hint };
+}
+
+/** Control steps are short and their queue allows many receives, so back off exponentially instead of waiting for the claim to expire. */
+export const controlBackoff = (claimEnds: number, receives: number): number => Math.min(claimEnds, 2 ** (receives - 1));

@@ -1,0 +1,24 @@
+import { createHash } from 'node:crypto';
+import type { SQSRecord } from 'aws-lambda';
+import { isPermanent, problemOf } from '../../shared/errors/error.ts';
+import { RetryLater } from '../../shared/errors/retry-later.ts';
+import { ResponseLost } from '../../shared/ports/table.ts';
+
+/** Only a dead-letter queue delivers a message more often. It has no limit, so fast retries must end here. */
+const MAX_FAST_RECEIVES = 10;
+
+/**
+ * Seconds until a message is delivered again after an AWS request failed; undefined for any other error.
+ *
+ * A temporary failure backs off by receive count (5, 25, 125 … seconds, less up to half), so that a short outage does not use up the receives.
+ * A permanent refusal that the job could not record uses them up quickly, so that the dead-letter function fails the run.
+ */
+export function redeliverySeconds(error: unknown, { messageId, attributes }: SQSRecord, longest: number): number | undefined {
+  const problem = problemOf(error);
+  if (!(error instanceof RetryLater || error instanceof ResponseLost || problem.code === 'STORE_UNREACHABLE')) return undefined;
+  const receives = Number(attributes.ApproximateReceiveCount);
+  if (isPermanent(problem) && receives <= MAX_FAST_RECEIVES) return 1;
+  // The message id is random already, and keeps simulations repeatable.
+  const jitter = createHash('sha256').update(`${messageId} ${receives}`).digest().readUInt8() / 512;
+  return Math.ceil(Math.min(longest, 5 ** receives) * (1 - jitter));
+}

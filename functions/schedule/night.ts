@@ -1,7 +1,0 @@
-import type { BasePorts } from '../../shared/run/world.ts';
-
-/** Asks the controller to clean up after closed pull requests and deleted branches. This function has no GitHub access. */
-export async function requestNightlyCleanup(ports: Pick<BasePorts, 'queues'>) {
-  await ports.queues.control({ format: 4, look: 'left', group: 'schedule' });
-  return { asked: 'clean-up' };
-}

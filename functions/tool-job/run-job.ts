@@ -1,0 +1,91 @@
+import type { JobEnvironment } from '../../shared/iac/jobs/job-environment.ts';
+import { type JobMailbox, openJobMailbox } from '../../shared/iac/jobs/job-mailbox.ts';
+import type { ToolWork } from '../../shared/model/iac/tool-work.ts';
+import type { Clock } from '../../shared/ports/clock.ts';
+import type { Objects } from '../../shared/ports/objects.ts';
+import { watchCancellation } from './cancellation.ts';
+import { executeWork } from './job.ts';
+import { createPrivateFolder } from './private-folder.ts';
+
+export interface RunJobOptions {
+  readonly place: JobEnvironment;
+  readonly objects: Pick<Objects, 'get' | 'put'>;
+  readonly random: (count: number) => Uint8Array;
+  readonly clock: Clock;
+  /** The job's `PATH`. */
+  readonly path: string;
+  /** Download the tool instead of using one on `PATH`. */
+  readonly fetchesTool?: boolean;
+  /** Parent of the job's private folder. */
+  readonly tmp: string;
+  readonly times?: Partial<JobTimings>;
+}
+
+export interface JobTimings {
+  /** How long the job waits for its input. Allows time for a crashed worker to be replaced. */
+  readonly waitMs: number;
+  readonly lookMs: number;
+  /** Time between interrupting a tool and killing it. */
+  readonly graceMs: number;
+  /** The grace period that the watchdog gives a tool after the job has crashed. */
+  readonly guardGraceMs?: number;
+}
+
+const defaultTimings: JobTimings = { waitMs: 5 * 60_000, lookMs: 2_000, graceMs: 45_000 };
+
+/**
+ * Runs one job (P9): claims the mailbox, waits for work, runs it and writes the outcome. Returns `nothing` if another process claimed the
+ * token or no work arrived.
+ */
+export async function runJob({ place, objects, random, clock, path, fetchesTool = false, tmp, times }: RunJobOptions): Promise<'answered' | 'nothing'> {
+  const { waitMs, lookMs, graceMs } = { ...defaultTimings, ...times };
+  const mailbox = await openJobMailbox({ objects, job: place.job, random }, { purpose: place.purpose, token: place.token });
+  if (mailbox === undefined) return 'nothing';
+  const work = await waitForWork(mailbox, clock, waitMs, lookMs);
+  if (work === 'closed') return 'nothing';
+  assertPurpose(work, place);
+  const cancellation = watchCancellation({ timeoutMs: work.timeoutMs, isCancelled: mailbox.isCancelled, everyMs: lookMs });
+  try {
+    const outcome = await executeWork(work, {
+      folder: createPrivateFolder(tmp, times?.guardGraceMs),
+      object: async (name) => (await objects.get(name))?.body,
+      path,
+      fetchesTool,
+      began: new Date(clock.now()).toISOString(),
+      ending: cancellation.signal,
+      graceMs,
+      sleep: clock.sleep,
+    });
+    await sendOutcome(mailbox, outcome, clock);
+    return 'answered';
+  } finally {
+    cancellation.close();
+  }
+}
+
+async function waitForWork(mailbox: JobMailbox, clock: Clock, waitMs: number, lookMs: number): Promise<ToolWork | 'closed'> {
+  const until = clock.now() + waitMs;
+  while (clock.now() < until) {
+    const found = await mailbox.input().catch(() => undefined);
+    if (found !== undefined) return found;
+    await clock.sleep(Math.min(lookMs, 1000));
+  }
+  return mailbox.giveUp();
+}
+
+/** A job with the plan role must never apply, even if the worker asks it to. */
+function assertPurpose(work: ToolWork, { purpose }: JobEnvironment): void {
+  if (purpose === 'plan' && work.do !== 'plan') throw new Error('a job that was started to plan was asked to apply');
+}
+
+/** Retries, because the outcome is the only record of what an apply changed. */
+async function sendOutcome(mailbox: JobMailbox, outcome: Parameters<JobMailbox['sendOutcome']>[0], clock: Clock): Promise<void> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await mailbox.sendOutcome(outcome);
+    } catch (error) {
+      if (attempt === 10) throw error;
+      await clock.sleep(1000 * attempt);
+    }
+  }
+}

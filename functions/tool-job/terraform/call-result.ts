@@ -1,0 +1,59 @@
+import type { Diagnostic, StackAction, ToolFailureCause } from '../../../shared/model/iac/tool-work.ts';
+import type { ToolExit } from '../run-tool.ts';
+import { ToolFailed } from '../tool-failed.ts';
+import type { ToolLog } from '../tool-log.ts';
+import { diagnosticText, isStale, parseLockHolder, summarizeDiagnostics } from './diagnostics.ts';
+import { diagnosticsInText, parseEvent, type ToolDiagnostic } from './events.ts';
+
+/** The result of a command that emits JSON events. */
+export interface StreamResult {
+  readonly end: ToolExit;
+  readonly diagnostics: readonly ToolDiagnostic[];
+  /** Completed actions by resource address. */
+  readonly finished: ReadonlyMap<string, readonly StackAction[]>;
+}
+
+const maxDiagnostics = 1000;
+
+/** Runs a command and processes its events as they arrive, to bound memory use. */
+export async function collectEvents(run: (take: (line: string) => void) => Promise<ToolExit>, words: ToolLog): Promise<StreamResult> {
+  const diagnostics: ToolDiagnostic[] = [];
+  const finished = new Map<string, StackAction[]>();
+  const end = await run((line) => {
+    const event = parseEvent(line);
+    if (event === undefined) return words.append(line);
+    if (event.event === 'said') return words.append(event.message);
+    if (event.event === 'diagnostic') {
+      words.append(diagnosticText(event.diagnostic));
+      if (diagnostics.length < maxDiagnostics) diagnostics.push(event.diagnostic);
+      return;
+    }
+    words.append(`${event.address}: ${event.action} ${event.event}`);
+    if (event.event === 'done') finished.set(event.address, [...(finished.get(event.address) ?? []), event.action]);
+  });
+  if (end.end === 'exited') words.append(end.stderr);
+  return { end, diagnostics, finished };
+}
+
+/** Builds the error for a failed command. @param what the command, such as `terraform plan`. */
+export function callFailed(end: ToolExit, defaultCause: ToolFailureCause, what: string, events: readonly ToolDiagnostic[] = [], words?: ToolLog): ToolFailed {
+  const diagnostics = [...events, ...(end.end === 'exited' ? diagnosticsInText(end.stderr) : [])];
+  const reported = summarizeDiagnostics(diagnostics);
+  if (end.end !== 'exited') return endedEarly(end.end, what, reported);
+  const lock = parseLockHolder(diagnostics);
+  if (lock !== undefined) {
+    const masked = Object.fromEntries(Object.entries(lock).map(([name, text]) => [name, words?.mask(text) ?? text]));
+    return new ToolFailed({ cause: 'busy', message: 'The state is locked by another operation.', diagnostics: reported, lock: masked });
+  }
+  if (isStale(diagnostics))
+    return new ToolFailed({ cause: 'state-moved', message: 'The saved plan is stale because the state has changed.', diagnostics: reported });
+  const how = end.exit === null ? 'was killed' : 'failed';
+  return new ToolFailed({ cause: defaultCause, message: `${what} ${how}.`, diagnostics: reported });
+}
+
+function endedEarly(end: Exclude<ToolExit['end'], 'exited'>, what: string, diagnostics: readonly Diagnostic[]): ToolFailed {
+  if (end === 'timed-out') return new ToolFailed({ cause: 'timed-out', message: `${what} reached its time limit and was interrupted.`, diagnostics });
+  if (end === 'stopped') return new ToolFailed({ cause: 'stopped', message: `${what} was cancelled.`, diagnostics });
+  if (end === 'too-large') return new ToolFailed({ cause: 'output-too-large', message: `The output of ${what} is too large. Split the stack.` });
+  return new ToolFailed({ cause: 'tool-missing', message: `Cannot run ${what}: the program was not found on the PATH.` });
+}

@@ -1,0 +1,33 @@
+import { describe, expect, it } from 'vitest';
+import { createToolLog } from './tool-log.ts';
+
+const words = () => createToolLog({ mask: ['CANARY-masked'], variables: { key: 'CANARY-variable', plain: 'eu-central-1' }, secretVariables: ['key'] });
+
+describe('the words of a tool', () => {
+  it('are told without what was to be hidden from the start, or turned out to be secret later (I1)', () => {
+    const said = words();
+    said.append('CANARY-masked and CANARY-variable and CANARY-later in eu-central-1');
+    said.addSecret({ deep: ['CANARY-later'] });
+    expect(said.text()).toBe('[REDACTED] and [REDACTED] and [REDACTED] in eu-central-1');
+    expect(said.mask('CANARY-later')).not.toContain('CANARY');
+  });
+
+  it('keep their beginning and their end, in order, however long they are', () => {
+    const said = words();
+    for (let count = 0; count < 100_000; count += 1) said.append(`line ${count}`);
+    const told = said.text().split('\n');
+    expect([told[0], told.at(-1)]).toEqual(['line 0', 'line 99999']);
+    expect(told.join('\n').length).toBeLessThan(400 * 1024);
+    const numbers = told.flatMap((line) => /^line (\d+)$/.exec(line)?.[1] ?? []).map(Number);
+    expect(numbers).toEqual([...numbers].sort((a, b) => a - b));
+    expect(told.filter((line) => line.startsWith('…'))).toEqual([`… ${100_000 - numbers.length} more …`]);
+  });
+
+  it('take one line of any length', () => {
+    const said = words();
+    said.append('x'.repeat(50 * 1024 * 1024));
+    said.append('the end');
+    expect(said.text().endsWith('the end')).toBe(true);
+    expect(said.text().length).toBeLessThan(400 * 1024);
+  });
+});

@@ -1,0 +1,91 @@
+import type { Person } from '../model/approval/decision.ts';
+import type { Policy } from '../model/config/policy.ts';
+import { approversOf, loginForPrincipal, loginForSlackMember, quorumOf, teamsOf } from '../policy/policy.ts';
+import type { CodeHost, Permission, Repository } from '../ports/code-host.ts';
+import { channelRefusal } from './channel-rules.ts';
+import type { ApproverList, EligibleApprovers, Team } from './evaluate-decisions.ts';
+
+export interface ApproverPorts {
+  readonly codeHost: Pick<CodeHost, 'permission' | 'isPerson' | 'inTeam' | 'authorsOf'>;
+  readonly stack: EligibleApprovers['stack'];
+}
+
+/** The fields of a run that determine who may approve it. */
+export interface DecidedRun {
+  readonly repository: Repository;
+  readonly environment: string;
+  readonly commit: string;
+  readonly triggeredBy?: string;
+  /** The protected environments that the run changes. Defaults to `environment`. */
+  readonly protects?: readonly string[];
+}
+
+/** Fetches the current GitHub data needed to evaluate these users' decisions. Local users need no lookup. */
+export async function loadEligibleApprovers(ports: ApproverPorts, policy: Policy, run: DecidedRun, people: readonly Person[]): Promise<EligibleApprovers> {
+  // mutation-point: approvers.environments
+  const known = await loadEnvironmentApprovers(ports, policy, run.repository, run.protects ?? [run.environment], people);
+  const authors = people.some((person) => hasGitHubIdentity(policy, person)) ? await ports.codeHost.authorsOf(run.repository, run.commit) : [];
+  return {
+    ...known,
+    own: [...authors, ...(run.triggeredBy === undefined ? [] : [run.triggeredBy])],
+    channelRefusal: (person, verdict) => channelRefusal(policy, run.protects ?? [run.environment], person, verdict),
+  };
+}
+
+/** Whether GitHub authenticated the user. */
+const onGitHub = ({ through }: Pick<Person, 'through'>): boolean => through === 'github' || through === 'tick';
+
+const hasGitHubIdentity = (policy: Policy, { through, principal }: Person): boolean =>
+  onGitHub({ through }) || (principal !== undefined && (through === 'slack' ? loginForSlackMember : loginForPrincipal)(policy, principal) !== undefined);
+
+/** Loads approver rules and the users' permissions for these environments, independent of any run. */
+export async function loadEnvironmentApprovers(
+  ports: Pick<ApproverPorts, 'stack'> & { readonly codeHost: Omit<ApproverPorts['codeHost'], 'authorsOf'> },
+  policy: Policy,
+  repository: Repository,
+  environments: readonly string[],
+  people: readonly Person[],
+): Promise<Omit<EligibleApprovers, 'own'>> {
+  const behind = (principal: string) => loginForPrincipal(policy, principal);
+  const inSlack = (member: string) => loginForSlackMember(policy, member);
+  // Slack members map to GitHub accounts, which get the same checks as users who decide on GitHub.
+  const mapped = people.flatMap(({ through, principal }) => (through === 'slack' && principal !== undefined ? (inSlack(principal) ?? []) : []));
+  const onHost = [...people.flatMap(({ name, through }) => (onGitHub({ through }) ? [name] : [])), ...mapped];
+  const verified = people.flatMap(({ through, principal }) => (through === 'aws' && principal !== undefined ? (behind(principal) ?? []) : []));
+  const logins = lowered([...onHost, ...verified]);
+  const approvers = await Promise.all(environments.map((environment) => loadApproverList(ports, policy, repository, environment, logins)));
+  const asked = approvers.includes(undefined) ? logins : lowered(onHost);
+  const permissions = new Map<string, Permission>();
+  for (const login of asked) permissions.set(login, await ports.codeHost.permission(repository, login));
+  const persons = new Set<string>();
+  for (const login of lowered(onHost)) if (await ports.codeHost.isPerson(repository, login)) persons.add(login);
+  return { stack: ports.stack, approvers, ...quorumOf(policy, environments), personBehind: behind, personInSlack: inSlack, permissions, people: persons };
+}
+
+/** Returns an environment's listed approvers, with current team membership for `logins`. Undefined if policy has no list. */
+export async function loadApproverList(
+  { codeHost }: { readonly codeHost: Pick<CodeHost, 'inTeam'> },
+  policy: Policy,
+  repository: Repository,
+  environment: string,
+  logins: readonly string[],
+): Promise<ApproverList | undefined> {
+  const people = approversOf(policy, environment)?.map(({ github }) => github);
+  if (people === undefined) return undefined;
+  const unlisted = logins.filter((login) => !people.some((one) => one.toLowerCase() === login.toLowerCase()));
+  const teams: Team[] = [];
+  for (const name of teamsOf(policy, environment)) teams.push({ name, members: await membersAmong(codeHost, repository, name, unlisted) });
+  return { logins: people, teams };
+}
+
+async function membersAmong(host: Pick<CodeHost, 'inTeam'>, repository: Repository, team: string, logins: readonly string[]): Promise<Team['members']> {
+  const members = new Set<string>();
+  for (const login of logins) {
+    const found = await host.inTeam(repository, team, login);
+    if (found === 'hidden') return undefined;
+    if (found) members.add(login.toLowerCase());
+  }
+  return members;
+}
+
+const lowered = (logins: readonly string[]): string[] => [...new Set(logins.map((login) => login.toLowerCase()))];

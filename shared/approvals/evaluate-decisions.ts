@@ -1,0 +1,144 @@
+import type { Code } from '../errors/codes.ts';
+import type { Decision, Person } from '../model/approval/decision.ts';
+import type { Permission } from '../ports/code-host.ts';
+
+/** The configuration, policy and GitHub data needed to evaluate a run's decisions. */
+export interface EligibleApprovers {
+  /** Only the local emulator (`embedded`) trusts unverified users. This comes from configuration, never from a decision. */
+  readonly stack: 'embedded' | 'deployed';
+  /** One list per protected environment that the run changes. Undefined means any repository maintainer. */
+  readonly approvers: readonly (ApproverList | undefined)[];
+  /** The highest number of approvals that any of the environments requires. */
+  readonly required: number;
+  /** Whether all of the environments allow self-approval. */
+  readonly allowSelf: boolean;
+  /** GitHub logins for whom approving would be self-approval: the commit's authors and committer, and the user who started the run. */
+  readonly own: readonly string[];
+  /** GitHub login that policy maps an AWS principal to at present. */
+  readonly personBehind: (principal: string) => string | undefined;
+  /** GitHub login that policy maps a Slack member to at present. */
+  readonly personInSlack: (member: string) => string | undefined;
+  /** Repository permissions by lowercase login. A missing login has no access. */
+  readonly permissions: ReadonlyMap<string, Permission>;
+  /** Lowercase logins confirmed to be personal accounts rather than apps or deleted users. */
+  readonly people: ReadonlySet<string>;
+  /** Why policy refuses the way a decision arrived. Absent for actions other than deciding on a plan. */
+  readonly channelRefusal?: (person: Person, verdict: Decision['verdict']) => string | undefined;
+}
+
+/** The approvers that policy lists for one environment. */
+export interface ApproverList {
+  readonly logins: readonly string[];
+  /** As `organization/slug`. */
+  readonly teams?: readonly Team[];
+}
+
+export interface Team {
+  readonly name: string;
+  /** Lowercase logins of the evaluated users who are active members. Undefined if the App cannot see the team. */
+  readonly members: ReadonlySet<string> | undefined;
+}
+
+export type Eligibility = { readonly allowed: true } | { readonly allowed: false; readonly code: Code; readonly why: string };
+
+const maintains: ReadonlySet<Permission | undefined> = new Set(['maintain', 'admin']);
+
+const noAccess: ReadonlySet<Permission | undefined> = new Set(['none', undefined]);
+
+const notAPerson = (why: string): Eligibility => ({ allowed: false, code: 'APPROVER_NOT_A_PERSON', why });
+const notAllowed = (why: string): Eligibility => ({ allowed: false, code: 'NOT_AN_APPROVER', why });
+
+/** GitHub logins are case-insensitive. */
+const among = (logins: readonly string[], login: string): boolean => logins.some((one) => one.toLowerCase() === login.toLowerCase());
+
+/**
+ * Checks whether a user's decision counts. An installation requires a verified GitHub user who is an approver in every protected environment
+ * that the run changes. Where self-approval is forbidden, authors can still reject their own run. The local emulator trusts the local user.
+ */
+export function checkEligibility(person: Person, verdict: Decision['verdict'], eligible: EligibleApprovers): Eligibility {
+  if (person.through === 'machine') {
+    // mutation-point: approvers.local-only
+    if (eligible.stack === 'embedded') return { allowed: true };
+    return notAPerson('The decision came from an unverified local user.');
+  }
+  const unknown = checkIdentity(person, eligible);
+  if (unknown) return unknown;
+  const refusal = eligible.channelRefusal?.(person, verdict);
+  if (refusal !== undefined) return notAllowed(refusal);
+  // mutation-point: approvers.no-self-approval
+  if (!eligible.allowSelf && among(eligible.own, person.name)) {
+    return verdict === 'reject'
+      ? { allowed: true }
+      : notAllowed(`${person.name} wrote the commit or started the run, and may not approve it. Opening, queueing or merging its pull request counts too.`);
+  }
+  return eligible.approvers.map((listed) => checkApprover(listed, person.name, eligible)).find(({ allowed }) => !allowed) ?? { allowed: true };
+}
+
+/** Returns a refusal if the decision cannot be traced to a current GitHub user. */
+function checkIdentity(
+  { name, through, principal }: Person,
+  { approvers, people, permissions, personBehind, personInSlack }: EligibleApprovers,
+): Eligibility | undefined {
+  if (through !== 'github' && through !== 'tick') {
+    const known = principal === undefined ? undefined : (through === 'slack' ? personInSlack : personBehind)(principal);
+    if (known === undefined) return notAPerson(`lockkeeper.yaml does not map ${principal ?? 'the caller'} to a GitHub user.`);
+    // mutation-point: approvers.principal-mapping
+    if (known.toLowerCase() !== name.toLowerCase()) return notAPerson(`Policy maps ${principal} to ${known}, not to ${name}.`);
+    // AWS has authenticated the caller. Other channels also need the GitHub account checks below.
+    if (through === 'aws') return undefined;
+  }
+  if (!people.has(name.toLowerCase())) return notAPerson(`${name} is not a personal GitHub account.`);
+  return noAccess.has(permissions.get(name.toLowerCase())) ? notAllowed(`${name} has no access to the repository. ${describeApprovers(approvers)}`) : undefined;
+}
+
+function describeApprovers(approvers: EligibleApprovers['approvers']): string {
+  const named = approvers.flatMap((listed) => (listed ? namesOf(listed) : ['repository maintainers']));
+  return named.length === 0 ? 'No approvers are configured.' : `Approvers: ${[...new Set(named)].join(', ')}.`;
+}
+
+const namesOf = ({ logins, teams = [] }: ApproverList): string[] => [...logins, ...teams.map((team) => `team ${team.name}`)];
+
+/** Checks a login against an approver list. Without a list, requires the maintain or admin role. */
+export function checkApprover(listed: ApproverList | undefined, name: string, { permissions }: Pick<EligibleApprovers, 'permissions'>): Eligibility {
+  if (listed === undefined) {
+    // mutation-point: approvers.role
+    if (maintains.has(permissions.get(name.toLowerCase()))) return { allowed: true };
+    return notAllowed(`${name} needs the maintain or admin role on the repository.`);
+  }
+  const { logins, teams = [] } = listed;
+  if (among(logins, name) || teams.some(({ members }) => members?.has(name.toLowerCase()))) return { allowed: true };
+  const hidden = teams.filter(({ members }) => members === undefined).map((team) => team.name);
+  const unseen = hidden.length === 0 ? '' : ` GitHub does not show who is in ${hidden.join(', ')}: the App needs the organization permission Members (read).`;
+  const named = namesOf(listed);
+  return notAllowed(`${name} is not an approver. Approvers: ${named.length === 0 ? 'none' : named.join(', ')}.${unseen}`);
+}
+
+export interface DecisionOutcome {
+  /** `reject` after one valid rejection, `approve` after enough valid approvals, otherwise undefined. */
+  readonly verdict?: Decision['verdict'];
+  readonly counted: readonly Decision[];
+  readonly ignored: readonly { readonly decision: Decision; readonly code: Code; readonly why: string }[];
+  /** Absent if the approvals could not be evaluated. */
+  readonly approvals?: Approvals;
+}
+
+/** The distinct approvers so far, sorted, and the number required. */
+export interface Approvals {
+  readonly by: readonly string[];
+  readonly required: number;
+}
+
+/** Evaluates the decisions on an approval request. Each GitHub login counts once across all channels. In a local run, the local user's approval is enough. */
+export function evaluateDecisions(decisions: readonly Decision[], eligible: EligibleApprovers): DecisionOutcome {
+  const evaluated = decisions.map((decision) => ({ decision, standing: checkEligibility(decision.person, decision.verdict, eligible) }));
+  const counted = evaluated.filter(({ standing }) => standing.allowed).map(({ decision }) => decision);
+  const ignored = evaluated.flatMap(({ decision, standing }) => (standing.allowed ? [] : [{ decision, code: standing.code, why: standing.why }]));
+  const approving = counted.filter(({ verdict }) => verdict === 'approve').map(({ person }) => person);
+  const required = approving.some(({ through }) => through === 'machine') ? 1 : eligible.required;
+  // mutation-point: approvers.count-once
+  const by = [...new Map(approving.map(({ name }) => [name.toLowerCase(), name])).values()].sort();
+  const found = { counted, ignored, approvals: { by, required } };
+  if (counted.some(({ verdict }) => verdict === 'reject')) return { verdict: 'reject', ...found };
+  // mutation-point: approvers.quorum
+  return by.length >= required && by.length > 0 ? { verdict: 'approve', ...found } : found;
+}

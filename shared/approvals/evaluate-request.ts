@@ -1,0 +1,95 @@
+import { type Problem, problemOf } from '../errors/error.ts';
+import { RetryLater } from '../errors/retry-later.ts';
+import type { Decision } from '../model/approval/decision.ts';
+import type { Policy } from '../model/config/policy.ts';
+import type { ReportedDecision } from '../model/run/report.ts';
+import { approvalRequestOf, type Run } from '../model/run/run.ts';
+import { policyOf } from '../policy/policy.ts';
+import type { Ports } from '../runtime/ports.ts';
+import { consumeDecisions, markDecisionIgnored, readDecisions } from '../store/approvals/decision.ts';
+import { loadPolicy } from '../store/repositories/load-policy.ts';
+import { logEvent } from '../store/runs/run-log.ts';
+import { loadEligibleApprovers } from './eligible-approvers.ts';
+import { type DecisionOutcome, evaluateDecisions } from './evaluate-decisions.ts';
+
+/** Converts decisions for reports and receipts. Local users are not authenticated, so they are marked unverified. */
+export const reportedDecisions = (decisions: readonly Decision[]): ReportedDecision[] =>
+  decisions.map(({ verdict, person, at }) => ({
+    verdict,
+    person: person.name,
+    standing: person.through === 'machine' ? 'unverified, self' : 'verified',
+    through: person.through,
+    at,
+  }));
+
+/**
+ * Evaluates the run's decisions against the currently eligible approvers. Logs each ignored decision once.
+ * @param policy the default branch's policy, if already loaded.
+ */
+export async function evaluateApprovalRequest(ports: Ports, run: Run, policy?: Policy): Promise<DecisionOutcome> {
+  const question = { ...approvalRequestOf(run), run: run.id };
+  const answers = await readDecisions(ports.table, question);
+  const decisions = ports.codeHost.unverified ? breakGlassDecisions(answers) : answers;
+  const people = decisions.map(({ person }) => person);
+  // Local decisions do not depend on policy.
+  const known = policy ?? (people.some(({ through }) => through !== 'machine') ? await loadPolicyIfValid(ports, run) : policyOf());
+  if (known === undefined) return { counted: [], ignored: [] };
+  // mutation-point: decision.none-yet
+  if (decisions.length === 0) return { counted: [], ignored: [], approvals: { by: [], required: run.required ?? 1 } };
+  const evaluation = evaluateDecisions(decisions, await loadEligibleApprovers(ports, known, run, people));
+  // During a GitHub outage eligibility is unknown, so no decision is marked as ignored.
+  for (const { decision, code, why } of ports.codeHost.unverified ? [] : evaluation.ignored) {
+    const masked = ports.redactor.mask(why);
+    if (!(await markDecisionIgnored(ports, question, decision, masked))) continue;
+    ports.log.warn('decision ignored', { run: run.id, person: ports.redactor.mask(decision.person.name), code, why: masked });
+    await logEvent(ports, run, 'decision ignored', { detail: `${ports.redactor.mask(decision.person.name)}: ${masked}` });
+  }
+  return evaluation;
+}
+
+/** During a GitHub outage only AWS principals can be verified. An unverifiable rejection may prove valid later, so it blocks all approvals. */
+function breakGlassDecisions(answers: readonly Decision[]): Decision[] {
+  const blocked = answers.some(({ verdict, person, ignored }) => verdict === 'reject' && person.through !== 'aws' && ignored === undefined);
+  return answers.filter(({ verdict, person }) => person.through === 'aws' && !(blocked && verdict === 'approve'));
+}
+
+/** Explains to a user why their decision does not count, or returns undefined if it does. Stores nothing. */
+export async function whyIgnored(ports: Ports, run: Run, decision: Decision): Promise<Problem | undefined> {
+  const policy = await loadPolicyIfValid(ports, run);
+  if (!policy) return { code: 'POLICY_INVALID', message: 'Your decision was recorded, but no decision counts until the policy file is fixed.' };
+  const first = await findIgnoreReason(ports, policy, run, decision);
+  return first && { code: first.code, message: `Your decision was recorded but does not count. ${first.why}` };
+}
+
+async function findIgnoreReason(ports: Ports, policy: Policy, run: Run, decision: Decision): Promise<DecisionOutcome['ignored'][number] | undefined> {
+  return evaluateDecisions([decision], await loadEligibleApprovers(ports, policy, run, [decision.person])).ignored[0];
+}
+
+/** Marks an ineligible decision as ignored, so a valid one can replace it. Returns whether it is ignored. */
+export async function markIfIgnored(ports: Ports, run: Run, decision: Decision): Promise<boolean> {
+  const policy = await loadPolicyIfValid(ports, run);
+  const found = policy && (await findIgnoreReason(ports, policy, run, decision));
+  if (found) await markDecisionIgnored(ports, { ...approvalRequestOf(run), run: run.id }, decision, ports.redactor.mask(found.why));
+  return found !== undefined;
+}
+
+/** An invalid policy names no approvers, so the request stays open until the policy is fixed. */
+async function loadPolicyIfValid(ports: Ports, run: Run): Promise<Policy | undefined> {
+  try {
+    return await loadPolicy(ports, run.repository);
+  } catch (error) {
+    const problem: Problem = problemOf(error);
+    if (problem.code !== 'POLICY_INVALID') throw error;
+    ports.log.warn('decisions cannot be evaluated because the policy is invalid', { run: run.id, code: problem.code });
+    return undefined;
+  }
+}
+
+/**
+ * Locks decisions against withdrawal just before the run acts on them (P7).
+ * @throws RetryLater if one changed since it was read.
+ */
+export async function lockCountedDecisions(ports: Ports, run: Run, counted: readonly Decision[]): Promise<readonly Decision[]> {
+  if (await consumeDecisions(ports, { ...approvalRequestOf(run), run: run.id }, counted, run.step?.attempt ?? 0)) return counted;
+  throw new RetryLater(`a decision on run ${run.id} was withdrawn during the approval check`, 0);
+}

@@ -1,0 +1,42 @@
+import { LockkeeperError } from '../errors/error.ts';
+import { didYouMean } from '../errors/nearest.ts';
+import { listed, quoted } from '../errors/quoted.ts';
+import type { Freeze } from '../model/approval/freeze.ts';
+import type { Policy } from '../model/config/policy.ts';
+import { environmentsIn } from '../policy/policy.ts';
+import { listPendingApprovals } from '../store/approvals/find-request.ts';
+import { type DashboardPorts, markDirtyIfExists } from '../store/dashboard/mark-dirty.ts';
+import { type FreezeOrigin, freeze, unfreeze } from '../store/freezes/freeze.ts';
+import { queueStep } from '../store/runs/phase.ts';
+
+/** A freeze's unparsed end time and reason, or `thaw` to unfreeze. */
+export type FreezeChange = { readonly until: string; readonly reason: string } | 'thaw';
+
+/**
+ * Freezes or unfreezes an environment, then updates the dashboard and wakes the affected runs that await approval. After a crash, the sweep
+ * wakes them.
+ * @throws LockkeeperError ENV_UNKNOWN; USAGE for an invalid end or reason.
+ */
+export async function setFreeze(
+  ports: DashboardPorts,
+  { policy, repository, environment }: { readonly policy: Policy; readonly repository: { readonly id: string }; readonly environment: string },
+  change: FreezeChange,
+  origin: FreezeOrigin,
+): Promise<Freeze | undefined> {
+  assertKnownEnvironment(policy, environment);
+  const created = change === 'thaw' ? undefined : await freeze(ports, repository.id, environment, origin, change.until, change.reason);
+  if (change === 'thaw') await unfreeze(ports, repository.id, environment, origin);
+  await markDirtyIfExists(ports, repository.id);
+  for (const { run } of await listPendingApprovals(ports, repository.id)) {
+    if (run.environment === environment || run.protects?.includes(environment)) await queueStep(ports, run);
+  }
+  return created;
+}
+
+/** A typo would otherwise silently leave the intended environment unfrozen. */
+function assertKnownEnvironment(policy: Policy, environment: string): void {
+  const known = environmentsIn(policy);
+  if (known.includes(environment)) return;
+  const message = `Unknown environment ${quoted(environment)}${didYouMean(environment, known)}. Known environments: ${listed(known)}.`;
+  throw new LockkeeperError({ code: 'ENV_UNKNOWN', message, hint: 'Use a known environment, or add this one under `environments` in lockkeeper.yaml.' });
+}

@@ -1,0 +1,64 @@
+import { LockkeeperError } from '../errors/error.ts';
+import type { Person } from '../model/approval/decision.ts';
+import type { Run } from '../model/run/run.ts';
+import type { BasePorts } from '../runtime/ports.ts';
+import { type WithdrawalCutoff, withdrawDecision } from '../store/approvals/decision.ts';
+import { findWithdrawableRequest, type PendingApproval } from '../store/approvals/find-request.ts';
+import { queueStep } from '../store/runs/phase.ts';
+
+/** The resolution of GitHub timestamps. */
+const second = 1000;
+
+/**
+ * A withdraw comment may be delivered late and applies only to earlier decisions. Within clock skew, approvals are withdrawn and rejections
+ * kept, so nothing unwanted is applied.
+ * @param written the comment's time, epoch ms.
+ */
+export const givenBefore = (written: number, { skew }: { readonly skew: number }): WithdrawalCutoff => ({
+  approve: new Date(written + second + skew).toISOString(),
+  reject: new Date(written - skew).toISOString(),
+});
+
+/**
+ * Withdraws a user's decision unless it has been consumed (P7), and wakes the run. The user may decide again.
+ * @param wanted a digest prefix.
+ * @param given only withdraw decisions made before these times.
+ * @throws LockkeeperError USAGE, QUESTION_UNKNOWN, TOO_LATE; NOT_FOUND if the user has made no decision.
+ */
+export async function withdrawDecisionByDigest(
+  ports: Pick<BasePorts, 'table' | 'queues' | 'ids' | 'clock'>,
+  repository: string,
+  wanted: string,
+  by: Person,
+  given?: WithdrawalCutoff,
+): Promise<Run> {
+  const request = await findWithdrawableRequest(ports, repository, wanted);
+  const now = new Date(ports.clock.now()).toISOString();
+  // Use the comment's time, so a decision made after it still counts if delivered late.
+  const at = given && given.approve < now ? given.approve : now;
+  return withdrawFrom(ports, request, by, at, given);
+}
+
+/** The same for a known approval request. @param at the time of the withdrawal, ISO 8601. */
+export async function withdrawFrom(
+  ports: Pick<BasePorts, 'table' | 'queues' | 'ids'>,
+  { run, digest, q }: Pick<PendingApproval, 'run' | 'digest' | 'q'>,
+  by: Person,
+  at: string,
+  given?: WithdrawalCutoff,
+): Promise<Run> {
+  const outcome = await withdrawDecision(ports, { digest, q, run: run.id }, by, at, given);
+  const [plan, short] = [digest.slice(0, 12), run.id.slice(0, 12)];
+  if (outcome === 'none')
+    throw new LockkeeperError({ code: 'NOT_FOUND', message: `You have not approved or rejected plan ${plan}.`, hint: 'There is nothing to withdraw.' });
+  if (outcome === 'later') {
+    const message = `Your decision on plan ${plan} is newer than this withdrawal, so it was kept.`;
+    throw new LockkeeperError({ code: 'TOO_LATE', message, hint: 'Repeat the withdraw command to withdraw the newer decision.' });
+  }
+  if (outcome === 'honoured') {
+    const message = `It is too late to withdraw your decision on plan ${plan}: run ${short} is ${run.outcome ?? run.phase}.`;
+    throw new LockkeeperError({ code: 'TOO_LATE', message, hint: `Run \`lockkeeper cancel ${short}\` to stop the run before its next write.` });
+  }
+  await queueStep(ports, run);
+  return run;
+}

@@ -1,0 +1,64 @@
+import type { ControlMessage } from '../../events/control-message.ts';
+import { isPermanent, problemOf } from '../errors/error.ts';
+import { RetryLater } from '../errors/retry-later.ts';
+import { commandStep } from '../intake/cli/command-step.ts';
+import { dashboardStep } from '../intake/dashboard/dashboard-step.ts';
+import { processInboundEvent } from '../intake/github/process-event.ts';
+import { cleanUp } from '../intake/schedule/clean-up.ts';
+import { recoverMissedEvents } from '../intake/schedule/missed-events.ts';
+import { startScheduledScans } from '../intake/schedule/start-scheduled-scans.ts';
+import { clickStep } from '../intake/slack/slack-click.ts';
+import type { StateMachineTask } from '../lifecycle/control/receive-task.ts';
+import { ResponseLost } from '../ports/table.ts';
+import type { Ports } from '../runtime/ports.ts';
+import { LedgerConflict } from '../store/ledger/ledger-line.ts';
+import { isClickId, isCommandId, runKey } from '../table/keys.ts';
+import { advance } from './advance.ts';
+import { failStep } from './fail-step.ts';
+import { handleToolEnded } from './tool-ended.ts';
+
+/**
+ * Routes a control queue message to its handler.
+ * @throws RetryLater to retry after a delay. Other errors are also retried, until the message is dead-lettered.
+ */
+export async function controlStep(ports: Ports, message: ControlMessage): Promise<void> {
+  if (message.format === 3) return recoverMissedEvents(ports);
+  if (message.format === 4) return cleanUp(ports, message);
+  try {
+    if (message.format === 5) return await dashboardStep(ports, message);
+    if (message.format === 6) return await startScheduledScans(ports, message);
+    if (message.format === 7) return await handleToolEnded(ports, message);
+    if (isCommandId(message.run)) return await commandStep(ports, message.run);
+    if (isClickId(message.run)) return await clickStep(ports, message.run);
+    // mutation-point: step.run-item
+    const item = await ports.table.get(runKey(message.run));
+    if (!item) return ports.log.warn('control message refers to an unknown run', { run: message.run });
+    if (item['kind'] === 'intake') return await processInboundEvent(ports, item);
+    // mutation-point: step.advance
+    return await advance(ports, message.run, parseTask(message));
+  } catch (error) {
+    if (error instanceof RetryLater) throw error;
+    if (error instanceof LedgerConflict) throw new RetryLater(error.message, 1);
+    if (error instanceof ResponseLost) throw new RetryLater(error.message, 1, 'unavailable');
+    const problem = problemOf(error);
+    if (isPermanent(problem) && 'run' in message) {
+      const why = ports.redactor.mask(problem.message);
+      ports.log.error('a job failed permanently', { run: message.run, code: problem.code, why });
+      if (await failStep(ports, message.run, { ...problem, message: why })) return;
+    }
+    const at = problem.details?.['at'];
+    if (problem.code !== 'PROVIDER_AGAIN' || typeof at !== 'number') throw error;
+    ports.log.warn('control step was rate limited and will be retried', {
+      ...('run' in message ? { run: message.run } : { look: message.look, repository: message.group }),
+      code: problem.code,
+      why: ports.redactor.mask(problem.message),
+    });
+    throw new RetryLater(problem.message, (at - ports.clock.now()) / 1000);
+  }
+}
+
+function parseTask(message: Exclude<ControlMessage, { format: 3 | 4 | 5 | 6 | 7 }>): StateMachineTask | undefined {
+  if (message.format === 1 || message.step === 'expired' || message.token === undefined || message.entered === undefined) return undefined;
+  const { step, token, entered, execution } = message;
+  return { step, token, entered, ...(execution === undefined ? {} : { execution }) };
+}

@@ -1,0 +1,121 @@
+import type { ControlMessage } from '../../events/control-message.ts';
+import type { LineMessage } from '../../events/line-message.ts';
+import { redeployFailed } from '../engine/redeploy/redeploy-failed.ts';
+import type { Problem } from '../errors/error.ts';
+import { RetryLater } from '../errors/retry-later.ts';
+import { storeCommandResult } from '../intake/cli/command-step.ts';
+import { closeClick } from '../intake/slack/close-click.ts';
+import type { Phase } from '../model/phase/phase.ts';
+import { isRemoval } from '../model/run/report.ts';
+import type { LineResult, Run } from '../model/run/run.ts';
+import { equal } from '../ports/condition.ts';
+import type { BasePorts } from '../runtime/ports.ts';
+import { longestCrashLoop } from '../runtime/wait-limits.ts';
+import { deleteRunSecrets } from '../store/runs/delete-secrets.ts';
+import { completeLine, queueStep, readOpenWork } from '../store/runs/phase.ts';
+import { logEvent } from '../store/runs/run-log.ts';
+import { claimLine, claimStep, readRun, readRunLine, saveLine, saveRun } from '../store/runs/run-store.ts';
+import { stopIfFailed } from '../store/runs/stop.ts';
+import { isClickId, isCommandId, runKey } from '../table/keys.ts';
+import { write } from '../table/write.ts';
+
+const retriesExhausted = (what: string): Problem => ({ code: 'INTERRUPTED', message: `${what} crashed repeatedly and reached the retry limit.` });
+
+/** Claims a dead-lettered line job and marks it failed (P1). Retries later if another worker holds the claim. */
+export async function handleDeadLine(
+  ports: BasePorts,
+  message: LineMessage,
+  problem: Problem = retriesExhausted(`The job of line ${message.line}`),
+): Promise<void> {
+  const run = await readRun(ports.table, message.run);
+  const line = await readRunLine(ports.table, message.run, message.line);
+  if (!run || !line || line.round !== message.round || line.phase !== message.phase || run.round !== message.round || run.phase !== message.phase) return;
+  // mutation-point: dead-letter.repeat-tail
+  if (line.result) return completeLine(ports, run, line);
+  const answer = await claimLine(ports, line);
+  if (answer === 'moved') return;
+  if ('live' in answer) throw new RetryLater(`line ${line.spec.id} is claimed by another worker`, (answer.live - ports.clock.now()) / 1000 + 1);
+  const status = run.phase === 'rolling-back' ? 'rollback_failed' : run.phase === 'planning' ? 'error' : isRemoval(run.kind) ? 'destroy_failed' : 'failed';
+  // A crashed redeploy, like a failed one, triggers no rollback (P8).
+  const result: LineResult = line.spec.redeploy ? redeployFailed(line.spec, problem.message) : { status, changes: [], outputs: {}, problem };
+  ports.log.error('line job was dead-lettered', { run: run.id, line: line.spec.id, phase: run.phase, code: problem.code });
+  if (!(await saveLine(ports, answer.claimed, { result }))) return;
+  await stopIfFailed(ports, run, line.spec.id, result);
+  await completeLine(ports, run, answer.claimed);
+}
+
+/**
+ * Handles a dead-lettered control message. The run stops, running lines finish, and the run rolls back or finalizes (P1). A crash during
+ * rollback skips to finalization. A crash during finalization, or a second one while preparing, ends the run: its lease expires and the
+ * scope's next run cleans up.
+ */
+export async function handleDeadStep(ports: BasePorts, message: ControlMessage): Promise<void> {
+  // The schedule sends these messages again.
+  if (message.format === 4) return ports.log.error('clean-up was dead-lettered');
+  if (message.format === 3) return ports.log.error('search for lost events was dead-lettered');
+  // The pending work is still marked in the table, so the sweep retries it.
+  if (message.format === 5) return ports.log.error('dashboard step was dead-lettered', { repository: message.group });
+  // The scan schedule has not advanced, so the same scans are requested again.
+  if (message.format === 6) return ports.log.error('scans could not be started', { repository: message.group, environment: message.environment });
+  // The line also polls its tool job.
+  if (message.format === 7) return ports.log.error('tool job completion was dead-lettered');
+  if (isCommandId(message.run)) return storeCommandResult(ports, message.run, 'died', { problem: retriesExhausted('The command') });
+  if (isClickId(message.run)) return handleDeadClick(ports, message.run);
+  const item = await ports.table.get(runKey(message.run));
+  if (item?.['kind'] === 'intake') return handleDeadEvent(ports, message.run);
+  const run = await readRun(ports.table, message.run);
+  if (!run || run.phase === 'done' || run.phase === 'waiting') return;
+  if (run.stopping?.cause === 'died' && run.stopping.attempt === run.step?.attempt) return retryStep(ports, run); // Duplicate delivery.
+  await stopRun(ports, run, retriesExhausted(`The ${run.phase} step`));
+}
+
+/** Stops a run whose control step cannot succeed, as {@link handleDeadStep} describes. */
+export async function stopRun(ports: BasePorts, run: Run, problem: Problem): Promise<void> {
+  const claimed = await claimStep(ports, run);
+  ports.log.error('control step was dead-lettered', { run: run.id, phase: run.phase, code: problem.code });
+  await logEvent(ports, run, 'died', { problem });
+  const next = await phaseAfterCrash(ports, run);
+  const attempt = claimed.step?.attempt ?? 0;
+  const freed = { step: { attempt, until: 0 }, problem };
+  if (next === 'done') {
+    await deleteRunSecrets(ports, run);
+    await saveRun(ports, claimed, { ...freed, phase: 'done', outcome: 'failed', status: 'failed' }, ['since', 'cursor']);
+    ports.log.info('run ended', { run: run.id, kind: run.kind, status: 'failed', environment: run.environment, scope: run.scope });
+    return;
+  }
+  // No write was in progress in these phases, so the run ends as failed even if it has lost the lease.
+  const ending = next === 'settling' && phasesBeforeApply.has(run.phase) ? { ending: 'failed' as const } : {};
+  const since = run.stopping?.since ?? ports.clock.now();
+  const stopping = { cause: 'died', round: run.round, phase: run.phase, attempt, problem, since } as const;
+  await saveRun(ports, claimed, { ...freed, ...ending, phase: next, stopping });
+  await (next === run.phase ? retryStep(ports, { ...run, stopping }) : queueStep(ports, run));
+}
+
+/** Queues a crashed step again, until its deadline. After that, only a finishing line or the schedule wakes the run. */
+async function retryStep(ports: BasePorts, run: Run): Promise<void> {
+  if (ports.clock.now() - (run.stopping?.since ?? Date.parse(run.startedAt)) <= longestCrashLoop) return queueStep(ports, run);
+  ports.log.error('a control step keeps crashing and is left to the schedule', { run: run.id, phase: run.phase });
+}
+
+const phasesBeforeApply: ReadonlySet<Phase> = new Set(['preparing', 'awaiting', 'guarding']);
+
+async function phaseAfterCrash(ports: BasePorts, run: Run): Promise<Phase> {
+  const again = run.stopping?.cause === 'died' && run.stopping.phase === run.phase;
+  if (run.phase === 'settling') return 'done';
+  if (run.phase === 'preparing') return again ? (run.gated ? 'settling' : 'done') : 'preparing';
+  const drained = (await readOpenWork(ports, run)).length === 0;
+  // mutation-point: dead-letter.next-phase
+  return drained && (run.phase === 'rolling-back' || again) ? 'settling' : run.phase;
+}
+
+async function handleDeadEvent(ports: BasePorts, id: string): Promise<void> {
+  ports.log.error('inbound event was dead-lettered', { intake: id });
+  // Keep the event for GitHub's redelivery, but hide it from the sweep, which would only repeat the crash.
+  await write(ports, runKey(id), { set: { status: 'died' }, remove: ['since'] }, equal('status', 'recorded'));
+}
+
+/** The user is not notified. The approval request stays open, so they can click again. */
+async function handleDeadClick(ports: BasePorts, id: string): Promise<void> {
+  ports.log.error('Slack click was dead-lettered', { delivery: id });
+  await closeClick(ports, id, 'died');
+}

@@ -1,0 +1,35 @@
+import { sweepDashboards } from '../reporting/dashboard/sweep-dashboards.ts';
+import type { WorkerPorts } from '../runtime/ports.ts';
+
+/** Numbers of items woken. `still` counts stalled events and runs. */
+export interface SweepCounts {
+  readonly still: number;
+  readonly due: number;
+  /** Runs waiting for approval. */
+  readonly parked: number;
+  /** Outdated dashboards and unprocessed dashboard requests. */
+  readonly dashboards?: number;
+}
+
+/** Waking too early is harmless, because every step is idempotent. */
+const stalledAfterMs = 60_000;
+
+/**
+ * Queues a control step for stalled events and runs, runs whose timer is due, and runs waiting for approval (P2). Reads only the eventually
+ * consistent index and writes no item; each step re-reads the real state.
+ */
+export async function sweep(ports: Pick<WorkerPorts, 'table' | 'queues' | 'clock'>): Promise<SweepCounts> {
+  const now = ports.clock.now();
+  const wake = async (status: string, before?: number): Promise<number> => {
+    const items = await ports.table.list({ index: 'due', partition: status, ...(before === undefined ? {} : { atMost: new Date(before).toISOString() }) });
+    for (const item of items) await ports.queues.control({ format: 1, run: item['id'] as string, group: (item['repository'] as { id: string }).id });
+    return items.length;
+  };
+  // mutation-point: sweep.stalled
+  const still = (await wake('recorded', now - stalledAfterMs)) + (await wake('open', now - stalledAfterMs));
+  const due = (await wake('waiting', now)) + (await wake('failed', now)) + (await wake('untold', now)) + (await wake('deploying', now));
+  // Wake all of them: only a run's own step can detect a missed decision, stop or expiry.
+  // mutation-point: sweep.awaiting
+  const parked = await wake('awaiting');
+  return { still, due, parked, ...(await sweepDashboards(ports, now - stalledAfterMs)) };
+}

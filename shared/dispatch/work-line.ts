@@ -1,0 +1,234 @@
+import type { LineMessage } from '../../events/line-message.ts';
+import { runApplyJob } from '../engine/apply/apply-job.ts';
+import { withoutSecretNames } from '../engine/inspect/effects.ts';
+import { runPlanJob } from '../engine/jobs/plan-job.ts';
+import { planRemovalLine } from '../engine/jobs/plan-removal.ts';
+import { runScanJob } from '../engine/jobs/scan-line.ts';
+import { runUndoJob } from '../engine/jobs/undo-job.ts';
+import { redeployFailed } from '../engine/redeploy/redeploy-failed.ts';
+import { redeployLine } from '../engine/redeploy/redeploy-job.ts';
+import { redeployRestored } from '../engine/restore/redeploy.ts';
+import { applyStackLine } from '../engine/stacks/apply.ts';
+import { hasBegunTool } from '../engine/stacks/run.ts';
+import { decryptLineOutputs, encryptOutputs } from '../engine/values/encrypted-outputs.ts';
+import { decryptRunSecrets, type RunSecrets } from '../engine/values/run-secrets.ts';
+import { isPermanent, type Problem, problemOf } from '../errors/error.ts';
+import { RetryLater } from '../errors/retry-later.ts';
+import { busySeconds, deferIfPaused, runsTool } from '../lifecycle/control/busy-provider.ts';
+import type { Scalar } from '../model/config/plan.ts';
+import { isRemoval, type LineStatus } from '../model/run/report.ts';
+import type { JobOutcome, LineResult, Requeue, Run, RunLine } from '../model/run/run.ts';
+import { isCancelled } from '../model/run/run.ts';
+import { ResponseLost } from '../ports/table.ts';
+import { maskedResult } from '../reporting/report/masked-result.ts';
+import { isStack, maskProblem } from '../runtime/line-call.ts';
+import type { WorkerPorts } from '../runtime/ports.ts';
+import { overdueLine } from '../runtime/wait-limits.ts';
+import { ParentBusy } from '../store/lease/parent-lock.ts';
+import { LedgerConflict } from '../store/ledger/ledger-line.ts';
+import { limitDeployWait } from '../store/runs/deploy-wait.ts';
+import { completeLine, queueLines } from '../store/runs/phase.ts';
+import { claimLine, readRun, readRunLine, saveLine, savePlannedLine } from '../store/runs/run-store.ts';
+import { stopIfFailed } from '../store/runs/stop.ts';
+
+/** The longest requeue delay in seconds: a third of the lease duration, capped at the SQS maximum. */
+const longestDelay = ({ timing }: WorkerPorts, { leaseTtlMs = timing.leaseTtl }: Run): number => Math.min(900, Math.floor(leaseTtlMs / 3000));
+
+/**
+ * Runs one line job (P1). Drops messages of another round or phase, and only repeats the completion step for a finished line. Reads the run
+ * after claiming the line, so an earlier stop is always seen.
+ * @throws RetryLater if the message must be redelivered.
+ */
+export async function workLine(base: WorkerPorts, message: LineMessage): Promise<void> {
+  const ports = { ...base, seen: new Map<string, Scalar>() };
+  const line = await readRunLine(ports.table, message.run, message.line);
+  if (!line || !isSameWork(line, message)) return;
+  const claimed = line.result || line.phase === 'planning' ? line : await claim(ports, line);
+  const run = await readRun(ports.table, message.run);
+  // mutation-point: line.phase-started
+  if (!claimed || !run || !isSameWork(run, message)) return;
+  // mutation-point: line.repeat-tail
+  if (claimed.result) return stopAndComplete(ports, run, claimed, claimed.result);
+  const outcome = await workOrReleaseClaim(ports, run, claimed);
+  if ('later' in outcome) return requeue(ports, run, claimed, outcome);
+  await finish(ports, run, claimed, outcome);
+}
+
+// mutation-point: line.same-phase
+const isSameWork = (at: { round: number; phase: string }, message: LineMessage): boolean => at.round === message.round && at.phase === message.phase;
+
+/** Returns the claimed or already finished line, or undefined if it is now in another round or phase. */
+async function claim(ports: WorkerPorts, line: RunLine): Promise<RunLine | undefined> {
+  const outcome = await claimLine(ports, line);
+  if (outcome === 'moved') {
+    const now = await readRunLine(ports.table, line.run, line.spec.id);
+    return now?.result && now.round === line.round && now.phase === line.phase ? now : undefined;
+  }
+  // mutation-point: line.retry-if-claimed
+  if ('live' in outcome) throw new RetryLater(`line ${line.spec.id} is claimed by another worker`, (outcome.live - ports.clock.now()) / 1000 + 1, 'claimed');
+  return outcome.claimed;
+}
+
+async function stopAndComplete(ports: WorkerPorts, run: Run, line: RunLine, result: LineResult): Promise<void> {
+  await stopIfFailed(ports, run, line.spec.id, result);
+  await completeLine(ports, run, line);
+}
+
+/** Releases the claim before a retry, so the next delivery need not wait for it to expire. */
+async function workOrReleaseClaim(ports: WorkerPorts, run: Run, line: RunLine): Promise<StorableOutcome> {
+  try {
+    return await work(ports, run, line);
+  } catch (error) {
+    if (error instanceof RetryLater && run.phase !== 'planning') await saveLine(ports, line, { until: 0 });
+    throw error;
+  }
+}
+
+/** A job outcome with its sensitive outputs encrypted. */
+type StorableOutcome = Exclude<JobOutcome, { result: LineResult }> | { readonly result: LineResult; readonly sealed?: string };
+
+async function work(ports: WorkerPorts, run: Run, line: RunLine): Promise<StorableOutcome> {
+  try {
+    const held = await deferIfPaused(ports, run, line);
+    if (held) return held;
+    const secrets = await decryptRunSecrets(ports, run);
+    const outcome = await jobOf(ports, run, line)(ports, run, line, secrets).catch((error: unknown) => outcomeOfError(ports, run, line, error));
+    return 'later' in outcome ? outcome : { result: outcome.result, ...encryptedOutputsOf(ports, secrets, line, outcome.secret) };
+  } catch (error) {
+    return outcomeOfError(ports, run, line, error);
+  }
+}
+
+function jobOf(base: WorkerPorts, run: Run, line: RunLine): (ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets) => Promise<JobOutcome> {
+  if (run.phase === 'planning') return isRemoval(run.kind) ? planRemovalLine : run.kind === 'drift' ? runScanJob : runPlanJob;
+  // Cancelling stops a removal but never a rollback (P1).
+  if (run.phase === 'applying' && isRemoval(run.kind) && isCancelled(run)) return stopRemoval;
+  if (line.spec.redeploy?.afterRestore) return redeployRestored;
+  if (run.phase === 'rolling-back' || isRemoval(run.kind)) return runUndoJob;
+  if (line.spec.redeploy) return redeployLine;
+  return isStack(base, line.spec) ? applyStackLine : runApplyJob;
+}
+
+/** Skips the line, unless it has a tool job that must be stopped and recorded. */
+async function stopRemoval(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {
+  if (line.spec.stack && (await hasBegunTool(ports, run, line))) return runUndoJob(ports, run, line, secrets);
+  return { result: { ...nothing, status: 'skipped' } };
+}
+
+/** Converts an error to a failed result or a requeue. @throws RetryLater for conflicts and store errors. */
+function outcomeOfError(ports: WorkerPorts, run: Run, line: RunLine, error: unknown): JobOutcome {
+  if (error instanceof RetryLater) throw error;
+  if (error instanceof ParentBusy) return parentBusy(ports, run, line, error);
+  if (error instanceof LedgerConflict) throw new RetryLater(error.message, 1);
+  if (error instanceof ResponseLost) throw new RetryLater(error.message, 1, 'unavailable');
+  const problem = maskProblem(ports, problemOf(error));
+  if (isPermanent(problem)) ports.log.error('a job failed permanently', { run: run.id, line: line.spec.id, code: problem.code, why: problem.message });
+  else if (problem.code === 'STORE_UNREACHABLE') throw new RetryLater(problem.message, 2, 'unavailable');
+  if (problem.code === 'PROVIDER_AGAIN') return { later: secondsUntil(ports, problem), ...(problem.details?.['busy'] ? { busy: problem.message } : {}) };
+  if (problem.code === 'INTERNAL') ports.log.error('a job failed unexpectedly', { run: run.id, line: line.spec.id, problem });
+  return { result: failedResult(run, line, problem) };
+}
+
+const failedResult = (run: Run, { spec }: RunLine, problem: Problem): LineResult =>
+  spec.redeploy ? redeployFailed(spec, problem.message) : { ...nothing, status: failedStatus(run), problem };
+
+/** Polling of a parent lock. The limit (ms) is far longer than one attempt holds the lock. */
+const lockPollSeconds = 2;
+const longestWaitForParent = 10 * 60_000;
+
+/** Requeues the line while another line holds its parent lock, up to the limit. */
+function parentBusy(ports: WorkerPorts, run: Run, line: RunLine, { holder }: ParentBusy): JobOutcome {
+  const since = line.pollingSince ?? ports.clock.now();
+  if (ports.clock.now() - since <= longestWaitForParent) return { later: lockPollSeconds, pollingSince: since };
+  const message = `Line ${line.spec.id} waited ${longestWaitForParent / 60_000} minutes for the lock on its parent object, last held by ${holder}.`;
+  return { result: { ...nothing, status: failedStatus(run), problem: { code: 'LOCK_HELD', message } } };
+}
+
+/** The provider's requested retry delay. */
+function secondsUntil(ports: WorkerPorts, problem: Problem): number {
+  const at = problem.details?.['at'];
+  return typeof at === 'number' ? Math.ceil((at - ports.clock.now()) / 1000) : 5;
+}
+
+const nothing = { changes: [], outputs: {} } as const;
+
+function failedStatus(run: Run): LineStatus {
+  if (run.phase === 'planning') return 'error';
+  if (run.phase === 'rolling-back') return 'rollback_failed';
+  return isRemoval(run.kind) ? 'destroy_failed' : 'failed';
+}
+
+/**
+ * Requeues the job with a delay and releases its claim. A pause longer than a third of the lease ends an apply's round (P3). Plans, rollbacks
+ * and removals cannot resume, so they wait across several messages, up to their deadline.
+ */
+async function requeue(ports: WorkerPorts, run: Run, line: RunLine, outcome: Requeue): Promise<void> {
+  const now = ports.clock.now();
+  const deferredSince = line.deferredSince ?? now;
+  const waited = now - deferredSince;
+  const waitsFor = runsTool(ports, line) ? 'tool' : 'provider';
+  const requested = outcome.busy ? busySeconds(run.id, line.spec.id, waited) : Math.max(1, outcome.later);
+  const seconds = Math.min(requested, longestDelay(ports, run));
+  const isLongPause = requested > seconds && !outcome.busy;
+  if (isLongPause && (isResumable(run) || overdueLine(line.spec.id, waitsFor, waited + (requested - 1) * 1000)))
+    return finish(ports, run, line, { result: longPauseResult(ports, run, requested) });
+  const overdue = overdueLine(line.spec.id, waitsFor, waited, outcome.busy);
+  if (overdue) return finish(ports, run, line, { result: { ...failedResult(run, line, overdue), ...(outcome.notes ? { notes: outcome.notes } : {}) } });
+  // Time lost to a busy provider does not count towards the shorter limit of a poll.
+  const pollingSince = outcome.busy && line.pollingSince !== undefined ? now : outcome.pollingSince;
+  const polling = pollingSince === undefined ? {} : { pollingSince };
+  const times = { deferredSince, ...(isLongPause && (line.notBefore ?? 0) <= now ? { notBefore: now + requested * 1000 } : {}) };
+  // A planning job holds no claim to give up, and writes only to start its deadline or a pause.
+  if (run.phase === 'planning' && (line.deferredSince === undefined || 'notBefore' in times)) await savePlannedLine(ports, line, times);
+  if (run.phase !== 'planning' && !(await saveLine(ports, line, { until: 0, ...times, ...polling }))) return;
+  try {
+    await queueLines(ports, run, [line.spec.id], seconds);
+  } catch (error) {
+    const problem = maskProblem(ports, problemOf(error));
+    if (!isPermanent(problem)) throw error;
+    await finish(ports, run, line, { result: failedResult(run, line, problem) });
+  }
+}
+
+const isResumable = (run: Run): boolean => run.phase === 'applying' && run.kind === 'apply';
+
+/** An apply pauses and resumes later. Other work fails. */
+function longPauseResult(ports: WorkerPorts, run: Run, seconds: number): LineResult {
+  if (isResumable(run)) return { ...nothing, status: 'waiting', waitingFor: 'provider', resumeAt: ports.clock.now() + seconds * 1000 };
+  const message = `The provider asks for a pause of ${seconds} s, which ends after the line's deadline.`;
+  return { ...nothing, status: failedStatus(run), problem: { code: 'PROVIDER_AGAIN', message, hint: 'Run `lockkeeper retry` after the pause.' } };
+}
+
+/** Saves the result, stops the run on failure, then completes the line. After a crash, redelivery repeats the last two steps. */
+async function finish(ports: WorkerPorts, run: Run, line: RunLine, outcome: { result: LineResult; sealed?: string }): Promise<void> {
+  const result = masked(ports, limitDeployWait(run, outcome.result, ports.clock.now()));
+  const change = { ...outcome, result };
+  const saved = run.phase === 'planning' ? await savePlannedLine(ports, line, change) : await saveLine(ports, line, change);
+  if (!saved && run.phase !== 'planning') return;
+  await stopAndComplete(ports, run, line, result);
+}
+
+/**
+ * Encrypts every sensitive output the job saw, even on failure, so other jobs can mask them. Keeps earlier outputs, since one-time outputs
+ * cannot be read again.
+ */
+function encryptedOutputsOf(
+  ports: WorkerPorts,
+  secrets: RunSecrets,
+  line: RunLine,
+  needed: Extract<JobOutcome, { result: LineResult }>['secret'],
+): { sealed?: string } {
+  const seen = Object.fromEntries(ports.seen ?? []);
+  if (needed === undefined && Object.keys(seen).length === 0) return {};
+  return { sealed: encryptOutputs(secrets.ofOutputs, line.run, line.spec.id, needed ?? { ...decryptLineOutputs(ports, secrets, line), ...seen }) };
+}
+
+/** Masks a result for storage and drops effects whose names contain a secret. Sensitive outputs were already removed. */
+function masked(ports: WorkerPorts, result: LineResult): LineResult {
+  const { effects, seen } = result;
+  const named = {
+    ...(effects ? { effects: withoutSecretNames(ports, effects) } : {}),
+    ...(seen ? { seen: withoutSecretNames(ports, seen) } : {}),
+  };
+  return { ...maskedResult(ports, result), ...named };
+}

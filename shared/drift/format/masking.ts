@@ -1,0 +1,130 @@
+import { createRedactor } from '../../redact/redactor.ts';
+import type { Attribute, DriftFields } from './record.ts';
+import { parseEmbeddedJson } from './sensitive-key.ts';
+import { fieldOrder, isJson } from './validate-record.ts';
+
+/**
+ * Removes values that a tool marked as sensitive from everything derived from the same input. Tools mark a value in one place and print it, or
+ * parts of it, unmarked in another. Readers therefore make two passes: `mark` every sensitive value, then `mask` each record.
+ */
+export interface Masking {
+  /** Registers every leaf of `value` as secret, including leaves of JSON embedded in strings. */
+  mark(value: unknown): void;
+  /** Masks a record. An attribute that contains a secret loses both values. Distinct addresses and paths stay distinct. */
+  mask(fields: DriftFields): DriftFields;
+  /** Masks free text, such as a note or an error message. */
+  maskText(text: string): string;
+}
+
+const placeholder = '[REDACTED]';
+
+/** Budget for registered secrets: their length plus a fixed cost per value. Over budget, all text is redacted. */
+const maxCost = 512 * 1024;
+const costPerValue = 64;
+
+const maxDepth = 64;
+
+/**
+ * Plain words and short values are not masked in addresses, paths and types. Those names come from source code, tools keep sensitive values
+ * out of them, and an address must be stable across reads.
+ */
+const plainWords = /^[a-z]+(?:[-_.:/][a-z]+)*$/i;
+const minSecretLengthInName = 8;
+const nameParts = /[^.[\]"/$:]+/g;
+
+export function createMasking(): Masking {
+  const texts = createRedactor(new Set());
+  const names = createRedactor(new Set());
+  const leaves = new Set<string>();
+  const renamed = new Map<string, Map<string, string>>();
+  let cost = 0;
+
+  function mark(value: unknown, depth = 0): void {
+    if (value === null || value === undefined || typeof value === 'boolean' || value === '') return;
+    if (depth > maxDepth) cost = Number.POSITIVE_INFINITY;
+    else if (typeof value === 'string' || typeof value === 'number') markLeaf(value, depth);
+    else if (typeof value === 'object') for (const part of Object.values(value)) mark(part, depth + 1);
+  }
+
+  function markLeaf(value: string | number, depth: number): void {
+    const text = String(value);
+    if (leaves.has(text) || cost > maxCost) return;
+    leaves.add(text);
+    cost += costPerValue + text.length;
+    if (cost > maxCost) return;
+    texts.register(text);
+    if (isSecretLooking(text)) names.register(text);
+    if (typeof value === 'string') mark(parseEmbeddedJson(value), depth + 1);
+  }
+
+  const maskText = (text: string): string => (cost > maxCost || leaves.has(text) ? placeholder : texts.mask(text));
+  const maskName = (name: string): string =>
+    cost > maxCost ? name.replace(nameParts, (part) => (isSecretLooking(part) ? placeholder : part)) : names.mask(name);
+
+  /** Masks a name consistently, adding a number if two different names would otherwise collide. */
+  function maskUniquely(kind: string, name: string): string {
+    const masked = maskName(name);
+    if (masked === name) return name;
+    const known = renamed.get(masked) ?? new Map<string, string>();
+    renamed.set(masked, known);
+    const id = `${kind} ${name}`;
+    const unique = known.get(id) ?? (known.size === 0 ? masked : `${masked} (${known.size + 1})`);
+    known.set(id, unique);
+    return unique;
+  }
+
+  function containsSecret(value: unknown): boolean {
+    if (cost > maxCost) return value !== undefined;
+    if (typeof value === 'string' || typeof value === 'number') return leaves.has(String(value)) || texts.contains(String(value));
+    if (typeof value !== 'object' || value === null) return false;
+    if (!isJson(value)) return true;
+    return Object.entries(value).some(([key, child]) => texts.contains(key) || containsSecret(child)) || texts.contains(JSON.stringify(value));
+  }
+
+  function maskAttribute({ path, before, after, ...rest }: Attribute): Attribute {
+    const hidden = containsSecret(before) || containsSecret(after);
+    const values = hidden ? { sensitive: true } : { ...(before === undefined ? {} : { before }), ...(after === undefined ? {} : { after }) };
+    return { ...rest, path: maskUniquely('path', path), ...values };
+  }
+
+  function maskLeaves(value: unknown): unknown {
+    if (typeof value === 'string') return maskText(value);
+    if (typeof value === 'number') return containsSecret(value) ? placeholder : value;
+    if (Array.isArray(value)) return value.map(maskLeaves);
+    if (typeof value !== 'object' || value === null) return value;
+    return Object.fromEntries(Object.entries(value).map(([key, child]) => [maskName(key), maskLeaves(child)]));
+  }
+
+  function mask(fields: DriftFields): DriftFields {
+    const unknownFields = Object.entries(fields).filter(([name, value]) => !fieldOrder.includes(name) && isJson(value));
+    const { address, node, instanceOf, resourceType, unobserved, attributes, attributesUnobserved, ownership, evidence } = fields;
+    const known = Object.fromEntries(Object.entries(fields).filter(([name]) => fieldOrder.includes(name))) as unknown as DriftFields;
+    return {
+      ...known,
+      ...(maskLeaves(Object.fromEntries(unknownFields)) as object),
+      address: maskUniquely('address', address),
+      node: node === null ? null : maskName(node),
+      ...(instanceOf === undefined ? {} : { instanceOf: maskName(instanceOf) }),
+      ...(resourceType === undefined ? {} : { resourceType: maskName(resourceType) }),
+      ...(unobserved === undefined ? {} : { unobserved: maskFreeText(unobserved, maskText) }),
+      ...(attributes === undefined ? {} : { attributes: attributes.map(maskAttribute) }),
+      ...(attributesUnobserved === undefined ? {} : { attributesUnobserved: maskFreeText(attributesUnobserved, maskText) }),
+      ...(ownership === undefined ? {} : { ownership: maskFreeText(ownership, maskText) }),
+      ...(evidence === undefined ? {} : { evidence: maskFreeText(evidence, maskText) }),
+    };
+  }
+
+  return { mark, mask, maskText };
+}
+
+const isSecretLooking = (text: string): boolean => text.length >= minSecretLengthInName && !plainWords.test(text);
+
+/** Enumerated values are never masked. */
+const enumFields: ReadonlySet<string> = new Set(['reason', 'verdict', 'by']);
+
+function maskFreeText<T extends object>(part: T, maskText: (text: string) => string): T {
+  // The cast is safe because only string values change.
+  return Object.fromEntries(
+    Object.entries(part).map(([name, value]) => [name, typeof value === 'string' && !enumFields.has(name) ? maskText(value) : value]),
+  ) as T;
+}

@@ -1,0 +1,84 @@
+import { inputLines } from './parsing/input.ts';
+import { isMap, type Json, type JsonMap } from './parsing/json.ts';
+import { parseJson } from './parsing/parse-json.ts';
+import { UnreadableError } from './parsing/unreadable.ts';
+import { refreshHint } from './pulumi.ts';
+
+/** A parsed document or an unparsed stream of a supported kind. */
+export type Input = { readonly kind: DocumentKind; readonly document: Json } | { readonly kind: StreamKind; readonly stream: Uint8Array };
+
+export type StreamKind = 'a Pulumi event stream' | 'a plunge stream';
+export type DocumentKind =
+  | 'a Terraform or OpenTofu plan'
+  | 'a Terraform or OpenTofu state'
+  | 'a Pulumi refresh'
+  | 'a choudoufu live plan'
+  | 'a choudoufu listing'
+  | 'a chant live diff'
+  | 'a chant component status';
+export type InputKind = StreamKind | DocumentKind;
+
+/** Detects the kind of input from its top-level keys. @throws UnreadableError for unsupported input, with a hint for common mistakes. */
+export function detectInput(bytes: Uint8Array): Input {
+  if (!bytes.some(isNonBlank)) throw wrongInput('it is empty', 'The tool probably failed. Check its error output.');
+  const first = firstOfSeveral(bytes);
+  if (first !== undefined) return { kind: streamKind(first), stream: bytes };
+  const document = parseJson(bytes);
+  if (!isMap(document)) throw new UnreadableError('expected a JSON object', { pointer: '' });
+  // A single event is a truncated stream, which its reader will report.
+  if (isStreamEvent(document)) return { kind: streamKind(document), stream: bytes };
+  return { kind: documentKind(document), document };
+}
+
+/** Returns the first line of multi-line input if it is a complete JSON object. This distinguishes NDJSON from pretty-printed JSON. */
+function firstOfSeveral(bytes: Uint8Array): JsonMap | undefined {
+  const lines = inputLines(bytes);
+  const one = lines.next();
+  if (one.done === true || lines.next().done === true) return undefined;
+  const head = one.value.bytes;
+  if (head.find(isNonBlank) !== 0x7b || head.findLast(isNonBlank) !== 0x7d) return undefined;
+  const map = parseJson(head);
+  return isMap(map) ? map : undefined;
+}
+
+const isNonBlank = (byte: number): boolean => byte > 0x20;
+
+const isStreamEvent = (map: JsonMap): boolean =>
+  (Object.hasOwn(map, 'sequence') && Object.keys(map).some((key) => key.endsWith('Event'))) ||
+  /^drift-/.test(String(map['type'])) ||
+  Object.hasOwn(map, '@level');
+
+function streamKind(first: JsonMap): StreamKind {
+  if (Object.hasOwn(first, 'sequence')) return 'a Pulumi event stream';
+  const type = first['type'];
+  if (typeof type === 'string' && type.startsWith('drift-')) return 'a plunge stream';
+  if (Object.hasOwn(first, '@level'))
+    throw wrongInput('it is the log of a plan or an apply', 'Save the plan with `-out=plan.bin`, then pass the output of `show -json plan.bin`.');
+  throw new UnreadableError('unknown stream format', { line: 1 });
+}
+
+const has = (map: JsonMap, ...keys: readonly string[]): boolean => keys.every((key) => Object.hasOwn(map, key));
+
+const kinds: readonly (readonly [DocumentKind, (map: JsonMap) => boolean])[] = [
+  ['a Terraform or OpenTofu plan', (map) => has(map, 'format_version') && planKeys.some((key) => has(map, key))],
+  ['a Terraform or OpenTofu state', (map) => has(map, 'format_version')],
+  ['a Pulumi refresh', (map) => has(map, 'steps') || (has(map, 'changeSummary') && has(map, 'duration'))],
+  ['a choudoufu live plan', (map) => has(map, 'estate', 'bound')],
+  ['a choudoufu listing', (map) => has(map, 'estate', 'items')],
+  ['a chant live diff', (map) => has(map, 'lexicons')],
+  ['a chant component status', (map) => has(map, 'env', 'rows')],
+];
+
+const planKeys = ['planned_values', 'resource_changes', 'resource_drift', 'prior_state', 'configuration'];
+
+function documentKind(map: JsonMap): DocumentKind {
+  const kind = kinds.find(([, is]) => is(map))?.[0];
+  if (kind !== undefined) return kind;
+  if (has(map, 'version', 'lineage')) throw wrongInput('it is a raw state file', 'Pass the output of `show -json` instead.');
+  if (has(map, 'resourcePlans')) throw wrongInput('it is a saved Pulumi plan, which does not describe live resources', refreshHint);
+  if (has(map, 'version', 'deployment')) throw wrongInput('it is a Pulumi stack export, which does not describe live resources', refreshHint);
+  if (has(map, 'drift', 'records')) throw wrongInput('it is a drift document already', 'A drift document needs no conversion.');
+  throw new UnreadableError('unknown JSON document format', { pointer: '' });
+}
+
+const wrongInput = (what: string, hint: string): UnreadableError => new UnreadableError(what, {}, hint);

@@ -1,0 +1,64 @@
+import { canonicalJson } from '../../../json/canonical-json.ts';
+import { fingerprint } from '../../../secrets/fingerprint.ts';
+import type { FingerprintKey } from '../../../secrets/keys.ts';
+import type { Attribute, AttributeFingerprints } from '../../format/record.ts';
+import { ExactNumber, isList, isMap, type Json } from './json.ts';
+import { type Difference, formatAttributePath } from './paths.ts';
+import { mayShow, type ShowPattern } from './show.ts';
+
+/** Controls which attribute values may be shown. */
+export interface Disclosure {
+  /** Attributes whose values may be shown. Others show only their path, plus fingerprints if `key` is set. */
+  readonly show: readonly ShowPattern[];
+  readonly key?: FingerprintKey;
+}
+
+export interface MarkedDifference extends Difference {
+  readonly sensitive?: boolean;
+}
+
+/**
+ * Builds one attribute per path, with values only for paths listed in `show`. Masking and `driftRecord` later remove marked values and values
+ * with sensitive names.
+ * @param type the resource type, matched against `show`.
+ */
+export function attributesOf(differs: readonly MarkedDifference[], type: string | undefined, disclosure: Disclosure): Attribute[] {
+  const byPath = new Map<string, Attribute>();
+  for (const one of differs) {
+    const path = formatAttributePath(one.way);
+    if (!byPath.has(path)) byPath.set(path, { path, ...valuesOf(one, type, disclosure) });
+  }
+  return [...byPath.values()];
+}
+
+function valuesOf({ way, before, after, sensitive }: MarkedDifference, type: string | undefined, disclosure: Disclosure): Omit<Attribute, 'path'> {
+  const { show, key } = disclosure;
+  const fingerprints = fingerprintsOf(before, after, key);
+  const rest = fingerprints === undefined ? {} : { fingerprints };
+  if (sensitive === true) return { sensitive, ...rest };
+  if (!mayShow(show, type, way) || tooDeep(before) || tooDeep(after)) return rest;
+  return { ...(before === undefined ? {} : { before: toPlainJson(before) }), ...(after === undefined ? {} : { after: toPlainJson(after) }) };
+}
+
+function fingerprintsOf(before: Json | undefined, after: Json | undefined, key: FingerprintKey | undefined): AttributeFingerprints | undefined {
+  if (key === undefined) return undefined;
+  const mac = (value: Json | undefined): string | undefined => (value === undefined ? undefined : fingerprint(key, canonicalJson(toPlainJson(value))).mac);
+  const [was, is] = [mac(before), mac(after)];
+  return { key: key.id, ...(was === undefined ? {} : { before: was }), ...(is === undefined ? {} : { after: is }) };
+}
+
+/** Converts each `ExactNumber` to a string of its digits. */
+export function toPlainJson(value: Json): unknown {
+  if (value instanceof ExactNumber) return value.digits;
+  if (isList(value)) return value.map(toPlainJson);
+  return isMap(value) ? Object.fromEntries(Object.entries(value).map(([key, child]) => [key, toPlainJson(child)])) : value;
+}
+
+/** Keeps values within the nesting limit of a drift record. */
+const maxShownDepth = 60;
+
+function tooDeep(value: Json | undefined, depth = 0): boolean {
+  if (depth > maxShownDepth) return true;
+  if (isList(value)) return value.some((item) => tooDeep(item, depth + 1));
+  return isMap(value) && Object.values(value).some((child) => tooDeep(child, depth + 1));
+}

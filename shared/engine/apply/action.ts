@@ -1,0 +1,111 @@
+import { createHash } from 'node:crypto';
+import { LockkeeperError } from '../../errors/error.ts';
+import { areEffectsApproved } from '../../model/approval/effect.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import type { Identity } from '../../model/ledger/identity.ts';
+import type { ActionOp, ResourceChange, StoredRequest } from '../../model/op/op.ts';
+import type { LineResult } from '../../model/run/run.ts';
+import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
+import { recordOneTimeEntry } from '../../store/ledger/record-one-time.ts';
+import type { ApplyContext } from '../inspect/apply-context.ts';
+import { effectOf, givenOutputs } from '../inspect/effects.ts';
+import { hideSecrets, secretInKey, shownChanges } from '../inspect/inspect.ts';
+import type { InspectContext } from '../inspect/inspect-context.ts';
+import { findOneTimeEntry } from './manual-step.ts';
+import { buildOneTimeEntry } from './one-time-entry.ts';
+
+/** The state of a one-time action, taken from the ledger without calling the provider. */
+export interface ActionEvaluation {
+  readonly change: ResourceChange;
+  readonly identity: Identity;
+  readonly entry: Entry | undefined;
+  readonly from?: LedgerLine;
+  /** Fingerprint of the current trigger. */
+  readonly trigger: Fingerprint;
+  readonly undo: StoredRequest | undefined;
+  readonly is: 'sent' | 'due';
+}
+
+/**
+ * Checks whether the action has run in this scope with its current trigger. A fingerprint made with another key counts as unchanged, so that
+ * key rotation does not resend every action.
+ */
+export async function evaluateAction(job: InspectContext, action: ActionOp): Promise<ActionEvaluation> {
+  const { world: ports, op, call, params } = job;
+  const [bare] = op.diff(params, { resources: [], outputs: {}, live: op.nothingLive }, call.context) as [ResourceChange];
+  const change = hideSecrets(ports, bare);
+  const identity: Identity = { adapter: op.adapter, account: call.identity, key: change.key };
+  const found = await findOneTimeEntry(job, identity);
+  const trigger = fingerprint(ports.keys.fingerprint, change.hash as string);
+  const sent = found.entry?.fingerprint !== undefined && compareFingerprints(found.entry.fingerprint, trigger) !== 'different';
+  return { change, identity, ...found, trigger, undo: action.undo(params), is: sent ? 'sent' : 'due' };
+}
+
+/**
+ * Sends a one-time action and then records it, with no intent beforehand. After a crash between the two steps, the action is resent with the
+ * same idempotency key. Actions are never rolled back.
+ */
+export async function applyAction(job: ApplyContext, action: ActionOp): Promise<LineResult | 'moved'> {
+  const evaluation = await evaluateAction(job, action);
+  const { key, label } = evaluation.change;
+  const problem = secretInKey(job.world, [evaluation.change]);
+  const { approved } = job.line.spec;
+  if (evaluation.is === 'sent') {
+    await refreshEntry(job, evaluation);
+    return { status: 'unchanged', changes: [{ key, label, kind: 'unchanged', fields: [] }], outputs: {} };
+  }
+  if (approved && (problem || !areEffectsApproved([effectOf(job, evaluation.change, 'run')], approved, givenOutputs(job)))) return 'moved';
+  if (problem) return { status: 'blocked', changes: [], outputs: {}, problem };
+  refuseSecretUndo(job, evaluation.undo);
+  await action.send(job.params, job.call, idempotencyKey(job, evaluation));
+  await record(job, evaluation);
+  return { status: 'applied', changes: shownChanges([evaluation]), outputs: {} };
+}
+
+/**
+ * The key is stable across retries. It includes the previous send time and the ledger line's creation id, so a trigger that returns to an old
+ * value, or an apply after a destroy, gets a new key. 40 hex digits fit the length limits of provider APIs.
+ */
+function idempotencyKey({ scope, line, ledger }: ApplyContext, { entry, identity, change }: ActionEvaluation): string {
+  const parts = [scope, line.spec.id, identity.key, change.hash, entry?.action?.at ?? '', ledger.born ?? ''];
+  return `lockkeeper-${sha256(JSON.stringify(parts)).slice(0, 40)}`;
+}
+
+/** Idempotency key for an action's undo request. Stable until the entry is removed. */
+export const undoIdempotencyKey = (scope: string, entry: Entry): string =>
+  `lockkeeper-${sha256(JSON.stringify(['undo', scope, entry.key, entry.action?.at ?? ''])).slice(0, 40)}`;
+
+const sha256 = (text: string): string => createHash('sha256').update(text, 'utf8').digest('hex');
+
+/** Skips the deadline check: a request that the provider accepted must always be recorded. */
+async function record(job: ApplyContext, evaluation: ActionEvaluation): Promise<void> {
+  await save(job, evaluation, { at: new Date(job.world.clock.now()).toISOString(), run: job.run.id });
+}
+
+/** Rewrites the entry of an already sent action only if its undo request, owning line or fingerprint key changed. */
+async function refreshEntry(job: ApplyContext, evaluation: ActionEvaluation): Promise<void> {
+  const { entry, from, trigger, undo } = evaluation;
+  const ran = entry?.action as NonNullable<Entry['action']>;
+  const same = entry?.fingerprint && compareFingerprints(entry.fingerprint, trigger) === 'same' && JSON.stringify(ran.undo) === JSON.stringify(undo);
+  if (same && !entry.orphan && !from) return;
+  refuseSecretUndo(job, undo);
+  job.guard.beforeWrite(job.world.timing.storeTimeout * 2);
+  await save(job, evaluation, ran);
+}
+
+async function save(job: ApplyContext, evaluation: ActionEvaluation, ran: Pick<NonNullable<Entry['action']>, 'at' | 'run'>): Promise<void> {
+  const { world: ports, scope, tenure, run } = job;
+  const { identity, change, trigger, undo, entry, from } = evaluation;
+  const action = { at: ran.at, run: ran.run, ...(undo ? { undo } : {}) };
+  const updated = buildOneTimeEntry(job, { identity, label: change.label, fingerprint: trigger, before: entry, action });
+  await recordOneTimeEntry({ writer: ports, scope, tenure, run: run.id }, job.ledger, updated, from);
+}
+
+/** The undo request is stored unencrypted, so it must not contain a known secret, even if the op allowed it. */
+function refuseSecretUndo({ world: ports }: ApplyContext, undo: StoredRequest | undefined): void {
+  if (!undo || !ports.redactor.contains(JSON.stringify(undo))) return;
+  throw new LockkeeperError({
+    code: 'PARAM_INVALID',
+    message: 'The `undo` request of a one-time action contains a secret. Remove the secret: this request is stored unencrypted.',
+  });
+}

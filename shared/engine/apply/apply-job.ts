@@ -1,0 +1,234 @@
+import type { Scalar } from '../../model/config/plan.ts';
+import { isIntent } from '../../model/ledger/entry.ts';
+import type { Op, Outputs } from '../../model/op/op.ts';
+import { pendingIn, type ResolvedParams } from '../../model/op/value.ts';
+import type { JobOutcome, LineResult, Run, RunLine } from '../../model/run/run.ts';
+import { environmentsOf, runScope } from '../../model/run/run-scope.ts';
+import { splitReference } from '../../plan/references.ts';
+import { leaves } from '../../plan/resolve.ts';
+import { untilNextRound } from '../../runtime/backoff.ts';
+import { deadline } from '../../runtime/deadline.ts';
+import { bindLineOp } from '../../runtime/line-call.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { pausedUntil, pauseProvider } from '../../runtime/provider-pause.ts';
+import { compareFingerprints } from '../../secrets/fingerprint.ts';
+import { isStale, recordStale } from '../../store/approvals/stale-plans.ts';
+import { enterLease } from '../../store/lease/lease.ts';
+import { lockHolder } from '../../store/lease/parent-lock.ts';
+import { createLedgerLine, readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { nothingToAdopt } from '../inspect/adoption.ts';
+import type { ApplyContext } from '../inspect/apply-context.ts';
+import { type ExternalOutputs, pollLineOutputs } from '../inspect/await-external.ts';
+import { isUnselectedLine, unselectedNote, unselectedResult } from '../inspect/dashboard-selection.ts';
+import { nothingToAccept } from '../inspect/drift-acceptance.ts';
+import { ignoredNote } from '../inspect/ignored-drift.ts';
+import { shownChanges, withPendingCreates } from '../inspect/inspect.ts';
+import type { EvaluatedResource } from '../inspect/inspect-context.ts';
+import { fingerprintOnceOutputs, recordedOnceOutputs } from '../inspect/once-outputs.ts';
+import { parentOf } from '../inspect/parent.ts';
+import { findUnmanagedAfterApply } from '../inspect/unmanaged.ts';
+import { decryptLineOutputs } from '../values/encrypted-outputs.ts';
+import { findFailedEvent, findFailedInput, type LineDependency, readDependencies, resolveLine } from '../values/inputs.ts';
+import { storeOutputs } from '../values/outputs.ts';
+import type { RunSecrets } from '../values/run-secrets.ts';
+import { withheldOutputs } from '../values/secret-in-identity.ts';
+import { applyAction } from './action.ts';
+import { type ApplyOutcome, applyLine, driftOf } from './apply-line.ts';
+import { applyStep } from './apply-step.ts';
+
+const emptyResult = { changes: [], outputs: {} } as const;
+
+/** Applies one claimed line and returns the job's result. */
+export async function runApplyJob(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {
+  // mutation-point: apply.stop-check
+  if (run.stopping) return { result: { ...emptyResult, status: 'skipped' } };
+  // mutation-point: apply.stale-check
+  if (run.gated && (await isStale(ports, run)) && !(await hasPendingCreate(ports, run, line))) return skipInStaleRound(ports, run, line);
+  const needs = await readDependencies(ports, run, line);
+  if (needs.state === 'dead') return { result: { ...emptyResult, status: 'skipped', problem: needs.problem } };
+  const readOnly = isUnselectedLine(run, line);
+  if (needs.state === 'waiting')
+    return readOnly ? { result: unselectedResult } : { result: { ...emptyResult, status: 'waiting', waitingOn: needs.on, waitingFor: needs.event } };
+
+  const scope = runScope(run);
+  const entry = await enterLease(ports, scope, run.id);
+  if (!entry.ours)
+    return {
+      result: {
+        ...emptyResult,
+        status: 'skipped',
+        problem: { code: 'LOCK_LOST', message: `Run ${entry.lease?.holder ?? 'unknown'} took over the lease on this scope.` },
+      },
+    };
+  const params = resolveLine(ports, run, line, needs.lines, secrets);
+  const refused = checkInputsReady(params, secrets.failures, needs.lines);
+  if (refused) return { result: readOnly && refused.status !== 'blocked' ? unselectedResult : { ...emptyResult, ...refused } };
+
+  // mutation-point: apply.deadline
+  const guard = deadline(ports.clock, line.until, entry.tenure.deadline);
+  const paused = await pausedUntil(ports, line.spec);
+  if (paused !== undefined) return { later: Math.ceil((paused - ports.clock.now()) / 1000) };
+  const { op, call } = await bindLineOp(ports, run, line, secrets, guard);
+  if (readOnly && (op.manual || op.action)) return { result: unselectedResult };
+  const ledger = await ensureLedgerLine(ports, run, line, scope, entry.tenure, guard);
+  const attempt = { holder: lockHolder(run.id, line.spec.id, line.attempt), until: line.until };
+  const begun = withPendingCreates(call, ledger);
+  const job = {
+    world: ports,
+    run,
+    scope,
+    line,
+    op,
+    call: begun,
+    params,
+    ledger,
+    tenure: entry.tenure,
+    guard,
+    attempt,
+    parent: parentOf(ports, op, params, begun),
+  };
+  const noResource = op.manual || op.action ? (nothingToAdopt(job, []) ?? nothingToAccept(job)) : undefined;
+  if (noResource) return { result: { ...emptyResult, status: 'blocked', problem: noResource } };
+  if (op.manual) return oneTimeResult(job, await applyStep(job, op.manual));
+  if (op.action) return oneTimeResult(job, await applyAction(job, op.action));
+  return toJobResult(job, secrets, await applyLine(job));
+}
+
+/** Result of a manual step or one-time action. Neither has outputs to wait for; an unapproved change ends the round. */
+async function oneTimeResult(job: ApplyContext, outcome: LineResult | 'moved'): Promise<JobOutcome> {
+  if (outcome === 'moved') return markStale(job);
+  return { result: { ...outcome, ...(job.line.spec.account ? {} : { account: job.call.identity }) } };
+}
+
+/** Skips a line that has not started when the round ends. Reports any failed input, because a failure takes precedence over a stale plan (P7). */
+export async function skipInStaleRound(ports: WorkerPorts, run: Run, line: RunLine): Promise<JobOutcome> {
+  const problem = await findFailedEvent(ports, run, line);
+  return { result: { ...emptyResult, status: 'skipped', ...(problem ? { problem } : {}) } };
+}
+
+/**
+ * Whether an earlier attempt in this run started a create. That create was approved and must finish even in a stale round; otherwise the next
+ * approval request would include a resource that is already being created (P7).
+ */
+async function hasPendingCreate(ports: WorkerPorts, run: Run, line: RunLine): Promise<boolean> {
+  if (line.attempt < 2) return false;
+  const ledger = await readLedgerLine(ports.table, runScope(run), line.spec.id);
+  return ledger?.entries.some((entry) => isIntent(entry) && entry.run === run.id) === true;
+}
+
+/** Reads the ledger line created when the run was prepared, and recreates it if it is missing. */
+export async function ensureLedgerLine(
+  ports: WorkerPorts,
+  run: Run,
+  line: RunLine,
+  scope: string,
+  tenure: ApplyContext['tenure'],
+  guard: ApplyContext['guard'],
+): Promise<ApplyContext['ledger']> {
+  const found = await readLedgerLine(ports.table, scope, line.spec.id);
+  if (found) return found;
+  const { id, adapter, op, needs, writes } = line.spec;
+  const written = writes === undefined ? {} : { writes };
+  const isProtected = environmentsOf(run, written).some((environment) => run.protects?.includes(environment));
+  // mutation-point: apply.insert-deadline
+  guard.beforeWrite(ports.timing.storeTimeout);
+  await createLedgerLine(ports, scope, tenure, run.id, { line: id, adapter, op, needs, ...written, ...(isProtected ? { protected: true } : {}) });
+  return (await readLedgerLine(ports.table, scope, line.spec.id)) as ApplyContext['ledger'];
+}
+
+/** An unresolved secret blocks the line. A pending output makes the line wait, or skips it if the output will never arrive. */
+export function checkInputsReady(
+  params: ResolvedParams,
+  failures: Readonly<Record<string, string>>,
+  needed: readonly LineDependency[],
+): Pick<LineResult, 'status' | 'problem' | 'waitingFor' | 'waitingOn'> | undefined {
+  for (const { path, value } of leaves(params)) {
+    if (value.kind === 'unresolved')
+      return { status: 'blocked', problem: { code: 'SECRET_UNRESOLVED', message: `${path}: ${failures[value.ref] ?? `${value.ref} has no value`}.` } };
+    const [first] = pendingIn(value);
+    const failed = first === undefined ? undefined : findFailedInput(params, needed);
+    if (failed) return { status: 'skipped', problem: failed };
+    if (first !== undefined) return { status: 'waiting', waitingOn: splitReference(first).line, waitingFor: 'deploy' };
+  }
+  return undefined;
+}
+
+async function toJobResult(job: ApplyContext, secrets: RunSecrets, outcome: ApplyOutcome): Promise<JobOutcome> {
+  const { world: ports, run, line, op } = job;
+  if (outcome.outcome === 'later') return deferJob(job, outcome);
+  if (outcome.outcome === 'moved') return markStale(job);
+  const changes = shownChanges(outcome.resources);
+  const seen = { changes, drift: driftOf(outcome.resources), ...(line.spec.account ? {} : { account: job.call.identity }) };
+  if (outcome.outcome === 'refused') return { result: { ...seen, outputs: {}, status: 'blocked', problem: outcome.problem } };
+  if (outcome.outcome === 'failed') {
+    const notes = outcome.notes ? { notes: outcome.notes } : {};
+    return { result: { ...seen, outputs: {}, status: 'failed', problem: outcome.problem, ...notes } };
+  }
+
+  const given = { ...reuseOnceOutputs(job, secrets, outcome.resources), ...outcome.outputs };
+  // If the line has a redeploy, deployment outputs come from that redeploy instead (P8).
+  const pollsOutputs = line.spec.dependants.length > 0 && line.spec.redeployedBy === undefined;
+  const awaited: ExternalOutputs = pollsOutputs ? await pollLineOutputs(job, given) : { outputs: given };
+  const stored = storeOutputs(ports, line.spec, op as Op, awaited.outputs as Outputs);
+  const external = {
+    ...(awaited.failed ? { externalFailed: awaited.failed } : {}),
+    ...(awaited.unasked ? { resumeAt: ports.clock.now() + untilNextRound(run.round) } : {}),
+  };
+  const once = { ...recordedOnceOutputs(outcome.resources), ...fingerprintOnceOutputs(job, given) };
+  const result: LineResult = {
+    ...seen,
+    drift: [...seen.drift, ...(await findUnmanagedAfterApply(job, outcome))],
+    status: outcome.outcome,
+    outputs: stored.outputs,
+    notes: { ...outcome.notes, ...withheldOutputs(stored.withheld), ...ignoredNote(outcome.resources), ...unselectedNote(job, outcome.resources) },
+    ...external,
+    ...(outcome.warnings ? { warnings: outcome.warnings } : {}),
+    ...(Object.keys(once).length > 0 ? { once } : {}),
+  };
+  return { result, secret: stored.secret };
+}
+
+/** Recovers once-only outputs from an earlier round of this run for dependents that were waiting, if their fingerprints still match the ledger. */
+function reuseOnceOutputs({ world: ports, run, line, op }: ApplyContext, secrets: RunSecrets, resources: readonly EvaluatedResource[]): Outputs {
+  const { sealed } = line as RunLine;
+  const carried = Object.entries(recordedOnceOutputs(resources));
+  if (sealed === undefined || carried.length === 0) return {};
+  const outputs = decryptLineOutputs(ports, secrets, { run: run.id, spec: line.spec, sealed });
+  const job = { world: ports, op, line };
+  const now = fingerprintOnceOutputs(job, outputs);
+  return Object.fromEntries(
+    carried.flatMap(([name, of]) => (now[name] && compareFingerprints(now[name], of) === 'same' ? [[name, outputs[name] as Scalar]] : [])),
+  );
+}
+
+/** Skips a line whose changes no longer match the approval, and marks the run for replanning (P7). */
+async function markStale({ world: ports, run, line }: ApplyContext): Promise<JobOutcome> {
+  await recordStale(ports, run, line.spec.id, 'drift');
+  const message = `The changes to line ${line.spec.id} no longer match what was approved.`;
+  return { result: { ...emptyResult, status: 'skipped', moved: true, problem: { code: 'PLAN_STALE', message } } };
+}
+
+/** Requeues the job. Polling has a time limit, and a provider's request to pause is stored so that other jobs respect it too. */
+async function deferJob(job: ApplyContext, outcome: Extract<ApplyOutcome, { outcome: 'later' }>): Promise<JobOutcome> {
+  const { world: ports, line } = job;
+  if (outcome.cause === 'busy') return { later: outcome.seconds, busy: outcome.why, ...(outcome.notes ? { notes: outcome.notes } : {}) };
+  if (outcome.cause === 'pause') {
+    await pauseProvider(ports, line.spec, ports.clock.now() + outcome.seconds * 1000);
+    return { later: outcome.seconds };
+  }
+  const since = (line as RunLine).pollingSince ?? ports.clock.now();
+  const longestPoll = job.op.longestPollMs ?? defaultLongestPoll;
+  if (ports.clock.now() - since > longestPoll)
+    return {
+      result: {
+        ...emptyResult,
+        status: 'failed',
+        problem: { code: 'WAIT_TIMEOUT', message: `Timed out after ${longestPoll / 60_000} minutes: ${outcome.why}.` },
+        ...(outcome.notes ? { notes: outcome.notes } : {}),
+      },
+    };
+  return { later: outcome.seconds, pollingSince: since };
+}
+
+/** How long a line polls a provider that is still provisioning, in ms. */
+const defaultLongestPoll = 10 * 60_000;

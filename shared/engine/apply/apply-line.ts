@@ -1,0 +1,290 @@
+import { LockkeeperError, type Problem } from '../../errors/error.ts';
+import { formatUtc } from '../../errors/format-time.ts';
+import { areEffectsApproved } from '../../model/approval/effect.ts';
+import type { DriftItem } from '../../model/ledger/drift.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
+import type { Applied, Outputs } from '../../model/op/op.ts';
+import { PartlyApplied } from '../../model/op/partly-applied.ts';
+import { takeClaim } from '../../store/lease/claim.ts';
+import { endAcceptance } from '../../store/overrides/acceptance.ts';
+import { readRunLine } from '../../store/runs/run-store.ts';
+import { recordShownAdoptions } from '../inspect/adoption.ts';
+import type { ApplyContext } from '../inspect/apply-context.ts';
+import { recordShownDrift } from '../inspect/drift-acceptance.ts';
+import { effectsOf, givenOutputs } from '../inspect/effects.ts';
+import { entryFor, inspect, reconciles, registerOutputs } from '../inspect/inspect.ts';
+import type { EvaluatedResource, Inspection } from '../inspect/inspect-context.ts';
+import { fingerprintOnceOutputs, hasOnceInputs, onceInputs, onceValues } from '../inspect/once-outputs.ts';
+import { ownedByOther } from '../inspect/ownership-conflict.ts';
+import { underParentLock } from '../inspect/parent.ts';
+import { isReplaced, pendingReplacement, removeReplaced } from '../inspect/replace.ts';
+import { rotationNote } from '../inspect/rotation.ts';
+import { withheldIds } from '../values/secret-in-identity.ts';
+import { inheritEntry } from './inherit.ts';
+import { dropIntent } from './intents.ts';
+import { recordIntents } from './record-intents.ts';
+import { saveEntries } from './save-entries.ts';
+
+/** `later`: the provider is still working or asked for a retry. `moved`: the changes no longer match the approval. */
+export type ApplyOutcome =
+  | {
+      readonly outcome: 'applied' | 'unchanged';
+      readonly resources: readonly EvaluatedResource[];
+      readonly outputs: Outputs;
+      readonly warnings?: readonly Problem[] | undefined;
+      readonly notes: Readonly<Record<string, string>>;
+    }
+  | { readonly outcome: 'refused'; readonly resources: readonly EvaluatedResource[]; readonly problem: Problem }
+  | {
+      readonly outcome: 'failed';
+      readonly resources: readonly EvaluatedResource[];
+      readonly problem: Problem;
+      readonly notes?: Readonly<Record<string, string>>;
+    }
+  | { readonly outcome: 'moved' }
+  | {
+      readonly outcome: 'later';
+      readonly cause: 'provisioning' | 'pause' | 'busy';
+      readonly seconds: number;
+      readonly why: string;
+      readonly notes?: Readonly<Record<string, string>>;
+    };
+
+/**
+ * Applies one line (P4): inspect, claim each identity, record intents, call the provider, record the result.
+ * A crash between any two steps is recoverable: the next attempt retakes a claim that has no entry, looks up an intent at the provider, and
+ * treats a recorded resource as unchanged.
+ * A line that writes part of a shared parent object is inspected again under the parent's lock, which is taken after all other waits.
+ * @throws ParentBusy
+ */
+export async function applyLine(job: ApplyContext): Promise<ApplyOutcome> {
+  const seen = await inspect(job);
+  if (job.parent === undefined || seen.refusal || !seen.resources.some(isWrite)) return applyInspected(job, seen);
+  const parent = { adapter: job.op.adapter, account: job.call.identity, key: job.parent };
+  return underParentLock(job.world, parent, job.attempt, async () => applyInspected(job, await inspect(job)));
+}
+
+async function applyInspected(job: ApplyContext, inspection: Inspection): Promise<ApplyOutcome> {
+  const approved = job.line.spec.approved;
+  if (approved && (inspection.refusal || !areEffectsApproved(effectsOf(job, inspection.resources), approved, givenOutputs(job)))) return { outcome: 'moved' };
+  if (inspection.refusal) return recordRefusal(job, inspection, inspection.refusal);
+  await updateAcceptance(job, inspection);
+  const ready = await inheritRenamed(job, inspection.resources);
+  const claimed = await claimAll(ready, inspection.resources);
+  if (claimed.problem) return { outcome: 'refused', resources: inspection.resources, problem: claimed.problem };
+  const writes = inspection.resources.filter(isWrite);
+  if (writes.length === 0) return recordWithoutWrites(ready, inspection, claimed.relied);
+  if (writes.some(isReplaced)) return applyReplacement(ready, inspection, claimed.relied);
+  return writeAndRecord(ready, inspection, writes, claimed.relied);
+}
+
+/** Records the drift that an acceptance covers or, when reconciling, ends the acceptance before the line is written. */
+async function updateAcceptance(job: ApplyContext, inspection: Inspection): Promise<void> {
+  const { world: ports, scope, run, line, guard } = job;
+  const ends = reconciles(run, line.spec.id);
+  if (!ends && !inspection.accepted) return;
+  guard.beforeWrite(ports.timing.storeTimeout);
+  await (ends ? endAcceptance(ports, scope, run.id, line.spec.id) : recordShownDrift(job, inspection));
+}
+
+/** Deletes the resources to be replaced, inspects the line again, and creates what is missing. */
+async function applyReplacement(job: ApplyContext, inspection: Inspection, ownedElsewhere: ReadonlySet<string>): Promise<ApplyOutcome> {
+  let removed: ApplyContext;
+  try {
+    removed = await removeReplaced(job, inspection.resources);
+  } catch (error) {
+    if (!(error instanceof LockkeeperError)) throw error;
+    return handleFailure(job, inspection.resources, error.problem);
+  }
+  const again = await inspect(removed);
+  if (again.refusal) return recordRefusal(removed, again, again.refusal);
+  if (again.resources.some(isReplaced))
+    return { outcome: 'later', cause: 'provisioning', seconds: 2, why: 'the resource being replaced is still being deleted' };
+  return writeAndRecord(removed, again, again.resources.filter(isWrite), ownedElsewhere);
+}
+
+async function recordRefusal(job: ApplyContext, inspection: Inspection, problem: Problem): Promise<ApplyOutcome> {
+  await recordShownAdoptions(job, inspection);
+  await recordShownDrift(job, inspection);
+  return { outcome: 'refused', resources: inspection.resources, problem };
+}
+
+const isWrite = (resource: EvaluatedResource): boolean => resource.verdict.do === 'create' || resource.verdict.do === 'update' || isReplaced(resource);
+const needsClaim = (resource: EvaluatedResource): boolean =>
+  isWrite(resource) || resource.verdict.do === 'adopt' || resource.verdict.do === 'own' || resource.verdict.do === 'refresh';
+
+/** Note for a line that was left unchanged because a user accepted its drift. */
+export function acceptedNote({ accepted, resources }: Inspection): Readonly<Record<string, string>> {
+  if (!accepted) return {};
+  const { until, by, reason } = accepted;
+  const others = resources.filter(({ verdict }) => verdict.do === 'leave' && !verdict.drift?.accepted && !verdict.ignored).map(({ change }) => change.label);
+  const unwritten = others.length === 0 ? '' : `; also not applied until then: ${others.join(', ')}`;
+  return { accepted: `left unchanged until ${formatUtc(until ?? '')}, accepted by ${by.name}: ${reason}${unwritten}` };
+}
+
+export const driftOf = (resources: readonly EvaluatedResource[]): DriftItem[] =>
+  resources.flatMap(({ verdict }) => ('drift' in verdict && verdict.drift ? [verdict.drift] : []));
+
+async function inheritRenamed(job: ApplyContext, resources: readonly EvaluatedResource[]): Promise<ApplyContext> {
+  let ledger = job.ledger;
+  for (const resource of resources) {
+    if (resource.standing.inherited) ledger = await inheritEntry({ ...job, ledger }, resource, resource.standing.inherited);
+  }
+  return { ...job, ledger };
+}
+
+/** Claims each identity about to be written or recorded. A resource with another owner is refused if it needs a write, and otherwise returned in `relied`. */
+async function claimAll(job: ApplyContext, resources: readonly EvaluatedResource[]): Promise<{ relied: ReadonlySet<string>; problem?: Problem }> {
+  const ownedElsewhere = new Set<string>();
+  const isIdle = async (line: string) => (await readRunLine(job.world.table, job.run.id, line)) === undefined;
+  for (const resource of resources.filter(needsClaim)) {
+    job.guard.beforeWrite(job.world.timing.storeTimeout);
+    const claim = await takeClaim(job.world, resource.identity, job.scope, job.line.spec.id, isIdle);
+    if (claim.ours) continue;
+    if (!isWrite(resource)) {
+      ownedElsewhere.add(resource.change.key);
+      continue;
+    }
+    const { scope, line } = claim.owner;
+    return { relied: ownedElsewhere, problem: ownedByOther(job.op, resource.change, { scope, line }, { scope: job.scope, line: job.line.spec.id }) };
+  }
+  return { relied: ownedElsewhere };
+}
+
+/** Records resources that already match the plan but whose ledger entries are missing or outdated. */
+async function recordWithoutWrites(job: ApplyContext, inspection: Inspection, ownedElsewhere: ReadonlySet<string>): Promise<ApplyOutcome> {
+  const seen = inspection.resources.flatMap((resource) => observedEntry(job, resource, ownedElsewhere) ?? []);
+  if (seen.length > 0) await saveEntries(job, seen);
+  const finished = inspection.resources.some((resource) => resource.verdict.do === 'own' || isSentUpdate(job, resource));
+  const outcome = finished ? 'applied' : 'unchanged';
+  return {
+    outcome,
+    resources: inspection.resources,
+    outputs: inspection.reading.outputs,
+    warnings: inspection.reading.warnings,
+    notes: acceptedNote(inspection),
+  };
+}
+
+/** Builds the entry for a resource that matches the plan and is newly found, left by an interrupted create, or recorded differently. */
+function observedEntry(job: ApplyContext, resource: EvaluatedResource, ownedElsewhere: ReadonlySet<string>): Entry | undefined {
+  const { verdict, live, standing, change } = resource;
+  if (!live || ownedElsewhere.has(change.key)) return undefined;
+  if (verdict.do === 'adopt') return entryFor(job, resource, live, 'adopted', job.tenure.fence);
+  if (verdict.do === 'own') return entryFor(job, resource, live, 'lockkeeper', job.tenure.fence);
+  const inputs = onceInputs(job);
+  if (verdict.do === 'nothing' && standing.entry && inputs && !hasOnceInputs(standing.entry, inputs))
+    return { ...standing.entry, onceInputs: inputs, onceValues: onceValues(job, standing.entry) };
+  if (verdict.do !== 'refresh' || !standing.entry) return undefined;
+  const replaced = standing.entry.id !== undefined && standing.entry.id !== live.id;
+  return entryFor(job, resource, live, replaced ? 'adopted' : standing.entry.createdBy, job.tenure.fence);
+}
+
+/** Whether an earlier attempt in this run sent the update and crashed before recording it. */
+const isSentUpdate = ({ run }: ApplyContext, { verdict, standing: { entry } }: EvaluatedResource): boolean =>
+  verdict.do === 'refresh' && entry?.foretells !== undefined && entry.updatedBy === run.id;
+
+async function writeAndRecord(
+  job: ApplyContext,
+  inspection: Inspection,
+  writes: readonly EvaluatedResource[],
+  ownedElsewhere: ReadonlySet<string>,
+): Promise<ApplyOutcome> {
+  const begun = await recordIntents(job, inspection, writes);
+  const changes = writes.map((resource) => resource.change);
+  let applied: Applied;
+  try {
+    applied = await job.op.apply(job.params, inspection.reading, changes, job.call);
+  } catch (error) {
+    if (!(error instanceof LockkeeperError)) throw error;
+    const replacedLabels = labelsBeingReplaced(job, writes);
+    if (error instanceof PartlyApplied) await recordPart(begun, inspection, error, ownedElsewhere);
+    const outcome = await handleFailure(begun, inspection.resources, error.problem);
+    return replacedLabels.length > 0 && (outcome.outcome === 'failed' || outcome.outcome === 'later')
+      ? { ...outcome, notes: deletedNote(replacedLabels) }
+      : outcome;
+  }
+  if (!applied.done) return { outcome: 'later', cause: 'provisioning', seconds: applied.seconds, why: applied.why };
+  registerOutputs(job, applied.outputs);
+  await record(begun, inspection, applied, ownedElsewhere);
+  return {
+    outcome: 'applied',
+    resources: inspection.resources,
+    outputs: { ...inspection.reading.outputs, ...applied.outputs },
+    warnings: inspection.reading.warnings,
+    notes: { ...notesOf(job, writes, applied), ...rotationNote(job.world, writes), ...withheldIds(job.world, applied.resources) },
+  };
+}
+
+/** Labels of the resources that this run deleted in order to recreate them. */
+const labelsBeingReplaced = (job: ApplyContext, writes: readonly EvaluatedResource[]): string[] =>
+  writes.filter(({ standing, verdict }) => verdict.do === 'create' && pendingReplacement(job, standing.entry)).map(({ change }) => change.label);
+
+function recordPart(job: ApplyContext, inspection: Inspection, { written }: PartlyApplied, ownedElsewhere: ReadonlySet<string>): Promise<void> {
+  const resources = inspection.resources.filter(({ change }) => written.some(({ key }) => key === change.key));
+  return record(job, { ...inspection, resources }, { done: true, resources: written, created: [], outputs: {} }, ownedElsewhere);
+}
+
+/** Warns the user that a failed replacement left resources deleted. */
+const deletedNote = (labels: readonly string[]): Record<string, string> => ({
+  deleted: `${labels.join(', ')} (not recreated); run \`lockkeeper apply\` to create ${labels.length === 1 ? 'it' : 'them'}`,
+});
+
+function notesOf(job: ApplyContext, writes: readonly EvaluatedResource[], applied: Extract<Applied, { done: true }>): Record<string, string> {
+  const reconciled = writes.some(({ verdict }) => 'drift' in verdict && verdict.drift?.kind === 'changed');
+  const adopted = writes.filter(({ verdict }) => verdict.do === 'update' && verdict.adopts).map(({ change }) => change.label);
+  const replacedLabels = labelsBeingReplaced(job, writes);
+  return {
+    ...applied.notes,
+    ...(reconciled ? { reconciled: 'true' } : {}),
+    ...(adopted.length > 0 ? { adopted: adopted.join(', ') } : {}),
+    ...(replacedLabels.length > 0 ? { recreated: replacedLabels.join(', ') } : {}),
+  };
+}
+
+/** Records the provider's response, even when the job's deadline is near. */
+async function record(
+  job: ApplyContext,
+  inspection: Inspection,
+  applied: Extract<Applied, { done: true }>,
+  ownedElsewhere: ReadonlySet<string>,
+): Promise<void> {
+  // mutation-point: apply.record-resources
+  const entries = inspection.resources.flatMap((resource) => {
+    const now = applied.resources.find((one) => one.key === resource.change.key) ?? resource.live;
+    if (!now || ownedElsewhere.has(resource.change.key)) return [];
+    if (!isWrite(resource)) return observedEntry(job, resource, ownedElsewhere) ?? [];
+    // mutation-point: apply.record-entry
+    const entry = entryFor(job, resource, now, creatorOf(resource), job.tenure.fence);
+    const given = resource.verdict.do === 'create' ? fingerprintOnceOutputs(job, applied.outputs) : {};
+    return [Object.keys(given).length === 0 ? entry : { ...entry, onceFingerprints: given }];
+  });
+  await saveEntries(job, entries);
+}
+
+/** A created resource belongs to Lockkeeper, and an update keeps the recorded creator. A resource that was replaced outside Lockkeeper counts as adopted. */
+function creatorOf({ verdict, standing }: EvaluatedResource): Entry['createdBy'] {
+  if (verdict.do === 'create') return 'lockkeeper';
+  if (verdict.do === 'update' && (verdict.replaced || verdict.adopts || verdict.pointer)) return 'adopted';
+  return standing.entry?.createdBy === 'adopted' ? 'adopted' : 'lockkeeper';
+}
+
+/**
+ * Maps a provider error to an outcome. If a single create failed because the resource exists, it is not ours and its intent is dropped. With
+ * several creates the failing one is unknown, so rollback resolves their intents.
+ */
+async function handleFailure(job: ApplyContext, resources: readonly EvaluatedResource[], problem: Problem): Promise<ApplyOutcome> {
+  if (problem.code === 'PROVIDER_AGAIN') {
+    const at = typeof problem.details?.['at'] === 'number' ? problem.details['at'] : job.world.clock.now();
+    return {
+      outcome: 'later',
+      cause: problem.details?.['busy'] ? 'busy' : 'pause',
+      seconds: Math.ceil((at - job.world.clock.now()) / 1000),
+      why: problem.message,
+    };
+  }
+  const [create, ...others] = resources.filter(({ verdict }) => verdict.do === 'create');
+  // mutation-point: apply.drop-refused-intent
+  if (problem.details?.['exists'] === true && create && others.length === 0) await dropIntent(job, create);
+  return { outcome: 'failed', resources, problem };
+}

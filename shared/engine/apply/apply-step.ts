@@ -1,0 +1,102 @@
+import { areEffectsApproved } from '../../model/approval/effect.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
+import type { ManualOp } from '../../model/op/op.ts';
+import type { LineResult } from '../../model/run/run.ts';
+import { compareFingerprints } from '../../secrets/fingerprint.ts';
+import { recordOneTimeEntry } from '../../store/ledger/record-one-time.ts';
+import { consumeOverride } from '../../store/overrides/override.ts';
+import type { ApplyContext } from '../inspect/apply-context.ts';
+import { effectOf, givenOutputs } from '../inspect/effects.ts';
+import { evaluateStep, pendingStep, type StepEvaluation, todoOf } from './manual-step.ts';
+import { buildOneTimeEntry } from './one-time-entry.ts';
+
+/** `moved`: the step's current instructions were not approved. */
+export type StepOutcome = LineResult | 'moved';
+
+/**
+ * Records a manual step once a user confirms it or the provider shows it as done. Until then the line and its dependents wait. Nothing is
+ * written to the provider.
+ * The confirmation is consumed after the entry is saved. After a crash in between, the next attempt consumes it.
+ */
+export async function applyStep(job: ApplyContext, manual: ManualOp): Promise<StepOutcome> {
+  const evaluation = await evaluateStep(job, manual);
+  const { approved } = job.line.spec;
+  if (evaluation.is === 'todo') {
+    const effect = effectOf(job, evaluation.change, 'todo');
+    if (approved && !areEffectsApproved([effect], approved, givenOutputs(job))) return 'moved';
+    return waitForConfirmation(job, evaluation);
+  }
+  const { kind, notes } = evaluation.is === 'recorded' ? await refreshEntry(job, evaluation) : await record(job, evaluation, evaluation.is);
+  const { key, label } = evaluation.change;
+  return { status: kind === 'create' ? 'applied' : 'unchanged', changes: [{ key, label, kind, fields: [] }], outputs: {}, notes };
+}
+
+/** Does not block: the run ends its round, and the confirmation starts the next one. */
+function waitForConfirmation(job: ApplyContext, evaluation: StepEvaluation): LineResult {
+  const todo = todoOf(job, evaluation);
+  return {
+    status: 'waiting',
+    waitingFor: 'confirmation',
+    changes: [],
+    outputs: {},
+    problem: pendingStep(job.line.spec.id, todo.manual),
+    ...todo,
+    ...outdatedConfirmationNote(evaluation),
+  };
+}
+
+/** Explains that a confirmation of different instructions does not count. */
+function outdatedConfirmationNote({ confirmation }: StepEvaluation): Pick<LineResult, 'notes'> {
+  if (!confirmation) return {};
+  return { notes: { unused: `${confirmation.by.name} confirmed different instructions at ${confirmation.at}` } };
+}
+
+interface StepRecord {
+  readonly kind: 'create' | 'unchanged';
+  readonly notes: Readonly<Record<string, string>>;
+}
+
+/** Records who completed the step, and when. */
+async function record(job: ApplyContext, evaluation: StepEvaluation, how: 'confirmed' | 'verified'): Promise<StepRecord> {
+  const { world: ports, scope, run } = job;
+  const { confirmation } = evaluation;
+  const used = how === 'confirmed' ? confirmation : undefined;
+  const at = used?.at ?? new Date(ports.clock.now()).toISOString();
+  await save(job, evaluation, { how, at, ...(used ? { by: used.by.name } : {}) });
+  if (used) await consumeOverride(ports, scope, run.id, used);
+  return { kind: 'create', notes: { done: used ? `confirmed by ${used.by.name}` : 'verified at the provider' } };
+}
+
+/** Rewrites a completed step's entry only if its undo instructions, owning line or fingerprint key changed. */
+async function refreshEntry(job: ApplyContext, evaluation: StepEvaluation): Promise<StepRecord> {
+  const { entry, from, step, shown } = evaluation;
+  const manual = entry?.manual as NonNullable<Entry['manual']>;
+  const same =
+    entry?.fingerprint && compareFingerprints(entry.fingerprint, shown) === 'same' && undoOf(job, step.undo) === manual.undo && !entry.orphan && !from;
+  if (!same) await save(job, evaluation, manual);
+  await consumeLeftoverConfirmation(job, evaluation);
+  return { kind: 'unchanged', notes: {} };
+}
+
+/** Consumes a duplicate confirmation, or one left behind by a crash. */
+async function consumeLeftoverConfirmation({ world: ports, scope, run }: ApplyContext, { confirmation }: StepEvaluation): Promise<void> {
+  if (confirmation) await consumeOverride(ports, scope, run.id, confirmation);
+}
+
+async function save(job: ApplyContext, evaluation: StepEvaluation, completion: Pick<NonNullable<Entry['manual']>, 'how' | 'by' | 'at'>): Promise<void> {
+  const { world: ports, scope, tenure, run, guard } = job;
+  const { step, identity, entry, from, shown, change } = evaluation;
+  const undo = undoOf(job, step.undo);
+  const manual = {
+    title: step.title,
+    how: completion.how,
+    at: completion.at,
+    ...(completion.by === undefined ? {} : { by: completion.by }),
+    ...(undo === undefined ? {} : { undo }),
+  };
+  const updated = buildOneTimeEntry(job, { identity, label: change.label, fingerprint: shown, before: entry, manual });
+  guard.beforeWrite(ports.timing.storeTimeout * (from ? 2 : 1));
+  await recordOneTimeEntry({ writer: ports, scope, tenure, run: run.id }, job.ledger, updated, from);
+}
+
+const undoOf = ({ world: ports }: ApplyContext, undo: string | undefined): string | undefined => (undo === undefined ? undefined : ports.redactor.mask(undo));

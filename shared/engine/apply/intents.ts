@@ -1,0 +1,92 @@
+import { type Entry, isIntent, type LedgerLine, type UndoOutcome } from '../../model/ledger/entry.ts';
+import { type Identity, identityHash } from '../../model/ledger/identity.ts';
+import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { Op, OpCall, Remembered } from '../../model/op/op.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { Deadline } from '../../runtime/deadline.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { fingerprint } from '../../secrets/fingerprint.ts';
+import { dropClaim, readClaim, takeClaim } from '../../store/lease/claim.ts';
+import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { matchesIntent } from '../inspect/evaluate-resource.ts';
+import type { EvaluatedResource } from '../inspect/inspect-context.ts';
+import type { Attempt } from '../inspect/parent.ts';
+import { storableIdAndLabel } from '../values/secret-in-identity.ts';
+
+/** Context for working on a ledger line without the plan file, as rollback, destroy and finalization do. */
+export interface LedgerContext {
+  readonly world: WorkerPorts;
+  readonly run: Run;
+  readonly scope: string;
+  readonly tenure: Tenure;
+  readonly guard: Deadline;
+  readonly ledger: LedgerLine;
+  /** Binds an entry's op to the provider block recorded in the entry. */
+  readonly callOf: (entry: Entry) => Promise<{ op: Op; call: OpCall }>;
+  /** Holder for parent locks. Read-only callers omit it. */
+  readonly attempt?: Attempt;
+}
+
+/**
+ * Resolves a line's intents by claiming and looking up each resource (P4). A resource that we created is recorded. For any other resource,
+ * only the intent is dropped. If nothing exists, the intent is dropped and then the claim. Returns the updated line.
+ * @throws LockkeeperError if the provider is unavailable. The intent stays for the next run.
+ */
+export async function resolveIntents(context: LedgerContext, only: (entry: Entry) => boolean = () => true): Promise<LedgerLine> {
+  let { ledger } = context;
+  for (const entry of ledger.entries.filter((one) => isIntent(one) && only(one))) {
+    ledger = await resolveIntent({ ...context, ledger }, entry);
+  }
+  return ledger;
+}
+
+async function resolveIntent(context: LedgerContext, intent: Entry): Promise<LedgerLine> {
+  const { world: ports, scope, ledger, guard } = context;
+  guard.beforeWrite(ports.timing.storeTimeout);
+  // mutation-point: intent.take-claim
+  const claim = await takeClaim(ports, intent, scope, ledger.line);
+  if (!claim.ours) return replaceEntry(context, intent, undefined);
+  const { op, call } = await context.callOf(intent);
+  const live = await op.lookup(toLookupTarget({ ...intent, id: undefined }), call);
+  const found = live && fingerprint(ports.keys.fingerprint, live.hash);
+  // mutation-point: intent.deadline
+  guard.beforeWrite(ports.timing.storeTimeout);
+  if (live && found && matchesIntent(intent, live, found)) {
+    const { foretells: _foretells, begunAt: _begunAt, ...kept } = intent;
+    return replaceEntry(context, intent, { ...kept, ...storableIdAndLabel(ports, live), fingerprint: found, createdBy: 'lockkeeper' });
+  }
+  const without = await replaceEntry(context, intent, undefined);
+  // mutation-point: intent.drop-claim
+  if (!live) await dropClaim(ports, intent, { scope, line: ledger.line, writeId: claim.writeId });
+  return without;
+}
+
+export const toLookupTarget = ({ key, id, recall }: Pick<Entry, 'key' | 'recall'> & { readonly id?: string | undefined }): Remembered => ({
+  key,
+  ...(id === undefined ? {} : { id }),
+  ...(recall === undefined ? {} : { recall }),
+});
+
+/** Replaces or removes one entry. Stores `outcome` in the same write, so that it can still be reported after a crash. */
+export async function replaceEntry(
+  context: Pick<LedgerContext, 'world' | 'run' | 'scope' | 'tenure' | 'ledger'>,
+  entry: Identity,
+  next: Entry | undefined,
+  outcome?: UndoOutcome,
+): Promise<LedgerLine> {
+  const { world: ports, run, scope, tenure, ledger } = context;
+  const wanted = identityHash(entry);
+  const entries = ledger.entries.flatMap((one) => (identityHash(one) === wanted ? (next ? [next] : []) : [one]));
+  return saveLedgerLine(ports, scope, tenure, run.id, ledger, { entries, ...(outcome ? { told: { ...outcome, run: run.id } } : {}) });
+}
+
+/** Removes the intent of a create that the provider definitely rejected, then releases its claim. */
+export async function dropIntent(
+  context: Pick<LedgerContext, 'world' | 'run' | 'scope' | 'tenure' | 'ledger'>,
+  { identity }: EvaluatedResource,
+): Promise<void> {
+  const { world: ports, scope } = context;
+  const claim = await readClaim(ports, identity);
+  const ledger = await replaceEntry(context, identity, undefined);
+  if (claim?.scope === scope && claim.line === ledger.line) await dropClaim(ports, identity, claim);
+}

@@ -1,0 +1,134 @@
+import { createHash } from 'node:crypto';
+import { LockkeeperError } from '../../errors/error.ts';
+import type { DriftItem } from '../../model/ledger/drift.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import { type Identity, identityHash } from '../../model/ledger/identity.ts';
+import type { ManualOp, ResourceChange, Step } from '../../model/op/op.ts';
+import type { ManualTodo } from '../../model/run/report.ts';
+import type { LineResult } from '../../model/run/run.ts';
+import { confirmCommand } from '../../model/run/suggested-commands.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
+import { readLedger, readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { isUnused, type Override, readOverride } from '../../store/overrides/override.ts';
+import { readRunLine } from '../../store/runs/run-store.ts';
+import type { InspectContext } from '../inspect/inspect-context.ts';
+
+export interface StepEvaluation {
+  readonly step: Step;
+  readonly change: ResourceChange;
+  readonly identity: Identity;
+  readonly entry: Entry | undefined;
+  /** The removed line that holds the entry, if this line was renamed. */
+  readonly from?: LedgerLine;
+  /** Fingerprint of the current title and instructions. */
+  readonly shown: Fingerprint;
+  readonly observable: boolean;
+  /** The line's unused confirmation, which may be for different instructions. */
+  readonly confirmation?: Override;
+  readonly is: 'recorded' | 'confirmed' | 'verified' | 'todo';
+  readonly drift?: DriftItem;
+}
+
+/** Includes the action, so doing and undoing a step need separate confirmations even with identical text. */
+export const fingerprintOfStep = (ports: Pick<WorkerPorts, 'keys'>, action: 'do' | 'undo', title: string, text: string): Fingerprint =>
+  fingerprint(
+    ports.keys.fingerprint,
+    createHash('sha256')
+      .update(JSON.stringify([action, title, text]), 'utf8')
+      .digest('hex'),
+  );
+
+/**
+ * Decides whether a manual step is done. A user's confirmation is final, even if the provider disagrees. A step verified only at the provider
+ * is checked on every run. Changing the instructions resets the step.
+ */
+export async function evaluateStep(job: InspectContext, manual: ManualOp): Promise<StepEvaluation> {
+  const { world: ports, op, call, params, scope, line } = job;
+  const step = manual.step(params);
+  refuseSecrets(ports, step);
+  const [change] = op.diff(params, { resources: [], outputs: {}, live: op.nothingLive }, call.context) as [ResourceChange];
+  const identity: Identity = { adapter: op.adapter, account: call.identity, key: change.key };
+  const found = await findOneTimeEntry(job, identity);
+  const shown = fingerprintOfStep(ports, 'do', step.title, step.instructions);
+  const confirmation = await readConfirmation(ports, scope, job.run.id, line.spec.id);
+  const known = { step, change, identity, ...found, shown, observable: manual.seen !== undefined, ...(confirmation ? { confirmation } : {}) };
+  const recorded = isRecorded(ports, found.entry, shown, confirmation) ? found.entry : undefined;
+  if (recorded?.manual?.how === 'confirmed') return { ...known, is: 'recorded' };
+  if (confirmsText(confirmation, shown)) return { ...known, is: 'confirmed' };
+  const seen = await manual.seen?.(params, call);
+  const todo = { ...known, observable: seen !== undefined };
+  // A verified step stays done if its check has been removed.
+  if (seen || (seen === undefined && recorded)) return { ...todo, is: recorded ? 'recorded' : 'verified' };
+  return { ...todo, is: 'todo', ...(recorded ? { drift: undoneStepDrift(job, change) } : {}) };
+}
+
+/** Whether these exact instructions were completed and not undone. An abandoned removal can leave an undo confirmation behind. */
+function isRecorded(ports: Pick<WorkerPorts, 'keys'>, entry: Entry | undefined, shown: Fingerprint, confirmation: Override | undefined): boolean {
+  if (!entry?.fingerprint || compareFingerprints(entry.fingerprint, shown) === 'different') return false;
+  const { title = '', undo } = entry.manual ?? {};
+  return undo === undefined || !confirmsText(confirmation, fingerprintOfStep(ports, 'undo', title, undo));
+}
+
+/** Reads a line's confirmation, unless another run has consumed it. */
+export async function readConfirmation({ table }: Pick<WorkerPorts, 'table'>, scope: string, run: string, line: string): Promise<Override | undefined> {
+  const confirmation = await readOverride(table, scope, 'confirm', line);
+  return confirmation && isUnused(confirmation, run) ? confirmation : undefined;
+}
+
+export const confirmsText = (confirmation: Override | undefined, shown: Fingerprint): boolean =>
+  confirmation?.shown !== undefined && compareFingerprints(confirmation.shown, shown) === 'same';
+
+/** Instructions are visible to everyone who can read the pull request, so they must not contain secrets. */
+function refuseSecrets({ redactor }: Pick<WorkerPorts, 'redactor'>, { title, instructions, undo = '' }: Step): void {
+  if (![title, instructions, undo].some((text) => redactor.contains(text))) return;
+  throw new LockkeeperError({
+    code: 'PARAM_INVALID',
+    message: 'The title, instructions or `undo` of a manual step contain a secret. Remove the secret: this text is shown to users.',
+  });
+}
+
+/**
+ * Finds the entry of a manual step or one-time action in this line or, after a rename, in a removed line (P4). These entries have no claim. If
+ * a crash left the entry in both lines, `from` is returned so that the caller finishes the move.
+ */
+export async function findOneTimeEntry(
+  { world: ports, run, scope, ledger }: InspectContext,
+  identity: Identity,
+): Promise<{ entry: Entry | undefined; from?: LedgerLine }> {
+  const wanted = identityHash(identity);
+  const entryOf = (line: LedgerLine | undefined) => line?.entries.find((entry) => identityHash(entry) === wanted);
+  const isInRemovedLine = async (from: LedgerLine) => entryOf(from) !== undefined && (await readRunLine(ports.table, run.id, from.line))?.round !== run.round;
+  const own = entryOf(ledger);
+  if (own) {
+    const from = own.takenFrom === undefined ? undefined : await readLedgerLine(ports.table, scope, own.takenFrom);
+    return from && (await isInRemovedLine(from)) ? { entry: own, from } : { entry: own };
+  }
+  for (const from of await readLedger(ports.table, scope)) if (await isInRemovedLine(from)) return { entry: entryOf(from), from };
+  return { entry: undefined };
+}
+
+function undoneStepDrift({ op, line }: InspectContext, { key, label }: ResourceChange): DriftItem {
+  const message = `${label} no longer passes its check and must be done again.`;
+  return { kind: 'missing', adapter: op.adapter, op: op.name, line: line.spec.id, resource: { key, label }, message };
+}
+
+/** Line result fields for a pending manual step. */
+export function todoOf(
+  { run, line }: Pick<InspectContext, 'run' | 'line'>,
+  { step, shown, observable, drift }: StepEvaluation,
+): Required<Pick<LineResult, 'manual'>> & Pick<LineResult, 'drift'> {
+  const { title, instructions } = step;
+  const manual = { title, action: 'do' as const, instructions, observable, confirm: confirmCommand(line.spec.id, run), shown };
+  return { manual, ...(drift ? { drift: [drift] } : {}) };
+}
+
+/** The problem reported while a line or its removal waits for a manual step. */
+export const pendingStep = (line: string, { title, action, confirm = `lockkeeper confirm ${line}` }: ManualTodo) => ({
+  code: 'MANUAL_STEP_PENDING' as const,
+  message:
+    action === 'undo'
+      ? `The manual step "${title}" must be undone before line ${line} can be removed.`
+      : `Line ${line} is waiting for the manual step "${title}".`,
+  hint: `Follow the instructions, then run \`${confirm}\`. The run continues automatically.`,
+});

@@ -1,0 +1,53 @@
+import { z } from 'zod';
+import { LockkeeperError } from '../../errors/error.ts';
+import type { Entry, Original } from '../../model/ledger/entry.ts';
+import { type Identity, identityHash } from '../../model/ledger/identity.ts';
+import type { Previous } from '../../model/op/op.ts';
+import { scalar } from '../../plan/value-forms.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { decrypt, encrypt } from '../../secrets/encryption.ts';
+import { fingerprint } from '../../secrets/fingerprint.ts';
+import type { EvaluatedResource, InspectContext, Inspection } from '../inspect/inspect-context.ts';
+
+const previousSchema = z.object({ secret: z.string(), form: z.record(z.string(), scalar).optional() });
+
+/** Binds the encrypted value to one resource. */
+const encryptionContext = (identity: Identity): string => `original ${identityHash(identity)}`;
+
+/**
+ * Captures the value of a resource that Lockkeeper is about to overwrite for the first time: one that is adopted, or was recreated outside
+ * Lockkeeper. The value is encrypted and stored with the intent, before the write. An existing capture always wins, so a retry never mistakes
+ * our value for the original (P4).
+ */
+// mutation-point: original.capture
+export function captureOriginal(
+  job: Pick<InspectContext, 'world' | 'op' | 'params'>,
+  { reading }: Pick<Inspection, 'reading'>,
+  resource: EvaluatedResource,
+): Original | undefined {
+  const { live, verdict, identity, change, standing } = resource;
+  if (!live || verdict.do !== 'update' || !takesOver(verdict, standing.entry)) return undefined;
+  // mutation-point: original.keep-first
+  if (standing.entry?.original?.id === live.id) return standing.entry.original;
+  const found = job.op.capture?.(change.key, reading, job.params);
+  if (found) job.world.redactor.register(found.secret, `original value of ${change.label}`);
+  const of = fingerprint(job.world.keys.fingerprint, live.hash);
+  return { id: live.id, of, ...(found ? { sealed: encrypt(job.world.keys.sealing, JSON.stringify(found), encryptionContext(identity)) } : {}) };
+}
+
+const takesOver = (verdict: Extract<EvaluatedResource['verdict'], { do: 'update' }>, entry: Entry | undefined): boolean =>
+  verdict.adopts === true || verdict.replaced === true || (entry?.createdBy === 'adopted' && (entry.original !== undefined || entry.updatedBy === undefined));
+
+/** Decrypts the original value and registers it for masking. Undefined if it could not be captured. @throws LockkeeperError SEAL_UNREADABLE. */
+export function decryptOriginal({ keys, redactor }: Pick<WorkerPorts, 'keys' | 'redactor'>, entry: Entry, { sealed }: Original): Previous | undefined {
+  if (sealed === undefined) return undefined;
+  const { data } = previousSchema.safeParse(JSON.parse(decrypt(keys.sealing, sealed, encryptionContext(entry))));
+  if (!data)
+    throw new LockkeeperError({
+      code: 'SEAL_UNREADABLE',
+      message: `Cannot read the original value of ${entry.label}: it was encrypted by another version of Lockkeeper.`,
+    });
+  redactor.register(data.secret, `original value of ${entry.label}`);
+  const { secret, form } = data;
+  return { secret, ...(form ? { form } : {}) };
+}

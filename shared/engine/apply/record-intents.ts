@@ -1,0 +1,70 @@
+import { LockkeeperError } from '../../errors/error.ts';
+import { type Entry, isIntent } from '../../model/ledger/entry.ts';
+import { withoutRestoreState } from '../../model/ledger/previous-value.ts';
+import type { LiveResource } from '../../model/op/op.ts';
+import { fingerprint } from '../../secrets/fingerprint.ts';
+import { maxLineBytes } from '../../store/ledger/ledger-line.ts';
+import type { ApplyContext } from '../inspect/apply-context.ts';
+import { matchesPendingWrite } from '../inspect/evaluate-resource.ts';
+import { entryFor, redeployMark } from '../inspect/inspect.ts';
+import type { EvaluatedResource, Inspection } from '../inspect/inspect-context.ts';
+import { previousToKeep } from '../inspect/keep-previous.ts';
+import { captureOriginal } from './original-value.ts';
+import { saveEntries } from './save-entries.ts';
+
+/** Records writes in the ledger before they are sent: an intent for each create, and the expected fingerprint for each update. */
+export async function recordIntents(job: ApplyContext, inspection: Inspection, writes: readonly EvaluatedResource[]): Promise<ApplyContext> {
+  const { world: ports, tenure } = job;
+  // Backdate by the allowed clock skew so that our own create never looks older than its intent.
+  const begunAt = ports.clock.now() - ports.timing.skew;
+  const intents = writes.map((resource): Entry => {
+    const foretells = resource.change.hash === undefined ? {} : { foretells: fingerprint(ports.keys.fingerprint, resource.change.hash) };
+    const known = resource.standing.entry;
+    // mutation-point: original.capture-before-write
+    const original = captureOriginal(job, inspection, resource);
+    const first = { ...(original && { original }), ...previousToKeep(job, inspection.reading, resource, begunAt) };
+    const { verdict, live } = resource;
+    if (verdict.do === 'update' && (verdict.adopts || verdict.pointer) && live)
+      return { ...adoptionEntry(job, inspection, resource, live), ...foretells, begunAt, ...first };
+    if (verdict.do === 'update' && known) {
+      const seen = live ? interruptedWriteState(ports, known, live) : {};
+      return { ...known, ...seen, ...foretells, ...redeployMark(job, resource), begunAt: known.begunAt ?? begunAt, updatedBy: job.run.id, ...first };
+    }
+    const placeholder = { key: resource.change.key, id: '', hash: '', label: resource.change.label };
+    const { id: _id, fingerprint: _none, cleanAt: _never, ...entry } = entryFor(job, resource, placeholder, 'intent', tenure.fence);
+    // Keep the first attempt's start time. Its resource may appear only later, with a creation time earlier than this attempt.
+    const since = known !== undefined && isIntent(known) ? known.begunAt : undefined;
+    return { ...entry, ...foretells, begunAt: since ?? begunAt };
+  });
+  job.guard.beforeWrite(ports.timing.storeTimeout);
+  refuseTooLarge(job, intents);
+  return { ...job, ledger: await saveEntries(job, intents) };
+}
+
+/**
+ * Records the state left by an interrupted write. The next intent overwrites the marker that identifies this state as ours, so a second crash
+ * would otherwise leave the resource unrecognizable.
+ */
+function interruptedWriteState({ keys }: ApplyContext['world'], known: Entry, live: LiveResource): Pick<Entry, 'fingerprint' | 'recall'> {
+  const found = fingerprint(keys.fingerprint, live.hash);
+  const isOurs = isIntent(known) || matchesPendingWrite(known, found);
+  return isOurs ? { fingerprint: found, ...(live.recall === undefined ? {} : { recall: live.recall }) } : {};
+}
+
+/** Records an adopted resource as found before writing to it, so that a retry can finish the adoption. */
+function adoptionEntry(job: ApplyContext, { lift }: Inspection, resource: EvaluatedResource, live: LiveResource): Entry {
+  const by = lift ? { lift: { by: lift.by.name, at: lift.at } } : {};
+  return { ...entryFor(job, resource, live, 'adopted', job.tenure.fence), ...by };
+}
+
+/** Space that the id, fingerprint and timestamp add to an intent. */
+const recordOverheadBytes = 300;
+
+/** Checks before calling the provider that the results will fit in the ledger item. */
+function refuseTooLarge({ line, ledger }: ApplyContext, intents: readonly Entry[]): void {
+  const entries = [...ledger.entries, ...intents].map(withoutRestoreState);
+  const size = Buffer.byteLength(JSON.stringify(entries)) + entries.length * recordOverheadBytes;
+  if (size <= maxLineBytes) return;
+  const message = `Line ${line.spec.id} needs ${Math.ceil(size / 1024)} KB to record ${entries.length} resources. The limit is ${maxLineBytes / 1024} KB per line.`;
+  throw new LockkeeperError({ code: 'LINE_TOO_LARGE', message });
+}

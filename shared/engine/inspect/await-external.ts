@@ -1,0 +1,39 @@
+import type { Code } from '../../errors/codes.ts';
+import { LockkeeperError, type Problem } from '../../errors/error.ts';
+import type { Outputs } from '../../model/op/op.ts';
+import { registerOutputs } from './inspect.ts';
+import type { InspectContext } from './inspect-context.ts';
+
+/**
+ * Outputs including those from completed external events. `failed`: an event will never complete. `unasked`: the provider was unavailable and
+ * must be polled again, because its event may already have fired.
+ */
+export interface ExternalOutputs {
+  readonly outputs: Outputs;
+  readonly failed?: Problem;
+  readonly unasked?: true;
+}
+
+/** Polls once for outputs that depend on an external event. If they are not available, dependent lines wait for the event. */
+export async function pollLineOutputs(job: InspectContext, outputs: Outputs): Promise<ExternalOutputs> {
+  const { op, params, call } = job;
+  if (!op.awaitExternal) return { outputs };
+  const awaited = await pollExternalOutputs(outputs, async () => op.awaitExternal?.(params, call));
+  registerOutputs(job, awaited.outputs);
+  // A skipped build blocks no plan: lines that need its outputs stay pending.
+  return job.run.phase === 'planning' && awaited.failed?.code === 'BUILD_SKIPPED' ? { outputs } : awaited;
+}
+
+/** Polls once and merges the result into `outputs`. */
+export async function pollExternalOutputs(outputs: Outputs, poll: () => Promise<Outputs | undefined>): Promise<ExternalOutputs> {
+  try {
+    const external = await poll();
+    return external ? { outputs: { ...outputs, ...external } } : { outputs };
+  } catch (error) {
+    if (!(error instanceof LockkeeperError)) throw error;
+    if (error.code === 'EXTERNAL_FAILED' || error.code === 'BUILD_SKIPPED') return { outputs, failed: error.problem };
+    return transientCodes.has(error.code) ? { outputs, unasked: true } : { outputs };
+  }
+}
+
+const transientCodes: ReadonlySet<Code> = new Set(['PROVIDER_AGAIN', 'PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT']);

@@ -1,0 +1,53 @@
+import type { Problem } from '../../errors/error.ts';
+import { type Identity, identityHash } from '../../model/ledger/identity.ts';
+import type { LiveResource } from '../../model/op/op.ts';
+import { fingerprint } from '../../secrets/fingerprint.ts';
+import { bindAcceptance, type DriftedResource, endAcceptance, isAcceptRun } from '../../store/overrides/acceptance.ts';
+import { type ObservedResources, storeObserved } from '../../store/overrides/observed.ts';
+import { runLifetime } from '../../store/runs/run-log.ts';
+import { storableIdAndLabel } from '../values/secret-in-identity.ts';
+import type { Evidence, Verdict } from './evaluate-resource.ts';
+import type { EvaluatedResource, InspectContext, Inspection } from './inspect-context.ts';
+
+export const isRefusedForDrift = (verdict: Verdict): boolean => verdict.do === 'refuse' && verdict.problem.code === 'DRIFT_CHANGED';
+
+/** The identity and live fingerprint that an acceptance is bound to. */
+export const driftSnapshotOf = ({ world: ports, call }: Pick<InspectContext, 'world' | 'call'>, { op, change, live }: Evidence): DriftedResource | undefined =>
+  live && snapshotOf(ports, { adapter: op.adapter, account: call.identity, key: change.key }, live);
+
+function snapshotOf(ports: InspectContext['world'], identity: Identity, live: LiveResource): DriftedResource {
+  const { id } = storableIdAndLabel(ports, live);
+  return { identity: identityHash(identity), held: fingerprint(ports.keys.fingerprint, live.hash), ...(id === undefined ? {} : { id }) };
+}
+
+const foundIn = ({ world: ports }: InspectContext, resources: readonly EvaluatedResource[]): ObservedResources =>
+  resources.flatMap(({ identity, live }) => (live ? [snapshotOf(ports, identity, live)] : []));
+
+/**
+ * Stores refused drift before it is shown, so that a later acceptance covers exactly that state. An acceptance given before anything was shown
+ * is bound to what its run finds, or ended if there is no drift.
+ */
+export async function recordShownDrift(job: InspectContext, { resources, refusal, accepted }: Inspection): Promise<void> {
+  const { world: ports, scope, run, line } = job;
+  if (refusal?.code === 'NOTHING_TO_ACCEPT') return endAcceptance(ports, scope, run.id, line.spec.id);
+  const refused = resources.filter(({ verdict }) => isRefusedForDrift(verdict));
+  const until = Math.floor(ports.clock.now() / 1000) + runLifetime;
+  if (refused.length > 0) await storeObserved(ports, scope, line.spec.id, 'accept', { run: run.id, resources: foundIn(job, refused), until });
+  const left = resources.filter(({ verdict }) => verdict.do === 'leave' && verdict.drift?.accepted);
+  if (!refusal && accepted) await bindAcceptance(ports, scope, accepted, foundIn(job, left));
+}
+
+/**
+ * Refuses to accept a line without drift, since that would cover future changes that no one has seen. Applies only to the first round; by
+ * later rounds the drift may have been resolved.
+ */
+export function nothingToAccept({ run, line }: Pick<InspectContext, 'run' | 'line'>): Problem | undefined {
+  if (!isAcceptRun(run, line.spec.id) || run.round > 1) return undefined;
+  if (line.spec.stack)
+    return {
+      code: 'NOTHING_TO_ACCEPT',
+      message: `Cannot accept drift on line ${line.spec.id}: it is a stack, and its tool reverts outside changes regardless.`,
+      hint: 'To stop reporting this drift, list it under `drift.ignore` in lockkeeper.yaml.',
+    };
+  return { code: 'NOTHING_TO_ACCEPT', message: `Line ${line.spec.id} has not been changed outside Lockkeeper, so there is nothing to accept.` };
+}

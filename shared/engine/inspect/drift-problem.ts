@@ -1,0 +1,59 @@
+import type { Problem } from '../../errors/error.ts';
+import { listed } from '../../errors/quoted.ts';
+import { driftHint, type SuggestedCommands } from '../../model/run/suggested-commands.ts';
+
+/** A resource that was changed outside Lockkeeper. */
+export interface OutsideEdit {
+  readonly key: string;
+  /** The resource's label. */
+  readonly resource: string;
+  readonly paths: readonly string[];
+  /** When the resource last matched the ledger, ISO 8601. */
+  readonly cleanAt?: string;
+  /** The run that last wrote the resource. */
+  readonly run: string;
+  readonly replaced?: boolean;
+  /** The plan has also changed since that run, so the diff mixes drift with planned changes. */
+  readonly wantsOther?: true;
+  /** `lockkeeper absorb` can copy at least one live value into the plan file. */
+  readonly absorbs: boolean;
+}
+
+/** Builds the DRIFT_CHANGED problem for a line, listing the changed resources and the commands that resolve it. */
+export function buildDriftProblem(line: string, ways: SuggestedCommands, edits: readonly OutsideEdit[]): Problem {
+  const [first, ...others] = edits as [OutsideEdit, ...OutsideEdit[]];
+  const message =
+    others.length === 0
+      ? `${editText(first)}; line ${line} would overwrite it.${first.wantsOther ? ` ${diffCaveat}` : ''}`
+      : `${edits.length} resources were changed outside Lockkeeper, and line ${line} would overwrite them: ${severalText(edits)}.${edits.some(({ wantsOther }) => wantsOther) ? ` ${diffCaveat}` : ''}`;
+  const { reconcile, absorb, accept } = ways;
+  const absorbs = edits.some((edit) => edit.absorbs);
+  const details = { line, ...first, ways: { reconcile, accept, ...(absorbs ? { absorb } : {}) }, ...(others.length === 0 ? {} : { edits }) };
+  return { code: 'DRIFT_CHANGED', message, hint: driftHint(ways, absorbs), details };
+}
+
+export function mergeDriftProblems(line: string, ways: SuggestedCommands, problems: readonly Problem[]): Problem {
+  return buildDriftProblem(
+    line,
+    ways,
+    problems.map(({ details }) => details as unknown as OutsideEdit),
+  );
+}
+
+const editText = (
+  { resource, replaced, paths, run, cleanAt, wantsOther }: OutsideEdit,
+  what = ` was ${replaced ? 'replaced' : 'changed'} outside Lockkeeper`,
+): string => {
+  const where = paths.length === 0 ? '' : ` (${listed(paths)})`;
+  const when = cleanAt === undefined ? '' : `, last in sync at ${cleanAt}`;
+  return `${resource}${what}${where} since run ${run} wrote it${when}${wantsOther ? ', and the plan file has changed it too' : ''}`;
+};
+
+const maxListed = 10;
+
+const severalText = (edits: readonly OutsideEdit[]): string => {
+  const named = edits.slice(0, maxListed).map((edit) => editText(edit, edit.replaced ? ', replaced,' : ''));
+  return [...named, ...(edits.length > maxListed ? [`and ${edits.length - maxListed} more`] : [])].join('; ');
+};
+
+const diffCaveat = 'The diff compares live state with the current plan file, because the last applied value is not stored in plain text.';

@@ -1,0 +1,42 @@
+import type { Problem } from '../../errors/error.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import type { Identity } from '../../model/ledger/identity.ts';
+import type { LiveResource, Op, OpCall, Reading, ResourceChange } from '../../model/op/op.ts';
+import type { ResolvedParams } from '../../model/op/value.ts';
+import type { Run, RunLine } from '../../model/run/run.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { Override } from '../../store/overrides/override.ts';
+import type { Verdict } from './evaluate-resource.ts';
+import type { OwnershipState } from './ownership.ts';
+
+/** One resource of a line: its planned change, live state, ownership and verdict. */
+export interface EvaluatedResource {
+  readonly change: ResourceChange;
+  readonly identity: Identity;
+  readonly live: LiveResource | undefined;
+  readonly standing: OwnershipState;
+  readonly verdict: Verdict;
+}
+
+export interface Inspection {
+  readonly reading: Reading<unknown>;
+  readonly resources: readonly EvaluatedResource[];
+  /** The first refusal, which blocks the whole line. */
+  readonly refusal?: Problem;
+  /** Overrides that affected the verdicts: a drift acceptance (`accepted`) or an adoption override (`lift`). */
+  readonly accepted?: Override;
+  readonly lift?: Override;
+}
+
+export interface InspectContext {
+  readonly world: WorkerPorts;
+  readonly run: Run;
+  readonly scope: string;
+  readonly line: Pick<RunLine, 'spec'>;
+  readonly op: Op;
+  readonly call: OpCall;
+  readonly params: ResolvedParams;
+  readonly ledger: LedgerLine | undefined;
+  /** The shared object that contains the line's resources ({@link Op.lockOn}). */
+  readonly parent?: string | undefined;
+}

@@ -1,0 +1,247 @@
+import { LockkeeperError, type Problem } from '../../errors/error.ts';
+import { canonicalJson } from '../../json/canonical-json.ts';
+import type { Scalar } from '../../model/config/plan.ts';
+import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
+import { type Identity, identityHash } from '../../model/ledger/identity.ts';
+import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import type { LiveResource, OpCall, Reading, Recall, ResourceChange, ShownChange } from '../../model/op/op.ts';
+import type { Run } from '../../model/run/run.ts';
+import { suggestCommands } from '../../model/run/suggested-commands.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
+import { registerOutput } from '../values/encrypted-outputs.ts';
+import { revealListedValues } from '../values/reveal.ts';
+import { secretInIdentity, storableIdAndLabel } from '../values/secret-in-identity.ts';
+import { isAdoption, nothingToAdopt } from './adoption.ts';
+import { isUnselectedLine, restrictToSelection } from './dashboard-selection.ts';
+import { nothingToAccept } from './drift-acceptance.ts';
+import { mergeDriftProblems } from './drift-problem.ts';
+import type { Evidence, Verdict } from './evaluate-resource.ts';
+import { evaluateWithOverrides } from './evaluate-with-overrides.ts';
+import { planHasChanged } from './ignored-drift.ts';
+import type { EvaluatedResource, InspectContext, Inspection } from './inspect-context.ts';
+import { restoreStateOf } from './keep-previous.ts';
+import {
+  onceInputs,
+  onceOutputUnavailable,
+  onceRefusal,
+  onceValues,
+  paramsForRead,
+  registerOnce,
+  unavailableOnceInputs,
+  withoutOnceOutputs,
+} from './once-outputs.ts';
+import { readOwnership } from './ownership.ts';
+import { withReplacements } from './replace.ts';
+import { compareWithLastWrite, writtenFingerprints } from './rotation.ts';
+
+/** Reads a line's live state and decides what to do with each resource. Writes nothing to the provider or the ledger. */
+export async function inspect(job: InspectContext): Promise<Inspection> {
+  const { world: ports, op, run, line } = job;
+  const found = await readLive(job);
+  if ('refusal' in found)
+    return { reading: { resources: [], outputs: {}, live: op.nothingLive }, resources: [], ...(isUnselectedLine(run, line) ? {} : found) };
+  const { reading, changes } = found;
+  const gathered = await Promise.all(changes.map((change) => gatherEvidence(job, reading, change)));
+  const evidence = gathered.map((one) => one.evidence);
+  const { verdicts, ...overrides } = await evaluateWithOverrides(job, evidence);
+  const evaluated = gathered.map(({ evidence: _evidence, ...resource }, at): EvaluatedResource => ({ ...resource, verdict: verdicts[at] as Verdict }));
+  const resources = withReplacements(job, restrictToSelection(job, evaluated, evidence), () => wouldCreate(job));
+  const refused = refusalOf(job, resources);
+  // A line outside the run's selection is only read, so it is never refused.
+  if (isUnselectedLine(run, line)) return { reading, resources };
+  const own = onceRefusal(job, resources) ?? refused ?? secretInKey(ports, changes);
+  const refusal = own ?? (overrides.accepted ? undefined : (nothingToAdopt(job, resources) ?? nothingToAccept(job)));
+  return { reading, resources, ...(refusal ? { refusal } : {}), ...overrides };
+}
+
+/** Returns the line's first refusal. Drift refusals are merged, because the user resolves drift for the whole line. */
+function refusalOf({ run, line }: InspectContext, resources: readonly EvaluatedResource[]): Problem | undefined {
+  const [first, ...others] = resources.flatMap(({ verdict }) => (verdict.do === 'refuse' ? [verdict.problem] : []));
+  const edits = [first, ...others].filter((one): one is Problem => one?.code === 'DRIFT_CHANGED');
+  return first?.code === 'DRIFT_CHANGED' && edits.length > 1 ? mergeDriftProblems(line.spec.id, suggestCommands(line.spec.id, run), edits) : first;
+}
+
+/** Reads live state and computes the diff. Refuses the line if the op needs a once-only value that is no longer available. */
+async function readLive(job: InspectContext): Promise<{ reading: Reading<unknown>; changes: readonly ResourceChange[] } | { refusal: Problem }> {
+  const { world: ports, op, call, params, line } = job;
+  try {
+    const found = await op.read(paramsForRead(params), call);
+    const reading = { ...found, outputs: withoutOnceOutputs(job, found.outputs) };
+    registerOutputs(job, reading.outputs);
+    const changes = op.diff(params, reading, call.context);
+    registerOnce(job, reading.outputs, changes);
+    return { reading, changes: changes.map((change) => hideSecrets(ports, revealListedValues(ports, line.spec.shows ?? [], change))) };
+  } catch (error) {
+    const [spent] = unavailableOnceInputs(params);
+    if (spent === undefined || !(error instanceof LockkeeperError) || error.code !== 'PARAM_INVALID') throw error;
+    return { refusal: onceOutputUnavailable(line.spec.id, spent.ref, spent.parts, error.message) };
+  }
+}
+
+/** The line's changes if none of its resources existed. */
+const wouldCreate = ({ world: ports, op, params, call }: InspectContext): ResourceChange[] =>
+  op.diff(params, { resources: [], outputs: {}, live: op.nothingLive }, call.context).map((change) => hideSecrets(ports, change));
+
+async function gatherEvidence(
+  job: InspectContext,
+  reading: Reading<unknown>,
+  wanted: ResourceChange,
+): Promise<Omit<EvaluatedResource, 'verdict'> & { evidence: Evidence }> {
+  const { world: ports, op, line, run, scope, ledger, call } = job;
+  const identity: Identity = { adapter: op.adapter, account: call.identity, key: wanted.key };
+  const live = reading.resources.find((resource) => resource.key === wanted.key);
+  const known = await readOwnership(ports, { scope, run: run.id, line: line.spec.id, ledger, predecessor: run.predecessor }, identity);
+  const change = compareWithLastWrite(ports, wanted, live, known);
+  const found = live && fingerprint(ports.keys.fingerprint, live.hash);
+  const evidence: Evidence = {
+    op,
+    scope,
+    line: line.spec.id,
+    change,
+    live,
+    found,
+    foundAsRecorded: live && (await foundAsRecorded(job, known.entry, live)),
+    entry: known.entry,
+    owner: known.owner,
+    reconcile: reconciles(run, line.spec.id),
+    ...(planHasChanged(job, change, known.entry) ? { wantsOther: true as const } : {}),
+    mayAdopt: requiresApproval(run),
+    restorable: op.capture?.(change.key, reading, job.params) !== undefined,
+    ways: suggestCommands(line.spec.id, run),
+  };
+  return { change, identity, live, standing: known, evidence };
+}
+
+/**
+ * An op may hash only the fields that the plan sets, so changing that set changes the hash of identical state. In that case this looks the
+ * resource up with the recorded fields, so a plan change is not mistaken for drift.
+ */
+async function foundAsRecorded({ world: ports, op, call }: InspectContext, entry: Entry | undefined, live: LiveResource): Promise<Fingerprint | undefined> {
+  if (entry?.fingerprint === undefined || entry.recall === undefined || entry.id !== live.id) return undefined;
+  if (live.recall === undefined || canonicalJson(entry.recall) === canonicalJson(live.recall)) return undefined;
+  const found = await op.lookup({ key: entry.key, id: live.id, recall: entry.recall }, call);
+  return found?.id === live.id ? fingerprint(ports.keys.fingerprint, found.hash) : undefined;
+}
+
+/** Whether the run may overwrite outside changes to this line. */
+export const reconciles = ({ options: { reconcile } }: Run, line: string): boolean =>
+  reconcile === true || (Array.isArray(reconcile) && reconcile.includes(line));
+
+/** Whether this run, or the apply that it previews, needs approval. If so, approvers see any adoption before it happens. */
+const requiresApproval = ({ gated, kind, protects }: Run): boolean => gated === true || ((kind === 'plan' || kind === 'drift') && (protects?.length ?? 0) > 0);
+
+/** Registers sensitive outputs with the redactor before anything is logged or stored. The run's other jobs learn them when this job ends. */
+export function registerOutputs({ world: ports, op, line }: Pick<InspectContext, 'world' | 'op' | 'line'>, outputs: Readonly<Record<string, unknown>>): void {
+  const declared = declaredOutputs(op, line.spec.params);
+  for (const [name, value] of Object.entries(outputs)) {
+    if (!declared[name]?.sensitive && !declared[name]?.once) continue;
+    registerOutput(ports, value as Scalar, `${op.adapter}.${op.name} ${name}`);
+    ports.seen?.set(name, value as Scalar);
+  }
+}
+
+/** Marks diff values that contain a known secret as sensitive. */
+export function hideSecrets(ports: Pick<WorkerPorts, 'redactor'>, change: ResourceChange): ResourceChange {
+  const hide = (side: ResourceChange['fields'][number]['before']) =>
+    side.state === 'literal' && ports.redactor.contains(String(side.value)) ? ({ state: 'sensitive' } as const) : side;
+  return { ...change, fields: change.fields.map((field) => ({ ...field, before: hide(field.before), after: hide(field.after) })) };
+}
+
+/** Refuses resource keys and labels that contain a secret, because they are stored and displayed unmasked. */
+export function secretInKey(ports: Pick<WorkerPorts, 'redactor'>, changes: readonly ResourceChange[]): Problem | undefined {
+  const texts = changes.flatMap(({ key, label, recall }) => [key, label, ...(recall === undefined ? [] : [JSON.stringify(recall)])]);
+  return secretInIdentity(ports, 'The name of a resource', texts);
+}
+
+/** A line's changes for storage and display. Accepted or ignored drift appears as unchanged. */
+export const shownChanges = (resources: readonly (Pick<EvaluatedResource, 'change'> & Partial<Pick<EvaluatedResource, 'verdict'>>)[]): ShownChange[] =>
+  resources.map(({ change: { hash: _hash, unreadable: _unreadable, recall: _recall, fields, ...shown }, verdict }) =>
+    verdict?.do === 'leave'
+      ? { ...shown, kind: 'unchanged', fields: [] }
+      : { ...shown, ...(isAdoption(verdict) ? { adopts: true as const } : {}), fields: fields.map(({ path, before, after }) => ({ path, before, after })) },
+  );
+
+/** Builds a resource's ledger entry. `run` and `fence` keep their values from creation, so a rollback deletes only what its own run created. */
+export function entryFor(job: InspectContext, resource: EvaluatedResource, observed: LiveResource, createdBy: Entry['createdBy'], fence: number): Entry {
+  const { world: ports, op, line, run, call } = job;
+  const before = resource.standing.entry;
+  const updatedBy = resource.verdict.do === 'update' ? run.id : before?.updatedBy;
+  const known = job.ledger?.entries.find((one) => identityHash(one) === identityHash(resource.identity));
+  const adoption = createdBy === 'adopted' ? { ...(known?.original ? { original: known.original } : {}), ...(known?.lift ? { lift: known.lift } : {}) } : {};
+  const sameCreation = before !== undefined && createdBy === before.createdBy && resource.verdict.do !== 'create';
+  return {
+    adapter: op.adapter,
+    op: op.name,
+    opVersion: op.version,
+    provider: line.spec.provider,
+    account: call.identity,
+    key: resource.change.key,
+    ...storableIdAndLabel(ports, observed),
+    ...observedState(ports, observed, before),
+    createdBy,
+    run: sameCreation ? before.run : run.id,
+    fence: sameCreation ? before.fence : fence,
+    sequence: before?.sequence ?? ports.ids.fresh(),
+    ...writtenFingerprints(ports, resource.change, observed, before),
+    ...(updatedBy === undefined ? {} : { updatedBy }),
+    ...lookupFields(observed.recall ?? resource.change.recall ?? before?.recall, job.parent),
+    ...redeployMark(job, resource),
+    ...(redeployMark(job, resource).redeployDue === undefined || observed.changedAt === undefined ? {} : { redeployAfter: observed.changedAt }),
+    ...adoption,
+    ...onceFields(job, before, createdBy),
+    ...restoreStateOf(job, resource, observed),
+  };
+}
+
+/** Entry fields that track once-only inputs and outputs, and any replacement in this run. */
+function onceFields(
+  job: InspectContext,
+  before: Entry | undefined,
+  createdBy: Entry['createdBy'],
+): Pick<Entry, 'onceFingerprints' | 'onceInputs' | 'onceValues' | 'replaces'> {
+  const inputs = onceInputs(job);
+  const given = createdBy === before?.createdBy ? before.onceFingerprints : undefined;
+  const replaces = before?.replaces?.run === job.run.id ? before.replaces : undefined;
+  const values = inputs ? onceValues(job, before) : [];
+  const written = { ...(inputs ? { onceInputs: inputs } : {}), ...(values.length > 0 ? { onceValues: values } : {}) };
+  return { ...written, ...(given ? { onceFingerprints: given } : {}), ...(replaces ? { replaces } : {}) };
+}
+
+/** Marks a write as needing a redeploy before it is sent, so that a crash cannot lose the redeploy. The redeploy clears the mark (P8). */
+export function redeployMark({ op, line, call, ledger }: InspectContext, { identity, verdict }: EvaluatedResource): Pick<Entry, 'redeployDue'> {
+  const writes = verdict.do === 'create' || verdict.do === 'update';
+  const known = ledger?.entries.find((one) => identityHash(one) === identityHash(identity))?.redeployDue;
+  const due = writes ? op.redeploy?.group(line.spec.params, call.context) : known;
+  return due === undefined ? {} : { redeployDue: due };
+}
+
+/**
+ * A resource's fingerprint and the time it was observed. The hash of a kept value does not cover its content, so when a line switches to
+ * `keep`, the last written fingerprint is preserved to recognize our value later.
+ */
+function observedState({ keys, clock }: WorkerPorts, observed: LiveResource, before: Entry | undefined): Partial<Entry> {
+  const cleanAt = new Date(clock.now()).toISOString();
+  const found = fingerprint(keys.fingerprint, observed.hash);
+  if (!observed.kept) return { fingerprint: found, cleanAt };
+  const { fingerprint: written, foretells, begunAt, cleanAt: cleanThen } = before ?? {};
+  if (written === undefined || before?.kept || before?.id !== observed.id) return { fingerprint: found, kept: true, cleanAt };
+  return {
+    fingerprint: written,
+    nowKept: true,
+    ...(cleanThen === undefined ? {} : { cleanAt: cleanThen }),
+    ...(foretells === undefined ? {} : { foretells }),
+    ...(begunAt === undefined ? {} : { begunAt }),
+  };
+}
+
+const lookupFields = (recall: Recall | undefined, parent: string | undefined): Pick<Entry, 'recall' | 'parent'> => ({
+  ...(recall === undefined ? {} : { recall }),
+  ...(parent === undefined ? {} : { parent }),
+});
+
+/** Adds the keys of the line's unfinished creates to the op call. */
+export function withPendingCreates(call: OpCall, ledger: LedgerLine | undefined): OpCall {
+  const begun = (ledger?.entries ?? []).filter(isIntent).map((entry) => entry.key);
+  return begun.length === 0 ? call : { ...call, begun: new Set(begun) };
+}

@@ -1,0 +1,83 @@
+import { type Entry, isIntent } from '../../model/ledger/entry.ts';
+import { identityHash } from '../../model/ledger/identity.ts';
+import type { LiveResource, ResourceChange } from '../../model/op/op.ts';
+import { fingerprint } from '../../secrets/fingerprint.ts';
+import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import type { ApplyContext } from './apply-context.ts';
+import type { EvaluatedResource, InspectContext } from './inspect-context.ts';
+
+/**
+ * `lockkeeper recreate` replaces a resource in one run: mark the entry, delete the resource, turn the entry into an intent, then create as
+ * usual. A retry can resume after any step. The replacement is complete once the entry has a new id.
+ */
+export const isReplaced = ({ verdict }: EvaluatedResource): boolean => verdict.do === 'replace';
+
+/** The entry's replacement marker, if this run started the replacement and has not finished it. */
+export function pendingReplacement({ run }: Pick<InspectContext, 'run'>, entry: Entry | undefined): Entry['replaces'] {
+  const { replaces } = entry ?? {};
+  if (!entry || replaces?.run !== run.id) return undefined;
+  return isIntent(entry) || entry.id === replaces.id ? replaces : undefined;
+}
+
+/** Adjusts the verdicts of a line being recreated. Resources that Lockkeeper created are replaced; others are refused. */
+export function withReplacements(
+  job: InspectContext,
+  resources: readonly EvaluatedResource[],
+  freshChanges: () => readonly ResourceChange[],
+): EvaluatedResource[] {
+  if (!job.run.options.recreate?.includes(job.line.spec.id)) return [...resources];
+  const changes = new Map(freshChanges().map((change) => [change.key, change]));
+  return resources.map((resource): EvaluatedResource => {
+    const { live, verdict, change, standing } = resource;
+    if (verdict.do === 'create') return pendingReplacement(job, standing.entry) ? { ...resource, verdict: { do: 'create' } } : resource;
+    if (!live || isAlreadyRecreated(job, standing.entry)) return resource;
+    if (mayReplace(job, resource, live)) {
+      return { ...resource, change: { ...(changes.get(change.key) ?? change), kind: 'create', replaces: true }, verdict: { do: 'replace' } };
+    }
+    return verdict.do === 'refuse' ? resource : { ...resource, verdict: { do: 'refuse', problem: notOurs(job, change) } };
+  });
+}
+
+const isAlreadyRecreated = ({ run }: InspectContext, entry: Entry | undefined): boolean =>
+  entry !== undefined && !isIntent(entry) && entry.replaces?.run === run.id && entry.id !== entry.replaces.id;
+
+/** Whether this line created this exact resource. */
+function mayReplace(job: InspectContext, { standing: { entry, owner } }: EvaluatedResource, live: LiveResource): boolean {
+  if (!entry || owner.by !== 'us') return false;
+  if (isIntent(entry)) return pendingReplacement(job, entry)?.id === live.id;
+  return entry.createdBy === 'lockkeeper' && entry.id === live.id;
+}
+
+const notOurs = ({ line, op }: InspectContext, change: ResourceChange) => ({
+  code: 'USAGE' as const,
+  message: `Cannot recreate line ${line.spec.id}: ${change.label} was not created by Lockkeeper in this scope.`,
+  hint: `To replace the resource, delete it at ${op.adapter} yourself, then run \`lockkeeper apply\`.`,
+});
+
+/** Deletes the resources being replaced. Returns the context with the updated ledger line. */
+export async function removeReplaced(job: ApplyContext, resources: readonly EvaluatedResource[]): Promise<ApplyContext> {
+  const replaced = resources.filter(isReplaced).flatMap((resource) => (resource.live ? [{ ...resource, live: resource.live }] : []));
+  const marked = await updateEntries(job, replaced, (entry, live) => {
+    if (pendingReplacement(job, entry)) return entry;
+    return { ...entry, replaces: { run: job.run.id, id: live.id, before: fingerprint(job.world.keys.fingerprint, live.hash) } };
+  });
+  for (const { live } of replaced) await job.op.destroy(live, job.call);
+  return updateEntries(marked, replaced, (entry) => {
+    const { id: _id, fingerprint: _of, cleanAt: _clean, onceFingerprints: _gone, ...rest } = entry;
+    return { ...rest, createdBy: 'intent', run: job.run.id, fence: job.tenure.fence, begunAt: job.world.clock.now() };
+  });
+}
+
+async function updateEntries(
+  job: ApplyContext,
+  resources: readonly (EvaluatedResource & { live: LiveResource })[],
+  next: (entry: Entry, live: LiveResource) => Entry,
+): Promise<ApplyContext> {
+  const lives = new Map(resources.map(({ identity, live }) => [identityHash(identity), live]));
+  const entries = job.ledger.entries.map((entry) => {
+    const live = lives.get(identityHash(entry));
+    return live ? next(entry, live) : entry;
+  });
+  job.guard.beforeWrite(job.world.timing.storeTimeout);
+  return { ...job, ledger: await saveLedgerLine(job.world, job.scope, job.tenure, job.run.id, job.ledger, { entries }) };
+}

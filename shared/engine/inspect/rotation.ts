@@ -1,0 +1,68 @@
+import type { Entry } from '../../model/ledger/entry.ts';
+import type { LiveResource, ResourceChange } from '../../model/op/op.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
+import type { OwnershipState } from './ownership.ts';
+
+type Keyed = Pick<WorkerPorts, 'keys'>;
+
+/** Fingerprints of the secrets that a change writes, by reference. */
+function writtenSecrets({ keys }: Keyed, { fields }: ResourceChange): Record<string, Fingerprint> {
+  const secrets = fields.flatMap(({ after, hashAfter }) => (after.state === 'secret' && hashAfter !== undefined ? [[after.ref, hashAfter] as const] : []));
+  return Object.fromEntries(secrets.map(([ref, hash]) => [ref, fingerprint(keys.fingerprint, hash)]));
+}
+
+/**
+ * Entry fields for written values: a fingerprint per secret reference, to detect rotation and tell a destroy what to mask, and the written
+ * state if the provider hides it.
+ */
+export function writtenFingerprints(
+  ports: Keyed,
+  change: ResourceChange,
+  live: LiveResource,
+  before: Entry | undefined,
+): Pick<Entry, 'secretFingerprints' | 'wrote'> {
+  const secrets = { ...before?.secretFingerprints, ...writtenSecrets(ports, change) };
+  const unseen = change.kind === 'unchanged' ? before?.wrote : hiddenWriteFingerprint(ports, change, live);
+  return { ...(Object.keys(secrets).length === 0 ? {} : { secretFingerprints: secrets }), ...(unseen === undefined ? {} : { wrote: unseen }) };
+}
+
+const hiddenWriteFingerprint = ({ keys }: Keyed, change: ResourceChange, live: LiveResource): Fingerprint | undefined =>
+  change.hash === undefined || change.hash === live.hash ? undefined : fingerprint(keys.fingerprint, change.hash);
+
+/**
+ * Diffs a hidden value against the ledger. It is unchanged if the planned value matches our last write and the resource has not been written
+ * since. A rotated secret is a change.
+ */
+export function compareWithLastWrite(
+  { keys }: Keyed,
+  change: ResourceChange,
+  live: LiveResource | undefined,
+  { entry, owner }: OwnershipState,
+): ResourceChange {
+  if (change.unreadable !== true || change.hash === undefined || !live || owner.by !== 'us') return change;
+  if (!entry?.wrote || !entry.fingerprint || entry.foretells || entry.id !== live.id) return change;
+  const untouched = compareFingerprints(entry.fingerprint, fingerprint(keys.fingerprint, live.hash)) === 'same';
+  const wanted = compareFingerprints(entry.wrote, fingerprint(keys.fingerprint, change.hash)) === 'same';
+  if (untouched && compareFingerprints(entry.wrote, fingerprint(keys.fingerprint, change.hash)) === 'different')
+    return { ...change, label: `${live.label}, new value` };
+  if (!untouched || !wanted) return change;
+  return { key: change.key, kind: 'unchanged', label: live.label, hash: change.hash, fields: [] };
+}
+
+/** Note listing the secrets rotated since the last write, and the run that made that write. */
+export function rotationNote(
+  ports: Keyed,
+  resources: readonly { readonly change: ResourceChange; readonly standing: OwnershipState }[],
+): Record<string, string> {
+  const rotated = new Map<string, string>();
+  for (const { change, standing } of resources) {
+    if (change.kind !== 'update' || !standing.entry) continue;
+    for (const [ref, now] of Object.entries(writtenSecrets(ports, change))) {
+      const then = standing.entry.secretFingerprints?.[ref];
+      if (then && compareFingerprints(then, now) === 'different') rotated.set(ref, standing.entry.updatedBy ?? standing.entry.run);
+    }
+  }
+  if (rotated.size === 0) return {};
+  return { rotated: [...rotated].map(([ref, run]) => `${ref}, since run ${run}`).join('; ') };
+}

@@ -1,0 +1,71 @@
+import { createHash } from 'node:crypto';
+import { canonicalJson } from '../../json/canonical-json.ts';
+import type { ResourceChange } from '../../model/op/op.ts';
+import type { ScannedLine, ScannedResource } from '../../model/scan/scanned-line.ts';
+import { fingerprint } from '../../secrets/fingerprint.ts';
+import { storableIdAndLabel } from '../values/secret-in-identity.ts';
+import { addressOf, effectsOf } from './effects.ts';
+import { driftKindOf, ignoredOf, planMayHaveChanged } from './ignored-drift.ts';
+import { shownChanges } from './inspect.ts';
+import type { EvaluatedResource, InspectContext, Inspection } from './inspect-context.ts';
+
+/** Turns drift refusals into updates, so that a scan shows the repair and continues with dependent lines. */
+export function withDriftAsUpdates(inspection: Inspection): Inspection {
+  const { refusal, ...seen } = inspection;
+  const resources = inspection.resources.map((resource): EvaluatedResource => {
+    const { verdict } = resource;
+    if (verdict.do !== 'refuse' || verdict.problem.code !== 'DRIFT_CHANGED' || !verdict.drift) return resource;
+    const { drift } = verdict;
+    return { ...resource, verdict: { do: 'update', drift, ...(drift.replaced ? { replaced: true } : {}) } };
+  });
+  const left = resources.find(({ verdict }) => verdict.do === 'refuse')?.verdict;
+  const other = refusal?.code === 'DRIFT_CHANGED' ? (left?.do === 'refuse' ? left.problem : undefined) : refusal;
+  return { ...seen, resources, ...(other ? { refusal: other } : {}) };
+}
+
+export const buildScannedLine = (job: InspectContext, { resources }: Inspection): ScannedLine => ({
+  looked: 'yes',
+  resources: resources.map((resource) => buildScannedResource(job, resource)),
+});
+
+function buildScannedResource(job: InspectContext, resource: EvaluatedResource): ScannedResource {
+  const { world: ports, op, call } = job;
+  const { change, live, verdict, standing } = resource;
+  const found = 'drift' in verdict ? verdict.drift : undefined;
+  const id = live && storableIdAndLabel(ports, live).id;
+  const named = { key: change.key, label: change.label, ...(id === undefined ? {} : { id }), address: addressOf(op, call, change) };
+  if (verdict.do === 'leave' && verdict.ignored) return { ...named, ignored: verdict.ignored, ...(live ? {} : { gone: true as const }) };
+  if (found?.accepted || verdict.do === 'leave') {
+    const [shown] = shownChanges([{ change }]);
+    return { ...named, ...(found?.accepted ? { accepted: found.accepted } : {}), ...(shown ? { change: shown } : {}) };
+  }
+  const [effect] = effectsOf(job, [resource]);
+  const drifted = driftKindOf(verdict);
+  const ignored = drifted ? ignoredOf(job, change, drifted) : { reasons: [], left: change.fields, all: false };
+  const reported = drifted !== undefined && !ignored.all;
+  const pending = effect !== undefined && (drifted === undefined || planMayHaveChanged(job, change, standing.entry));
+  const ignoring = ignored.reasons.length > 0 ? { ignored: ignored.reasons } : {};
+  if (!reported && !pending) return { ...named, ...ignoring };
+  const [shown] = shownChanges([{ change: { ...change, fields: ignored.left } }]);
+  return {
+    ...named,
+    ...(reported ? { drifted, fingerprint: driftFingerprint(job, resource, drifted, ignored.left) } : {}),
+    ...(pending ? { pending: true as const } : {}),
+    ...ignoring,
+    ...(shown ? { change: shown } : {}),
+    ...(effect ? { effect } : {}),
+  };
+}
+
+/** Identifies one instance of drift from live values only, so plan changes do not affect it. Uses the whole resource if no attribute hashes are known. */
+function driftFingerprint(
+  { world: ports, op, call }: InspectContext,
+  { change, live }: EvaluatedResource,
+  drifted: string,
+  left: ResourceChange['fields'],
+): string {
+  const held = left.flatMap(({ path, hashBefore }) => (hashBefore === undefined ? [] : [[path, fingerprint(ports.keys.fingerprint, hashBefore)] as const]));
+  const whole = live && held.length === 0 ? fingerprint(ports.keys.fingerprint, live.hash) : undefined;
+  const seen = [addressOf(op, call, change), drifted, live === undefined ? null : (storableIdAndLabel(ports, live).id ?? null), held, whole ?? null];
+  return createHash('sha256').update(canonicalJson(seen)).digest('hex');
+}

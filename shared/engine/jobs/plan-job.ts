@@ -1,0 +1,231 @@
+import type { WriteGuard } from '../../model/op/bind.ts';
+import { pendingIn } from '../../model/op/value.ts';
+import type { PlannedStatus } from '../../model/run/report.ts';
+import { isRechecking, type JobOutcome, type LineResult, needsEffects, type Run, type RunLine } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { splitReference } from '../../plan/references.ts';
+import { leaves } from '../../plan/resolve.ts';
+import { bindLineOp } from '../../runtime/line-call.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { enterLease } from '../../store/lease/lease.ts';
+import { maxLineBytes, readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { acceptedNote, driftOf } from '../apply/apply-line.ts';
+import { isAdoption, nothingToAdopt, recordShownAdoptions } from '../inspect/adoption.ts';
+import { type ExternalOutputs, pollLineOutputs } from '../inspect/await-external.ts';
+import { isUnselectedLine, unselectedNote, unselectedResult } from '../inspect/dashboard-selection.ts';
+import { nothingToAccept, recordShownDrift } from '../inspect/drift-acceptance.ts';
+import { acceptedDriftOf, effectsOf, readOnlyEffectsOf } from '../inspect/effects.ts';
+import { unrestorableWarning } from '../inspect/evaluate-resource.ts';
+import { ignoredNote, listIgnoredAddresses } from '../inspect/ignored-drift.ts';
+import { inspect, secretInKey, shownChanges, withPendingCreates } from '../inspect/inspect.ts';
+import type { InspectContext, Inspection } from '../inspect/inspect-context.ts';
+import { rollbackNotes } from '../inspect/keep-previous.ts';
+import { recordedOnceOutputs } from '../inspect/once-outputs.ts';
+import { parentOf } from '../inspect/parent.ts';
+import { changesWithPendingNames, effectsWithPendingNames } from '../inspect/pending-names.ts';
+import { namesOf, namesWithPlaceholders } from '../inspect/resource-names.ts';
+import { rotationNote } from '../inspect/rotation.ts';
+import { buildScannedLine, withDriftAsUpdates } from '../inspect/scan-result.ts';
+import { findUnmanaged } from '../inspect/unmanaged.ts';
+import { withPlannedRedeploy } from '../redeploy/promotions.ts';
+import { hasOpenToolJob, planStack, waitingStack } from '../stacks/plan.ts';
+import { readUnselectedStack } from '../stacks/read-only.ts';
+import { findFailedInput, readDependencies, resolveLine } from '../values/inputs.ts';
+import { storeOutputs } from '../values/outputs.ts';
+import type { RunSecrets } from '../values/run-secrets.ts';
+import { withheldOutputs } from '../values/secret-in-identity.ts';
+import { planAction, planStep } from './plan-one-time.ts';
+
+const emptyResult = { changes: [], outputs: {} } as const;
+
+/** Planning must not write to a provider. An attempt to do so is a bug in the op. */
+export const readOnlyGuard: WriteGuard = {
+  beforeWrite() {
+    throw new Error('An op tried to write to its provider during planning');
+  },
+};
+
+/** Called after a scan's reads. False if a concurrent run may have invalidated them. */
+export type ReadValidityCheck = () => Promise<boolean>;
+
+/** Plans one line with the same evaluation that apply uses. Needs no claim, because it is safe to run twice (P1). @param isReadValid passed by scans only. */
+export async function runPlanJob(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets, isReadValid?: ReadValidityCheck): Promise<JobOutcome> {
+  if (run.stopping && !hasOpenToolJob(line)) return { result: { ...emptyResult, status: 'skipped' } };
+  const { deferred, refusal } = line.spec;
+  if (refusal) return { result: { ...emptyResult, status: 'blocked', problem: refusal } };
+  if (deferred !== undefined) return { result: { ...emptyResult, status: 'pending', waitingFor: 'the merge', notes: { 'planned after merge': deferred } } };
+  // Every job renews the lease, as in an apply. If it was lost, the approval check notices before anything is applied.
+  if (isRechecking(run)) await enterLease(ports, runScope(run), run.id);
+  const needs = await readDependencies(ports, run, line);
+  if (needs.state === 'dead') return { result: { ...emptyResult, status: 'blocked', problem: needs.problem } };
+  const params = resolveLine(ports, run, line, needs.state === 'ready' ? needs.lines : [], secrets);
+  const { op, call } = await bindLineOp(ports, run, line, secrets, readOnlyGuard);
+  const pending = leaves(params).filter((leaf) => leaf.value.kind === 'pending');
+  const readOnly = isUnselectedLine(run, line);
+  const scope = runScope(run);
+  if (readOnly && op.stack)
+    return readUnselectedStack({ world: ports, run, scope, line, op, call, params, ledger: undefined, parent: undefined, secrets }, op.stack);
+  if (readOnly && (op.manual || op.action || pending.length > 0)) return { result: unselectedResult };
+  const keyPending = pending.find((leaf) => op.keyParams.includes(leaf.path.split('.')[0] as string));
+  const missing = leaves(params).find((leaf) => leaf.value.kind === 'unresolved');
+  if (missing?.value.kind === 'unresolved') {
+    const why = secrets.failures[missing.value.ref] ?? `${missing.value.ref} has no value`;
+    return { result: { ...emptyResult, status: 'blocked', problem: { code: 'SECRET_UNRESOLVED', message: `${missing.path}: ${why}.` } } };
+  }
+  const failed = findFailedInput(params, needs.state === 'ready' ? needs.lines : []);
+  if (failed) return { result: { ...emptyResult, status: 'blocked', problem: failed } };
+  if (op.stack && pending[0]) {
+    const refs = pending.flatMap((leaf) => pendingIn(leaf.value));
+    return {
+      result: markUnscannable(run, { ...(await waitingStack({ world: ports, op, call, params, run, line }, op.stack, refs)), ...waitOf(refs[0] as string) }),
+    };
+  }
+  const unready = op.manual || op.action ? pending[0] : keyPending;
+  if (unready) return planWithPendingNames({ world: ports, op, call, params }, run, line, pendingIn(unready.value)[0] as string);
+
+  const ledger = await readLedgerLine(ports.table, scope, line.spec.id);
+  const begun = withPlannedRedeploy(ports, run, line.spec, needs, withPendingCreates(call, ledger));
+  const job: InspectContext = { world: ports, run, scope, line, op, call: begun, params, ledger, parent: parentOf(ports, op, params, begun) };
+  const noResource = op.manual || op.action || op.stack ? (nothingToAdopt(job, []) ?? nothingToAccept(job)) : undefined;
+  if (noResource) return { result: { ...emptyResult, status: 'blocked', problem: noResource } };
+  if (op.manual) return { result: limitSizeIfNeeded(run, line, markUnscannable(run, await planStep(job, op.manual))) };
+  if (op.action) return { result: limitSizeIfNeeded(run, line, markUnscannable(run, await planAction(job, op.action))) };
+  if (op.stack) return planStack({ ...job, line, secrets }, op.stack, isReadValid);
+  const inspection = await inspect(job);
+  return toJobResult(
+    job,
+    inspection,
+    pending.flatMap((leaf) => pendingIn(leaf.value)),
+    await (isReadValid?.() ?? true),
+  );
+}
+
+/** Plans a line whose resource names depend on pending outputs, so live state cannot be read. Approvers see creates with placeholders in the names. */
+function planWithPendingNames(job: Pick<InspectContext, 'world' | 'op' | 'call' | 'params'>, run: Run, line: RunLine, ref: string): JobOutcome {
+  if (!needsEffects(run)) return { result: { ...emptyResult, status: 'pending', ...waitOf(ref) } };
+  const changes = changesWithPendingNames(job);
+  const problem = secretInKey(job.world, changes);
+  if (problem) return { result: { ...emptyResult, status: 'blocked', problem } };
+  const shown = {
+    changes: shownChanges(changes.map((change) => ({ change }))),
+    effects: effectsWithPendingNames(job, changes),
+    names: namesWithPlaceholders(job, changes),
+  };
+  return { result: limitSize(line, markUnscannable(run, { ...emptyResult, ...shown, status: 'pending', ...waitOf(ref) }, ref)) };
+}
+
+const limitSizeIfNeeded = (run: Run, line: Pick<RunLine, 'spec'>, result: LineResult): LineResult => (needsEffects(run) ? limitSize(line, result) : result);
+
+/** In a scan, reports the line as impossible to check, with its pending work, so that it never appears to be in sync. */
+const markUnscannable = (run: Run, result: LineResult, waits?: string): LineResult =>
+  run.kind === 'drift' && !result.problem
+    ? { ...result, scanned: { looked: 'cannot', resources: [], deeds: result.effects ?? [], ...(waits === undefined ? {} : { waits }) } }
+    : result;
+
+/** Blocks a result too large for the line's item, which keeps the approved effects throughout the apply. */
+function limitSize({ spec }: Pick<RunLine, 'spec'>, result: LineResult): LineResult {
+  const size = Buffer.byteLength(JSON.stringify([spec.params, result.changes, result.effects, result.seen, result.scanned]));
+  if (size <= maxLineBytes) return result;
+  const message = `The planned changes for line ${spec.id} take ${Math.ceil(size / 1024)} KB. The limit is ${maxLineBytes / 1024} KB per line.`;
+  return { ...emptyResult, status: 'blocked', problem: { code: 'LINE_TOO_LARGE', message } };
+}
+
+const waitOf = (ref: string) => ({ waitingOn: splitReference(ref).line, waitingFor: ref });
+
+async function toJobResult(job: InspectContext, found: Inspection, pending: readonly string[], isReadValid: boolean): Promise<JobOutcome> {
+  const { world: ports, run, line, op } = job;
+  // Previews of unmerged code and invalidated scans must not become the basis for a later accept or adopt.
+  if (!run.options.afterMerge && isReadValid) {
+    await recordShownAdoptions(job, found);
+    await recordShownDrift(job, found);
+  }
+  const inspection = run.kind === 'drift' ? withDriftAsUpdates(found) : found;
+  const awaited = await plannedOutputs(job, inspection);
+  const stored = storeOutputs(ports, line.spec, op, awaited.outputs);
+  const drift = [...driftOf(inspection.resources), ...(await findUnmanaged(job, inspection))];
+  const wait = pending[0] === undefined ? {} : waitOf(pending[0]);
+  const result: LineResult = {
+    status: statusOf(inspection, pending.length > 0),
+    changes: shownChanges(inspection.resources),
+    ...(inspection.refusal ? {} : approvalEffects(job, inspection)),
+    outputs: stored.outputs,
+    ...(line.spec.account ? {} : { account: job.call.identity }),
+    ...(inspection.refusal ? {} : { names: namesOf(inspection.resources) }),
+    drift,
+    ...(run.kind === 'drift' && !inspection.refusal ? { scanned: buildScannedLine(job, inspection) } : {}),
+    ...(inspection.refusal ? { problem: inspection.refusal } : {}),
+    ...(awaited.failed ? { externalFailed: awaited.failed } : {}),
+    ...carriedOnce(inspection),
+    ...(inspection.reading.warnings ? { warnings: inspection.reading.warnings } : {}),
+    ...notesOf({
+      ...rotationNote(ports, inspection.resources),
+      ...withheldOutputs(stored.withheld),
+      ...acceptedNote(inspection),
+      ...ignoredNote(inspection.resources),
+      ...reconciledNote(inspection),
+      ...rollbackNotes(job, inspection),
+      ...adoptedNote(job, inspection),
+      ...unselectedNote(job, inspection.resources),
+    }),
+    ...wait,
+  };
+  return { result: isReadValid ? limitSizeIfNeeded(run, line, result) : discardScanResult(result), secret: stored.secret };
+}
+
+/** Drops findings and refusals that may reflect another run's unfinished writes. Keeps the outputs for dependent lines. */
+function discardScanResult({ effects: _effects, seen: _seen, drift: _drift, problem, status, ...result }: LineResult): LineResult {
+  return { ...result, status: problem ? 'pending' : status, scanned: { looked: 'busy', resources: [] } };
+}
+
+const notesOf = (notes: Readonly<Record<string, string>>): Pick<LineResult, 'notes'> => (Object.keys(notes).length === 0 ? {} : { notes });
+
+/** The effects to store for approval. Never called for a refused line, whose resource names may contain secrets. */
+function approvalEffects(job: InspectContext, inspection: Inspection): Pick<LineResult, 'effects' | 'seen' | 'accepted' | 'ignored'> {
+  if (!needsEffects(job.run)) return {};
+  const { resources } = inspection;
+  const [seen, accepted, ignored] = [readOnlyEffectsOf(job, resources), acceptedDriftOf(job, inspection), listIgnoredAddresses(job, resources)];
+  return {
+    effects: effectsOf(job, resources),
+    ...(seen.length > 0 ? { seen } : {}),
+    ...(accepted.length > 0 ? { accepted } : {}),
+    ...(ignored.length > 0 ? { ignored } : {}),
+  };
+}
+
+/** Includes external outputs only if the line would not write. Otherwise a new event will replace them, and the approval would cover outdated values. */
+async function plannedOutputs(job: InspectContext, { reading, resources, refusal }: Inspection): Promise<ExternalOutputs> {
+  const writes = resources.some(({ verdict }) => verdict.do === 'create' || verdict.do === 'update' || verdict.do === 'replace');
+  return writes || refusal ? { outputs: reading.outputs } : pollLineOutputs(job, reading.outputs);
+}
+
+/** Passes the fingerprints of the line's once-only outputs to its dependents. */
+function carriedOnce({ resources }: Inspection): Pick<LineResult, 'once'> {
+  const once = recordedOnceOutputs(resources);
+  return Object.keys(once).length > 0 ? { once } : {};
+}
+
+/** Tells approvers which resources would be adopted, and which of them could not be restored. */
+function adoptedNote({ op, params }: InspectContext, { resources, reading, refusal }: Inspection): Readonly<Record<string, string>> {
+  const taken = resources.filter(({ verdict }) => isAdoption(verdict));
+  if (refusal || taken.length === 0) return {};
+  const lost = taken.filter(({ change }) => op.capture?.(change.key, reading, params) === undefined);
+  const labels = (some: typeof taken) => some.map(({ change }) => change.label).join(', ');
+  const warning = lost.length === 0 ? '' : `. ${labels(lost)}: ${unrestorableWarning(op.adapter)}`;
+  return { adopts: `${labels(taken)}, not created by Lockkeeper${warning}` };
+}
+
+/** Flags updates that overwrite outside changes, since they look like ordinary updates in the diff. */
+function reconciledNote({ resources }: Inspection): Readonly<Record<string, string>> {
+  const back = resources.filter(({ verdict }) => verdict.do === 'update' && verdict.drift?.kind === 'changed').map(({ change }) => change.label);
+  return back.length === 0 ? {} : { reconciles: `${back.join(', ')}: changed outside Lockkeeper and would be overwritten` };
+}
+
+/** Blocked takes precedence over pending, and pending over any write. */
+function statusOf(inspection: Inspection, pending: boolean): PlannedStatus {
+  if (inspection.refusal) return 'blocked';
+  if (pending) return 'pending';
+  const verdicts = inspection.resources.map((resource) => resource.verdict.do);
+  if (inspection.resources.some(({ verdict }) => verdict.do === 'update' && verdict.adopts)) return 'adopt';
+  if (verdicts.includes('create') || verdicts.includes('replace')) return 'create';
+  return verdicts.includes('update') ? 'update' : 'unchanged';
+}

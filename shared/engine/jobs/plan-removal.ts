@@ -1,0 +1,81 @@
+import { type Effect, sortEffects } from '../../model/approval/effect.ts';
+import { isJobOpen } from '../../model/iac/tool-record.ts';
+import type { PlannedStatus } from '../../model/run/report.ts';
+import { isRechecking, type JobOutcome, type LineResult, type Run, type RunLine } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { enterLease } from '../../store/lease/lease.ts';
+import { maxLineBytes, readLedger, readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { entryCalls } from '../apply/entry-call.ts';
+import { previewRemoval, type Removal } from '../remove/removal.ts';
+import { planRestore } from '../restore/evaluate.ts';
+import { spareLiveResources } from '../restore/promoted.ts';
+import { danglingValues } from '../restore/report.ts';
+import { restoredByUndo } from '../restore/selection.ts';
+import { isStackEntry, planStackRemoval } from '../stacks/undo.ts';
+import type { RunSecrets } from '../values/run-secrets.ts';
+import { readOnlyGuard } from './plan-job.ts';
+import { removalFilter } from './undo-job.ts';
+
+const emptyResult = { changes: [], outputs: {} } as const;
+
+/** Plans the removal of one line for approval, from the ledger and live state. Writes to neither, and needs no claim because it is safe to run twice (P1). */
+export async function planRemovalLine(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {
+  if (run.stopping && !isJobOpen(line.tool)) return { result: { ...emptyResult, status: 'skipped' } };
+  const scope = runScope(run);
+  // Every job renews the lease. If it was lost, the approval check notices.
+  if (isRechecking(run)) await enterLease(ports, scope, run.id);
+  const ledger = await readLedgerLine(ports.table, scope, line.spec.id);
+  if (!ledger) return { result: { ...emptyResult, status: 'unchanged', effects: [] } };
+  const callOf = entryCalls(ports, run, line.spec.id, secrets, readOnlyGuard);
+  const { removes: shouldRemove, kept } = await spareLiveResources(ports, run, ledger, removalFilter(run));
+  const stack = await planStackRemoval({ world: ports, run, scope, ledger, callOf, line, secrets }, shouldRemove);
+  if (stack && !('effects' in stack)) return stack;
+  const removal = await previewRemoval({ world: ports, run, scope, ledger, callOf }, (entry) => shouldRemove(entry) && !isStackEntry(entry));
+  const restore = await planRestore({ world: ports, run, scope, ledger, callOf }, (entry) => restoredByUndo(run)(entry) && !removalFilter(run)(entry));
+  const dangling = run.options.undo === undefined || run.options.restore ? [] : danglingValues(run, await readLedger(ports.table, scope), [ledger.line]);
+  const rest = run.options.restore
+    ? precededBy(removal, { ...restore, left: [...restore.left, ...kept] })
+    : { ...removal, left: [...removal.left, ...dangling] };
+  return { result: limitSize(line, { ...resultOf(stack ? precededBy(rest, stack) : rest), ...(stack?.stack ? { stack: stack.stack } : {}) }) };
+}
+
+/** Stacks and restores go before the line's other removals. */
+const precededBy = (removal: Removal, first: Pick<Removal, 'effects' | 'changes' | 'left'>): Removal => ({
+  ...removal,
+  effects: sortEffects([...first.effects, ...removal.effects]),
+  changes: [...first.changes, ...removal.changes],
+  left: [...first.left, ...removal.left],
+});
+
+function resultOf({ effects, changes, left, edited, manual }: Removal): LineResult {
+  const notes = {
+    ...(left.length > 0 ? { leaves: left.join(', ') } : {}),
+    ...(edited.length > 0 ? { edited: `${edited.join(', ')}: changed outside Lockkeeper, but would still be deleted` } : {}),
+  };
+  return {
+    ...emptyResult,
+    changes,
+    effects,
+    status: statusOf(effects),
+    ...(Object.keys(notes).length > 0 ? { notes } : {}),
+    ...(manual ? { manual, waitingFor: 'confirmation' } : {}),
+  };
+}
+
+/** The status reflects the most destructive effect. */
+function statusOf(effects: readonly Effect[]): PlannedStatus {
+  const actions = new Set(effects.map(({ action }) => action));
+  if (actions.has('delete')) return 'delete';
+  if (actions.has('update')) return 'update';
+  if (actions.has('run')) return 'run';
+  return actions.has('todo') ? 'todo' : 'unchanged';
+}
+
+/** Blocks a result too large for the line's item, which keeps the approved effects throughout the removal. */
+function limitSize({ spec }: RunLine, result: LineResult): LineResult {
+  const size = Buffer.byteLength(JSON.stringify([result.changes, result.effects]));
+  if (size <= maxLineBytes) return result;
+  const message = `The removal plan for line ${spec.id} takes ${Math.ceil(size / 1024)} KB. The limit is ${maxLineBytes / 1024} KB per line.`;
+  return { ...emptyResult, status: 'blocked', problem: { code: 'LINE_TOO_LARGE', message } };
+}

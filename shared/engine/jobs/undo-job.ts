@@ -1,0 +1,157 @@
+import { isUnreadable, type Problem } from '../../errors/error.ts';
+import { areEffectsApproved, type Effect, type GivenOutputs } from '../../model/approval/effect.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import type { JobOutcome, LineResult, Run, RunLine } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { deadline } from '../../runtime/deadline.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { isStale, recordStale } from '../../store/approvals/stale-plans.ts';
+import { enterLease } from '../../store/lease/lease.ts';
+import { lockHolder } from '../../store/lease/parent-lock.ts';
+import { createdByRun } from '../../store/ledger/created-by-run.ts';
+import { readHead } from '../../store/ledger/head.ts';
+import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { endAcceptance } from '../../store/overrides/acceptance.ts';
+import { consumeOverride, readOverride } from '../../store/overrides/override.ts';
+import { pruneFilter } from '../../store/runs/undo.ts';
+import { entryCalls } from '../apply/entry-call.ts';
+import { pendingStep } from '../apply/manual-step.ts';
+import { previewRemoval } from '../remove/removal.ts';
+import { previousUndoOutcome, type UndoResult, undoLine } from '../remove/undo-line.ts';
+import { planRestore } from '../restore/evaluate.ts';
+import { spareLiveResources } from '../restore/promoted.ts';
+import { type RestoreContext, type RestoreResult, restoreLine } from '../restore/restore-line.ts';
+import { type EntryFilter, restoredByRollback, restoredByUndo } from '../restore/selection.ts';
+import { hasBegunTool } from '../stacks/run.ts';
+import { isStackEntry, keptStacks, undoStacks } from '../stacks/undo.ts';
+import { readDependencies } from '../values/inputs.ts';
+import type { RunSecrets } from '../values/run-secrets.ts';
+
+const emptyResult = { changes: [], outputs: {} } as const;
+
+/** Destroys or rolls back one line using only the ledger. Continues even if the run is stopping (P1). */
+export async function runUndoJob(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {
+  const rollingBack = run.phase === 'rolling-back';
+  // mutation-point: undo.start
+  const begun = line.spec.stack !== undefined && !rollingBack && (await hasBegunTool(ports, run, line));
+  if (!rollingBack && !begun && line.spec.approved && (await isStale(ports, run))) return { result: { ...emptyResult, status: 'skipped', moved: true } };
+  const needs = await readDependencies(ports, run, line, new Set(rollingBack ? ['rolled_back'] : ['destroyed']));
+  const blocked = needs.state === 'dead' ? needs.problem : undefined;
+  // A dependant that stays blocks this line's deletions, but not its restores.
+  const restoring = rollingBack ? run.rollback === 'restore' : run.options.restore === true && line.spec.stack === undefined;
+  if (blocked && !restoring) return { result: { ...emptyResult, status: rollingBack ? 'rollback_failed' : 'skipped', problem: blocked } };
+  if (needs.state === 'waiting') return { result: { ...emptyResult, status: 'waiting', waitingOn: needs.on, waitingFor: needs.event } };
+  const scope = runScope(run);
+  const entry = await enterLease(ports, scope, run.id);
+  if (!entry.ours)
+    return {
+      result: {
+        ...emptyResult,
+        status: 'skipped',
+        problem: { code: 'LOCK_LOST', message: `Run ${entry.lease?.holder ?? 'unknown'} took over the lease on this scope.` },
+      },
+    };
+  const found = await readLedgerLine(ports.table, scope, line.spec.id);
+  if (!found) return { result: { ...emptyResult, status: rollingBack ? 'rolled_back' : 'destroyed' } };
+
+  const guard = deadline(ports.clock, line.until, entry.tenure.deadline);
+  const { removes, restores } = await selectEntries(ports, run);
+  const { removes: taken, kept: spared } = await spareLiveResources(ports, run, found, removes);
+  const only = (one: Entry): boolean => taken(one) && !isStackEntry(one);
+  const attempt = { holder: lockHolder(run.id, line.spec.id, line.attempt), until: line.until };
+  const callOf = entryCalls(ports, run, line.spec.id, secrets, guard);
+  const context = { world: ports, run, scope, tenure: entry.tenure, guard, ledger: found, callOf, attempt };
+  const stacks = rollingBack ? { ledger: found } : await undoStacks({ ...context, line, secrets }, taken);
+  if (!('ledger' in stacks)) return stacks;
+  const { ledger } = stacks;
+  const approved = rollingBack ? undefined : line.spec.approved;
+  const mayWrite = approved && ((...effects: Effect[]) => areEffectsApproved(effects, approved, noOutputs));
+  // mutation-point: undo.check-line-effects
+  if (mayWrite && !mayWrite(...(await previewRemoval({ world: ports, run, scope, ledger, callOf }, only)).effects)) return markStale(ports, run, line);
+  if (mayWrite?.(...(await planRestore({ ...context, ledger }, restores)).effects) === false) return markStale(ports, run, line);
+  const undone = await restoreThenRemove({ ...context, ledger, restores, removes: taken, mayWrite }, only, blocked);
+  if (undone.moved) return markStale(ports, run, line);
+  if (undone.ledger.entries.length === 0) await consumeConfirmation(ports, run, line.spec.id, ledger);
+  // The line has no resources left, so its drift acceptance ends.
+  if (undone.ledger.entries.length === 0 && !rollingBack) await endAcceptance(ports, scope, run.id, line.spec.id);
+  const kept = [...undone.kept, ...spared];
+  const notRestored = [...undone.notRestored, ...spared];
+  return {
+    result: rollingBack ? rolledBack({ ...undone, notRestored, kept: [...kept, ...keptStacks(found, taken)] }) : destroyed({ ...undone, kept }, line.spec.id),
+  };
+}
+
+/** A resource that the run both created and updated is removed, not restored. */
+async function selectEntries(ports: WorkerPorts, run: Run): Promise<Pick<RestoreContext, 'removes' | 'restores'>> {
+  const rollingBack = run.phase === 'rolling-back';
+  const head = rollingBack ? await readHead(ports.table, runScope(run)) : undefined;
+  const [removes, updated] = rollingBack ? [createdByRun(run.id, head), restoredByRollback(run, head)] : [removalFilter(run), restoredByUndo(run)];
+  return { removes, restores: (entry) => updated(entry) && !removes(entry) };
+}
+
+type Reverted = UndoResult & RestoreResult;
+
+/** @param blocked if set, the reason why the line's resources must not be deleted. */
+async function restoreThenRemove(job: RestoreContext, only: EntryFilter, blocked: Problem | undefined): Promise<Reverted> {
+  const restored = await restoreLine(job);
+  const context = { ...job, ledger: restored.ledger };
+  const problem = restored.problem ?? (context.ledger.entries.some(job.removes) ? blocked : undefined);
+  if (problem || restored.moved) return { ...previousUndoOutcome(context), ...restored, ...(problem && { problem }) };
+  return { ...restored, ...(await undoLine(context, only, job.mayWrite)) };
+}
+
+const restoreNotes = ({ restored, notRestored }: Pick<Reverted, 'restored' | 'notRestored'>): Record<string, string> => ({
+  ...(restored && { restored: restored.join(', ') }),
+  ...(notRestored.length > 0 && { unrestored: notRestored.join(', ') }),
+});
+
+/** Selects the entries that a destroy or prune removes. */
+export const removalFilter = ({ kind, options }: Pick<Run, 'kind' | 'options'>): ((entry: Entry) => boolean) =>
+  kind === 'prune' ? pruneFilter({ options }) : () => true;
+
+/** Removals produce no outputs. */
+const noOutputs: GivenOutputs = new Map();
+
+/** Stops a removal that no longer matches the approval, and marks the run for replanning (P7). */
+async function markStale(ports: WorkerPorts, run: Run, line: RunLine): Promise<JobOutcome> {
+  await recordStale(ports, run, line.spec.id, 'drift');
+  const message = `The removal of line ${line.spec.id} no longer matches what was approved.`;
+  return { result: { ...emptyResult, status: 'skipped', moved: true, problem: { code: 'PLAN_STALE', message } } };
+}
+
+/**
+ * Consumes a removed step's confirmation, which would otherwise apply to a future scope with the same name. A retry after a crash finds the
+ * line empty and repeats this.
+ */
+async function consumeConfirmation(ports: WorkerPorts, run: Run, line: string, { adapter, op }: LedgerLine): Promise<void> {
+  if (!ports.registry.find(adapter, op)?.manual) return;
+  const confirmation = await readOverride(ports.table, runScope(run), 'confirm', line);
+  if (confirmation) await consumeOverride(ports, runScope(run), run.id, confirmation);
+}
+
+function rolledBack({ problem, destroyed: removed, kept, changedOutside, ...values }: Reverted): LineResult {
+  const notes = {
+    ...restoreNotes(values),
+    ...(removed.length > 0 ? { undone: removed.join(', ') } : {}),
+    ...(changedOutside.length > 0 ? { changedOutside: changedOutside.join(', ') } : {}),
+  };
+  if (!problem) return { ...emptyResult, status: 'rolled_back', notes, kept };
+  const code = problem.code === 'DEPENDENCY_BLOCKED' ? problem.code : 'ROLLBACK_FAILED';
+  return { ...emptyResult, status: 'rollback_failed', notes, kept, problem: { ...problem, code } };
+}
+
+function destroyed({ problem, destroyed: removed, kept, changedOutside, waitsFor, ...values }: Reverted, line: string): LineResult {
+  const notes = {
+    ...restoreNotes(values),
+    ...(removed.length > 0 ? { destroyed: removed.join(', ') } : {}),
+    ...(changedOutside.length > 0 ? { changedOutside: changedOutside.join(', ') } : {}),
+  };
+  if (waitsFor) {
+    const pending = pendingStep(line, waitsFor);
+    return { ...emptyResult, status: 'waiting', waitingFor: 'confirmation', notes, kept, manual: waitsFor, problem: pending };
+  }
+  if (!problem) return { ...emptyResult, status: 'destroyed', notes, kept };
+  if (problem.code === 'DEPENDENCY_BLOCKED') return { ...emptyResult, status: 'skipped', notes, kept, problem };
+  const code = problem.code === 'INTENT_UNRESOLVED' || isUnreadable(problem.code) ? problem.code : 'DESTROY_FAILED';
+  return { ...emptyResult, status: 'destroy_failed', notes, kept, problem: { ...problem, code } };
+}

@@ -1,0 +1,32 @@
+/** A promotion releases what its run wrote, so it follows those writes even without `depends_on`. */
+
+import type { OpCall } from '../../model/op/op.ts';
+import type { LineSpec, Run } from '../../model/run/run.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { PhaseLine } from '../../store/runs/phase.ts';
+import type { DependencyState } from '../values/inputs.ts';
+import { promotedBy } from './with-redeploys.ts';
+
+/** Makes each promotion depend on the lines that write into its deployment, except those that depend on it. */
+export function orderPromotions(ports: WorkerPorts, run: Run, lines: readonly PhaseLine[]): readonly PhaseLine[] {
+  const needsOf = new Map(lines.map(({ spec }) => [spec.id, spec.needs]));
+  return lines.map((line) => {
+    const writers = promotedBy(ports, run, line.spec, lines).map(({ spec }) => spec.id);
+    if (writers.length === 0) return line;
+    const needs = [...new Set([...line.spec.needs, ...writers.filter((id) => !reachable(id, needsOf).has(line.spec.id))])].sort();
+    needsOf.set(line.spec.id, needs);
+    return { spec: { ...line.spec, needs }, after: needs };
+  });
+}
+
+function reachable(from: string, needsOf: ReadonlyMap<string, readonly string[]>): ReadonlySet<string> {
+  const found = new Set([from]);
+  for (const id of found) for (const needed of needsOf.get(id) ?? []) found.add(needed);
+  return found;
+}
+
+/** Tells a promotion being planned that a new build is coming, so that one approval covers the writes and the promotion. */
+export function withPlannedRedeploy(ports: WorkerPorts, run: Run, spec: LineSpec, needs: DependencyState, call: OpCall): OpCall {
+  const writers = needs.state === 'ready' && run.kind !== 'drift' ? promotedBy(ports, run, spec, needs.lines) : [];
+  return writers.some(({ result }) => result?.status !== 'unchanged') ? { ...call, redeployPlanned: true } : call;
+}

@@ -1,0 +1,124 @@
+import { LockkeeperError } from '../../errors/error.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
+import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { Op, OpCall, RedeployStatus } from '../../model/op/op.ts';
+import type { JobOutcome, LineResult, Run, RunLine } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { untilNextRound } from '../../runtime/backoff.ts';
+import { type Deadline, deadline } from '../../runtime/deadline.ts';
+import { bindLineOp } from '../../runtime/line-call.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { pausedUntil, pauseProvider } from '../../runtime/provider-pause.ts';
+import { enterLease } from '../../store/lease/lease.ts';
+import { readLedger, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { type ExternalOutputs, pollExternalOutputs } from '../inspect/await-external.ts';
+import { registerOutputs } from '../inspect/inspect.ts';
+import { storeOutputs } from '../values/outputs.ts';
+import type { RunSecrets } from '../values/run-secrets.ts';
+import { type Due, dueIn, writtenIn } from './due.ts';
+import { redeployFailed } from './redeploy-failed.ts';
+
+const emptyResult = { changes: [], outputs: {} } as const;
+
+interface RedeployContext {
+  readonly world: WorkerPorts;
+  readonly run: Run;
+  readonly scope: string;
+  readonly line: RunLine;
+  readonly op: Op;
+  readonly call: OpCall;
+  readonly tenure: Tenure;
+  readonly guard: Deadline;
+}
+
+/**
+ * Deploys the writes that the ledger marks as due, including those from earlier runs, and clears the marks once a build has the values (P8).
+ * The op checks for a newer deployment before starting one, so a crash or lost response never causes a duplicate. A failure is reported
+ * without stopping the run, and the marks stay for the next run.
+ */
+export async function redeployLine(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {
+  if (run.stopping) return { result: { ...emptyResult, status: 'skipped' } };
+  const scope = runScope(run);
+  const entry = await enterLease(ports, scope, run.id);
+  if (!entry.ours) {
+    const message = `Run ${entry.lease?.holder ?? 'unknown'} took over the lease on this scope.`;
+    return { result: { ...emptyResult, status: 'skipped', problem: { code: 'LOCK_LOST', message } } };
+  }
+  const paused = await pausedUntil(ports, line.spec);
+  if (paused !== undefined) return { later: Math.ceil((paused - ports.clock.now()) / 1000) };
+  const guard = deadline(ports.clock, line.until, entry.tenure.deadline);
+  try {
+    const job = { world: ports, run, scope, line, guard, tenure: entry.tenure, ...(await bindLineOp(ports, run, line, secrets, guard)) };
+    return await redeploy(job);
+  } catch (error) {
+    if (!(error instanceof LockkeeperError) || error.code === 'STORE_UNREACHABLE') throw error;
+    return afterError(ports, line, error);
+  }
+}
+
+async function redeploy(job: RedeployContext): Promise<JobOutcome> {
+  const { world: ports, run, line, op } = job;
+  const due = dueIn(line.spec, job.call, await readLedger(ports.table, job.scope));
+  const { started, status } = await deploy(job, due);
+  const awaited: ExternalOutputs = line.spec.dependants.length > 0 ? await pollDeploymentOutputs(job) : { outputs: {} };
+  const stored = storeOutputs(ports, line.spec, op, awaited.outputs);
+  const result: LineResult = {
+    status: started ? 'applied' : 'unchanged',
+    changes: [],
+    outputs: stored.outputs,
+    ...(started ? { redeployed: due.map(({ ledger }) => ledger.line) } : {}),
+    ...(status === 'pending' || status === 'outdated' ? { buildPending: true } : {}),
+    ...(status === 'unbuilt' ? { notes: { redeploy: 'due: this commit has no successful build; the next one takes the values' } } : {}),
+    ...(awaited.failed ? { externalFailed: awaited.failed } : {}),
+    ...(awaited.unasked ? { resumeAt: ports.clock.now() + untilNextRound(run.round) } : {}),
+  };
+  return { result, secret: stored.secret };
+}
+
+/** Starts a build where one is needed, and clears the marks once a build has the values. */
+async function deploy(job: RedeployContext, due: readonly Due[]): Promise<{ started: boolean; status?: RedeployStatus | undefined }> {
+  const { line, op, call } = job;
+  if (due.length === 0) return { started: false };
+  const args = [writtenIn(due), line.spec.redeploy?.group as string, call] as const;
+  const status = await op.redeploy?.status?.(...args);
+  // A retry also calls `run`, to report the build that the interrupted attempt started.
+  const runs = status === undefined || status === 'outdated' || (job.run.round === 1 && line.attempt > 1);
+  const started = runs && (await op.redeploy?.run(...args)) === true;
+  if (status === undefined || status === 'deployed') await clearMarks(job, due);
+  return { started, status };
+}
+
+async function clearMarks({ world: ports, scope, tenure, run, guard }: RedeployContext, due: readonly Due[]): Promise<void> {
+  for (const { ledger, entries } of due) {
+    guard.beforeWrite(ports.timing.storeTimeout);
+    const next = ledger.entries.map((entry) => (entries.includes(entry) ? withoutMark(entry) : entry));
+    await saveLedgerLine(ports, scope, tenure, run.id, ledger, { entries: next });
+  }
+}
+
+function withoutMark({ redeployDue: _due, redeployAfter: _after, ...entry }: Entry): Entry {
+  return entry;
+}
+
+async function pollDeploymentOutputs({ world: ports, line, op, call }: RedeployContext): Promise<ExternalOutputs> {
+  const awaited = await pollExternalOutputs({}, async () => op.redeploy?.outputs(line.spec.redeploy?.group as string, call));
+  registerOutputs({ world: ports, line, op }, awaited.outputs);
+  return awaited;
+}
+
+const retryDelaySeconds = 5;
+const maxRetryMs = 2 * 60_000;
+
+/** Retrying after a lost response is safe, because the next attempt checks for a deployment first. */
+async function afterError(ports: WorkerPorts, line: RunLine, { problem }: LockkeeperError): Promise<JobOutcome> {
+  if (problem.code === 'PROVIDER_AGAIN') {
+    const at = problem.details?.['at'];
+    const until = typeof at === 'number' ? at : ports.clock.now() + retryDelaySeconds * 1000;
+    await pauseProvider(ports, line.spec, until);
+    return { later: Math.ceil((until - ports.clock.now()) / 1000) };
+  }
+  const since = line.pollingSince ?? ports.clock.now();
+  const isTransient = problem.code === 'PROVIDER_TRANSIENT' || problem.code === 'PROVIDER_TIMEOUT';
+  if (isTransient && ports.clock.now() - since < maxRetryMs) return { later: retryDelaySeconds, pollingSince: since };
+  return { result: redeployFailed(line.spec, problem.message) };
+}

@@ -1,0 +1,63 @@
+import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import type { LineSpec, Run } from '../../model/run/run.ts';
+import { outputsIn } from '../../plan/references.ts';
+import { contextOf, opOf } from '../../runtime/line-call.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { PhaseLine } from '../../store/runs/phase.ts';
+import { type Batch, batchesOf, type RedeployNode } from './batches.ts';
+
+/** A line's redeploy group; undefined if it needs no redeploy. */
+export const groupOf = (ports: WorkerPorts, run: Run, spec: Pick<LineSpec, 'adapter' | 'op' | 'params'>): string | undefined =>
+  opOf(ports, spec).redeploy?.group(spec.params, contextOf(run));
+
+export const sameProvider = (a: LineSpec, b: LineSpec): boolean => a.adapter === b.adapter && JSON.stringify(a.provider) === JSON.stringify(b.provider);
+
+/** Those of `lines` that write into the deployment which `spec` promotes. */
+export function promotedBy<L extends { readonly spec: LineSpec }>(ports: WorkerPorts, run: Run, spec: LineSpec, lines: readonly L[]): L[] {
+  const { promotes } = opOf(ports, spec);
+  return promotes === undefined ? [] : lines.filter((line) => sameProvider(spec, line.spec) && groupOf(ports, run, line.spec) === promotes);
+}
+
+/**
+ * Adds redeploy jobs to an apply, and makes lines that need deployment outputs wait for them (P8).
+ * Groups use the unresolved provider block, so that retries compute the same jobs even if the provider is unavailable. Two names for one
+ * project give two groups, and the second redeploy finds the first one's deployment.
+ */
+export function withRedeploys(ports: WorkerPorts, run: Run, lines: readonly PhaseLine[]): readonly PhaseLine[] {
+  const nodes = lines.map((line) => toRedeployNode(ports, run, line, lines));
+  const batches = batchesOf(nodes);
+  if (batches.length === 0) return lines;
+  const batchOf = new Map(batches.flatMap((batch) => batch.lines.map((line): [string, string] => [line, batch.id])));
+  const specs = new Map(lines.map(({ spec }) => [spec.id, spec]));
+  const planned = lines.map(({ spec, after }, at): PhaseLine => {
+    const redeployedBy = batchOf.get(spec.id);
+    const awaits = [...new Set((nodes[at] as RedeployNode).awaits.map((id) => batchOf.get(id) as string))];
+    const named = { ...(redeployedBy === undefined ? {} : { redeployedBy }), ...(awaits.length > 0 ? { awaits } : {}) };
+    return { spec: { ...spec, ...named }, after: [...after, ...awaits] };
+  });
+  const redeploys = batches.map((batch, at) => redeployOf(ports, run, batch, specs.get(batch.lines[0] as string) as LineSpec, lines.length + at));
+  return [...planned, ...redeploys];
+}
+
+function toRedeployNode(ports: WorkerPorts, run: Run, { spec }: PhaseLine, lines: readonly PhaseLine[]): RedeployNode {
+  const group = groupOf(ports, run, spec);
+  const awaits = outputsIn(spec.params).flatMap(({ line, output }) => {
+    const producer = lines.find((one) => one.spec.id === line)?.spec;
+    if (!producer || groupOf(ports, run, producer) === undefined) return [];
+    return declaredOutputs(opOf(ports, producer), producer.params)[output]?.available === 'external' ? [line] : [];
+  });
+  awaits.push(
+    ...promotedBy(ports, run, spec, lines)
+      .map((line) => line.spec.id)
+      .filter((id) => spec.needs.includes(id)),
+  );
+  const block = JSON.stringify([spec.adapter, spec.op, spec.provider, group]);
+  return { id: spec.id, needs: spec.needs, awaits: [...new Set(awaits)], ...(group === undefined ? {} : { group: block }) };
+}
+
+/** The job has no `needs`: it deploys whatever the ledger marks as due, even if some lines failed. */
+function redeployOf(ports: WorkerPorts, run: Run, batch: Batch, { adapter, op, params, provider, account }: LineSpec, order: number): PhaseLine {
+  const redeploy = { group: groupOf(ports, run, { adapter, op, params }) as string, lines: batch.lines };
+  const spec = { id: batch.id, order, adapter, op, params: {}, provider, needs: [], dependants: [], redeploy, ...(account ? { account } : {}) };
+  return { spec, after: batch.after };
+}

@@ -1,0 +1,35 @@
+/** The effects of removing ledger entries, used both to request approval and to check the removal against it. */
+import type { Effect } from '../../model/approval/effect.ts';
+import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
+import { hashOfValue } from '../../model/op/value.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
+
+/** Selects entries in removal order, which is the reverse of creation order. */
+export const newestFirst = ({ entries }: LedgerLine, only: (entry: Entry) => boolean): Entry[] =>
+  entries.filter(only).sort((a, b) => (a.sequence < b.sequence ? 1 : -1));
+
+/** Whether live state differs from what Lockkeeper wrote. */
+export const differsFromEntry = (entry: Entry, found: Fingerprint): boolean =>
+  !isIntent(entry) && entry.fingerprint !== undefined && entry.kept === undefined && compareFingerprints(entry.fingerprint, found) === 'different';
+
+export const deleteEffect = (entry: Entry, found: Fingerprint): Effect => ({ ...entryEffect(entry, 'delete'), before: found });
+
+export const restoreOriginalEffect = (entry: Entry, found: Fingerprint): Effect => ({
+  ...entryEffect(entry, 'update'),
+  before: found,
+  ...(entry.original ? { after: entry.original.of } : {}),
+});
+
+/** Includes the undo request's fingerprint, so that an approval covers only that exact request. */
+export const undoRequestEffect = ({ keys }: Pick<WorkerPorts, 'keys'>, entry: Entry): Effect => ({
+  ...entryEffect(entry, 'run'),
+  after: fingerprint(keys.fingerprint, hashOfValue(JSON.stringify(entry.action?.undo ?? null))),
+});
+
+export const entryEffect = ({ adapter, account, key }: Entry, action: Effect['action']): Effect => ({
+  address: JSON.stringify([adapter, Object.entries(account).sort(), key]),
+  action,
+  paths: [],
+  waitsFor: [],
+});

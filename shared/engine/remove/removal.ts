@@ -1,0 +1,85 @@
+import type { Effect } from '../../model/approval/effect.ts';
+import { type Entry, isIntent, isOneTimeEntry } from '../../model/ledger/entry.ts';
+import type { ShownChange } from '../../model/op/op.ts';
+import type { LineResult } from '../../model/run/run.ts';
+import { fingerprint } from '../../secrets/fingerprint.ts';
+import { readClaim } from '../../store/lease/claim.ts';
+import { type LedgerContext, toLookupTarget } from '../apply/intents.ts';
+import { matchesIntent } from '../inspect/evaluate-resource.ts';
+import { deleteEffect, differsFromEntry, entryEffect, newestFirst, restoreOriginalEffect, undoRequestEffect } from './removal-effects.ts';
+import { evaluateOriginalRestore } from './restore-original.ts';
+import { undoTodo } from './undo-one-time.ts';
+
+export type LedgerReadContext = Pick<LedgerContext, 'world' | 'run' | 'scope' | 'ledger' | 'callOf'>;
+
+/** What removing a line's entries would do. */
+export interface Removal {
+  /** Effects to approve. An entry that is only dropped from the ledger has none. */
+  readonly effects: readonly Effect[];
+  /** Changes to display, in removal order (newest first). */
+  readonly changes: readonly ShownChange[];
+  /** Resources that would be left in place, each with the reason. */
+  readonly left: readonly string[];
+  /** Resources that would be deleted despite outside changes. */
+  readonly edited: readonly string[];
+  /** A manual step that a user must undo first. */
+  readonly manual?: NonNullable<LineResult['manual']>;
+}
+
+type EntryRemoval = Partial<{ readonly [K in 'effect' | 'change']: Removal[`${K}s`][number] }> & {
+  readonly left?: string;
+  readonly edited?: string;
+  readonly manual?: NonNullable<LineResult['manual']>;
+};
+
+/**
+ * Previews the removal of a line's entries against live state, using the same rules as `undoLine`. Writes nothing.
+ * @throws LockkeeperError if a provider is unavailable.
+ */
+export async function previewRemoval(context: LedgerReadContext, only: (entry: Entry) => boolean): Promise<Removal> {
+  const removals: EntryRemoval[] = [];
+  for (const entry of newestFirst(context.ledger, only)) removals.push(await previewEntry(context, entry));
+  const manual = removals.find((removal) => removal.manual)?.manual;
+  return {
+    effects: removals.flatMap(({ effect }) => effect ?? []).sort((a, b) => (a.address < b.address ? -1 : 1)),
+    changes: removals.flatMap(({ change }) => change ?? []),
+    left: removals.flatMap(({ left }) => left ?? []),
+    edited: removals.flatMap(({ edited }) => edited ?? []),
+    ...(manual ? { manual } : {}),
+  };
+}
+
+async function previewEntry(context: LedgerReadContext, entry: Entry): Promise<EntryRemoval> {
+  if (isOneTimeEntry(entry)) return previewOneTime(context, entry);
+  const claim = await readClaim(context.world, entry);
+  const isOurs = claim?.scope === context.scope && claim.line === context.ledger.line;
+  // An entry without the claim is a leftover copy and is only dropped. An intent can retake a claim that it lost.
+  if (!isOurs && !(isIntent(entry) && claim === undefined)) return {};
+  return entry.createdBy === 'adopted' ? previewAdopted(context, entry) : previewOwned(context, entry);
+}
+
+async function previewOwned({ world: ports, callOf }: LedgerReadContext, entry: Entry): Promise<EntryRemoval> {
+  const { op, call } = await callOf(entry);
+  const live = await op.lookup(toLookupTarget(isIntent(entry) ? { ...entry, id: undefined } : entry), call);
+  if (!live) return {};
+  if (live.moved) return { left: `${entry.label} (moved outside Lockkeeper)` };
+  const found = fingerprint(ports.keys.fingerprint, live.hash);
+  if (isIntent(entry) && !matchesIntent(entry, live, found)) return {};
+  return { effect: deleteEffect(entry, found), change: changeOf(entry, 'delete'), ...(differsFromEntry(entry, found) ? { edited: entry.label } : {}) };
+}
+
+async function previewAdopted(context: LedgerReadContext, entry: Entry): Promise<EntryRemoval> {
+  const evaluation = await evaluateOriginalRestore(context, entry);
+  if ('says' in evaluation) return { left: `${entry.label} (${evaluation.says})` };
+  return { effect: restoreOriginalEffect(entry, evaluation.found), change: changeOf(entry, 'update') };
+}
+
+function previewOneTime({ world: ports, run, ledger }: LedgerReadContext, entry: Entry): EntryRemoval {
+  if (entry.manual?.undo !== undefined) {
+    const manual = undoTodo(ports, run, ledger.line, entry.manual.title, entry.manual.undo);
+    return { effect: { ...entryEffect(entry, 'todo'), after: manual.shown }, manual };
+  }
+  return entry.action?.undo === undefined ? {} : { effect: undoRequestEffect(ports, entry), change: changeOf(entry, 'delete') };
+}
+
+const changeOf = ({ key, label }: Entry, kind: ShownChange['kind']): ShownChange => ({ key, label, kind, fields: [] });

@@ -1,0 +1,134 @@
+import { isRetryableError, LockkeeperError, type Problem } from '../../errors/error.ts';
+import type { Effect } from '../../model/approval/effect.ts';
+import { type Entry, isIntent, isOneTimeEntry, type LedgerLine, type UndoOutcome } from '../../model/ledger/entry.ts';
+import type { LineResult } from '../../model/run/run.ts';
+import { fingerprint } from '../../secrets/fingerprint.ts';
+import { type Claim, dropClaim, readClaim } from '../../store/lease/claim.ts';
+import { type LedgerContext, replaceEntry, resolveIntents, toLookupTarget } from '../apply/intents.ts';
+import { underParentLock } from '../inspect/parent.ts';
+import { deleteEffect, differsFromEntry, newestFirst } from './removal-effects.ts';
+import { restoreOriginal } from './restore-original.ts';
+import { undoOneTime } from './undo-one-time.ts';
+
+interface UndoContext extends LedgerContext {
+  readonly mayWrite: (effect: Effect) => boolean;
+}
+
+/** The combined outcome of this run's attempts to undo or destroy a line. */
+export interface UndoResult extends UndoOutcome {
+  readonly ledger: LedgerLine;
+  /** A manual step that a user must undo first. */
+  readonly waitsFor?: Pick<LineResult, 'manual'>['manual'];
+  /** An entry no longer matches the approval. It and all later entries were left untouched. */
+  readonly moved?: true;
+  readonly problem?: Problem;
+}
+
+/**
+ * Deletes a ledger line's resources, newest first. Adopted resources get their original value back where possible and are never deleted. A
+ * resource recreated or moved outside Lockkeeper is left in place, and an entry without its claim is only dropped (P4).
+ * For each entry: read the claim, reread the resource, delete it, remove the entry, then release the claim using the `writeId` read first. The
+ * write that removes the entry also stores the outcome, so it survives a crash.
+ * @param only selects entries. A rollback selects those that its run created.
+ * @param mayWrite checks each effect against the approval, if there is one.
+ */
+export async function undoLine(base: LedgerContext, only: (entry: Entry) => boolean, mayWrite: (effect: Effect) => boolean = () => true): Promise<UndoResult> {
+  const context = { ...base, mayWrite };
+  const undone: UndoResult = { ...previousUndoOutcome(context), ledger: context.ledger };
+  try {
+    const ledger = await resolveIntents(context, only);
+    return await undoEntries({ ...context, ledger }, only, { ...undone, ledger });
+  } catch (error) {
+    if (!(error instanceof LockkeeperError) || isRetryableError(error)) throw error;
+    const code = context.ledger.entries.some(isIntent) ? 'INTENT_UNRESOLVED' : error.code;
+    return { ...undone, problem: { ...error.problem, code, message: `Could not check whether an interrupted create succeeded: ${error.message}` } };
+  }
+}
+
+/** The outcome stored by earlier attempts and rounds of this run. */
+export function previousUndoOutcome({ run, ledger: { told } }: LedgerContext): UndoOutcome {
+  if (told?.run !== run.id) return { destroyed: [], kept: [], changedOutside: [] };
+  const { run: _run, ...lists } = told;
+  return lists;
+}
+
+async function undoEntries(context: UndoContext, only: (entry: Entry) => boolean, start: UndoResult): Promise<UndoResult> {
+  let undone = start;
+  for (const entry of newestFirst(context.ledger, only)) {
+    try {
+      undone = await withEntryParentLock(context, entry, () => undoEntry({ ...context, ledger: undone.ledger }, entry, undone));
+      if (undone.waitsFor || undone.moved) return undone;
+    } catch (error) {
+      if (!(error instanceof LockkeeperError) || isRetryableError(error)) throw error;
+      const what = entry.createdBy === 'adopted' ? 'could not be restored to its original value' : 'could not be deleted';
+      return { ...undone, problem: { ...error.problem, message: `${entry.label} ${what}: ${error.message}` } };
+    }
+  }
+  return undone;
+}
+
+/** Locks the parent recorded in the entry, because the plan file may have changed or be gone. */
+export function withEntryParentLock<T>({ world: ports, attempt }: LedgerContext, { adapter, account, parent }: Entry, work: () => Promise<T>): Promise<T> {
+  if (parent === undefined || attempt === undefined) return work();
+  return underParentLock(ports, { adapter, account, key: parent }, attempt, work);
+}
+
+async function undoEntry(context: UndoContext, entry: Entry, undone: UndoResult): Promise<UndoResult> {
+  const { world: ports, scope, ledger } = context;
+  if (isOneTimeEntry(entry)) return undoOneTimeEntry(context, entry, undone);
+  const claim = await readClaim(ports, entry);
+  // mutation-point: undo.detect-copy
+  const isCopy = claim?.scope !== scope || claim.line !== ledger.line;
+  if (isCopy) return removeEntryAndClaim(context, entry, claim, undone);
+  // mutation-point: undo.keep-adopted
+  if (entry.createdBy === 'adopted') {
+    const note = await restoreOriginal(context, entry, context.mayWrite);
+    if (note === 'moved') return { ...undone, moved: true };
+    return removeEntryAndClaim(context, entry, claim, { ...undone, kept: [...undone.kept, `${entry.label} (${note})`] });
+  }
+
+  const { op, call } = await context.callOf(entry);
+  const live = await op.lookup(toLookupTarget(entry), call);
+  const isGone = live === undefined && entry.id !== undefined;
+  if (isGone && (await op.lookup(toLookupTarget({ ...entry, id: undefined }), call)))
+    return removeEntryAndClaim(context, entry, claim, { ...undone, kept: [...undone.kept, `${entry.label} (recreated outside Lockkeeper)`] });
+  if (live?.moved) return removeEntryAndClaim(context, entry, claim, { ...undone, kept: [...undone.kept, `${entry.label} (moved outside Lockkeeper)`] });
+  const found = live && fingerprint(ports.keys.fingerprint, live.hash);
+  // mutation-point: undo.check-delete-effect
+  if (found && !context.mayWrite(deleteEffect(entry, found))) return { ...undone, moved: true };
+  const changed = found ? differsFromEntry(entry, found) : entry.deletedThough === context.run.id;
+  const marked = live && changed ? await markChanged(context, entry) : ledger;
+  if (live) await op.destroy(live, call);
+  const changedOutside = changed ? [...undone.changedOutside, entry.label] : undone.changedOutside;
+  return removeEntryAndClaim({ ...context, ledger: marked }, entry, claim, { ...undone, destroyed: [...undone.destroyed, entry.label], changedOutside });
+}
+
+/** Records the drift before the delete, because a retry could no longer detect it. */
+function markChanged(context: LedgerContext, entry: Entry): Promise<LedgerLine> {
+  context.guard.beforeWrite(context.world.timing.storeTimeout);
+  return replaceEntry(context, entry, { ...entry, deletedThough: context.run.id });
+}
+
+/** Manual steps and one-time actions have no claim and no resource to look up. */
+async function undoOneTimeEntry(context: UndoContext, entry: Entry, undone: UndoResult): Promise<UndoResult> {
+  const result = await undoOneTime(context, entry, context.mayWrite);
+  if (result.moved) return { ...undone, moved: true };
+  if (result.waitsFor) return { ...undone, waitsFor: result.waitsFor };
+  return removeEntry(context, entry, { ...undone, destroyed: result.undone ? [...undone.destroyed, result.undone] : undone.destroyed });
+}
+
+/** Removes the entry before the claim. In the other order, another scope could claim a resource that is still in our ledger. */
+async function removeEntryAndClaim(context: LedgerContext, entry: Entry, claim: Claim | undefined, undone: UndoResult): Promise<UndoResult> {
+  // mutation-point: undo.remove-entry
+  const gone = await removeEntry(context, entry, undone);
+  // mutation-point: undo.owns-claim
+  const ours = claim?.scope === context.scope && claim.line === gone.ledger.line;
+  // mutation-point: undo.drop-claim
+  if (ours) await dropClaim(context.world, entry, claim);
+  return gone;
+}
+
+async function removeEntry(context: LedgerContext, entry: Entry, undone: UndoResult): Promise<UndoResult> {
+  const { destroyed, kept, changedOutside, restored } = undone;
+  return { ...undone, ledger: await replaceEntry(context, entry, undefined, { destroyed, kept, changedOutside, ...(restored && { restored }) }) };
+}

@@ -1,0 +1,81 @@
+/** Decides from the live state whether an update can be restored. Writes nothing. */
+
+import type { Effect } from '../../model/approval/effect.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
+import type { PreviousValue } from '../../model/ledger/previous-value.ts';
+import type { LiveResource } from '../../model/op/op.ts';
+import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
+import { readClaim } from '../../store/lease/claim.ts';
+import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { toLookupTarget } from '../apply/intents.ts';
+import { isWrittenAround, matchesPendingWrite } from '../inspect/evaluate-resource.ts';
+import type { LedgerReadContext, Removal } from '../remove/removal.ts';
+import { entryEffect, newestFirst } from '../remove/removal-effects.ts';
+import { staysPromoted } from './promoted.ts';
+import type { EntryFilter } from './selection.ts';
+
+export interface Restorable {
+  readonly do: 'restore';
+  readonly previous: PreviousValue;
+  readonly sealed: string;
+  readonly live: LiveResource;
+  readonly found: Fingerprint;
+  readonly effect: Effect;
+}
+
+/** `record`: the previous value is already live. `uses`: lines whose outputs the unrestored value may contain. */
+export type RestoreVerdict =
+  | Restorable
+  | { readonly do: 'record'; readonly previous: PreviousValue; readonly live: LiveResource }
+  | { readonly do: 'leave'; readonly reason: string; readonly uses?: readonly string[] };
+
+/** @throws LockkeeperError when the provider cannot be read. */
+export async function evaluateRestore(context: LedgerReadContext, entry: Entry): Promise<RestoreVerdict> {
+  const { world: ports, run, scope, ledger, callOf } = context;
+  const claim = await readClaim(ports, entry);
+  if (claim?.scope !== scope || claim.line !== ledger.line) return { do: 'leave', reason: 'another line manages it now' };
+  const { op, call } = await callOf(entry);
+  if (op.promotes !== undefined && !entry.foretells) return { do: 'leave', reason: staysPromoted };
+  if (!op.restore) return { do: 'leave', reason: `${op.adapter}.${op.name} cannot restore` };
+  const { previous } = entry;
+  if (!previous || previous.run !== entry.updatedBy) return { do: 'leave', reason: 'its previous value was not kept', uses: ledger.needs };
+  const live = await op.lookup(toLookupTarget({ ...previous, key: entry.key }), call);
+  if (!live || live.moved) return { do: 'leave', reason: live ? 'moved outside Lockkeeper' : 'deleted outside Lockkeeper' };
+  const found = fingerprint(ports.keys.fingerprint, live.hash);
+  const confirmed = previous.after !== undefined && compareFingerprints(previous.after, found) === 'same';
+  if (!confirmed && compareFingerprints(previous.before, found) === 'same') return { do: 'record', previous, live };
+  const interrupted = matchesPendingWrite(entry, found) || (live.writeOnly === true && isWrittenAround(previous.pendingSince, live));
+  if (!confirmed && !interrupted) return { do: 'leave', reason: 'changed since the run wrote it' };
+  const { sealed, sources, restoring } = previous;
+  const reason = await outdatedSource(context, previous);
+  if (reason !== undefined) return { do: 'leave', reason, uses: sources };
+  if (sealed === undefined) return { do: 'leave', reason: `its previous value ${live.writeOnly ? 'is write-only' : 'was not kept'}`, uses: sources };
+  // An interrupted restore of a write-only value has changed the live fingerprint. Repeating it is still the approved effect.
+  const before = restoring?.run === run.id ? restoring.found : found;
+  return { do: 'restore', previous, sealed, live, found, effect: { ...entryEffect(entry, 'update'), before, after: previous.before } };
+}
+
+/** A recreated resource and an updated stack stay as they are, so a value from their old outputs may point at nothing. */
+async function outdatedSource(context: LedgerReadContext, { run, sources }: PreviousValue): Promise<string | undefined> {
+  const stays: EntryFilter = (entry) => entry.replaces?.run === run || (entry.stack !== undefined && entry.updatedBy === run && entry.run !== run);
+  const line = await lineHolding(context, sources, stays);
+  return line === undefined ? undefined : `it uses an output of line ${line}, whose change is not undone`;
+}
+
+/** The first of `lines` that has a matching entry. */
+export async function lineHolding({ world: ports, scope }: LedgerReadContext, lines: readonly string[], matches: EntryFilter): Promise<string | undefined> {
+  for (const line of lines) if ((await readLedgerLine(ports.table, scope, line))?.entries.some(matches)) return line;
+  return undefined;
+}
+
+/** What restoring a line's updates would do, for an approval request. */
+export async function planRestore(context: LedgerReadContext, restores: EntryFilter): Promise<Pick<Removal, 'effects' | 'changes' | 'left'>> {
+  const verdicts: (RestoreVerdict & Pick<Entry, 'key' | 'label'>)[] = [];
+  for (const entry of newestFirst(context.ledger, restores)) verdicts.push({ ...(await evaluateRestore(context, entry)), key: entry.key, label: entry.label });
+  const writes = verdicts.filter((verdict) => verdict.do === 'restore');
+  return {
+    effects: writes.map(({ effect }) => effect),
+    changes: writes.map(({ key, label }) => ({ key, label: `${label}, restored to its previous value`, kind: 'update', fields: [] })),
+    left: verdicts.flatMap((verdict) => (verdict.do === 'leave' ? `${verdict.label} (${verdict.reason})` : [])),
+  };
+}

@@ -1,0 +1,43 @@
+/** A promoted deployment keeps the values it was built with, and the rebuild after a restore is only staged. */
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
+import type { EntryFilter } from './selection.ts';
+
+export interface Spared {
+  /** Selects the entries that may still be deleted. */
+  readonly removes: EntryFilter;
+  /** Labels, each with the reason and the next step. */
+  readonly kept: readonly string[];
+}
+
+/** Why `undo --restore` and a rollback leave a promotion. */
+export const staysPromoted = 'it stays live with the values it was built with; promote the staged rebuild, or apply the reverted plan';
+
+/** Keeps a run that restores from deleting what the live deployment may use. */
+export async function spareLiveResources(ports: WorkerPorts, run: Run, line: LedgerLine, removes: EntryFilter): Promise<Spared> {
+  const restoring = run.options.restore === true || run.rollback === 'restore';
+  if (!restoring || run.environment === 'preview' || !line.entries.some(removes)) return { removes, kept: [] };
+  const ledger = await readLedger(ports.table, runScope(run));
+  const promotions = ledger.flatMap(({ entries }) => entries).filter(({ adapter, op }) => ports.registry.find(adapter, op)?.promotes !== undefined);
+  if (promotions.length === 0 || !buildInputs(ports, ledger).has(line.line)) return { removes, kept: [] };
+  const isLive: EntryFilter = (entry) => promotions.some((promotion) => isPromotedSince(promotion, entry));
+  const kept = line.entries
+    .filter((entry) => removes(entry) && isLive(entry))
+    .map(({ label, run: id }) => `${label} (the promoted deployment may use it; promote the rebuild, then run \`lockkeeper undo ${id.slice(0, 12)}\`)`);
+  return { removes: (entry) => removes(entry) && !isLive(entry), kept };
+}
+
+/** The creating run's own promotion counts only if it finished. */
+const isPromotedSince = ({ updatedBy, foretells, previous }: Entry, created: Entry): boolean =>
+  updatedBy === created.run ? foretells === undefined : previous === undefined || previous.fence > created.fence;
+
+/** The lines that deployed values depend on, directly or not. */
+function buildInputs({ registry }: WorkerPorts, ledger: readonly LedgerLine[]): ReadonlySet<string> {
+  const needsOf = new Map(ledger.map(({ line, needs }) => [line, needs]));
+  const inputs = new Set(ledger.filter(({ adapter, op }) => registry.find(adapter, op)?.redeploy).flatMap(({ needs }) => needs));
+  for (const line of inputs) for (const needed of needsOf.get(line) ?? []) inputs.add(needed);
+  return inputs;
+}

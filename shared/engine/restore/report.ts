@@ -1,0 +1,52 @@
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import { identityHash } from '../../model/ledger/identity.ts';
+import type { LineResult, Run, RunLine } from '../../model/run/run.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { isValidLedgerLine } from '../../store/ledger/ledger-line.ts';
+import type { Receipt } from '../../store/receipts/receipt.ts';
+import { readRun } from '../../store/runs/run-store.ts';
+
+/** A restored line's result, with the failure or the notes of the redeploy that followed. */
+export function withRestoreRedeploy(line: RunLine, result: LineResult, lines: readonly RunLine[]): LineResult {
+  if (result.notes?.['restored'] === undefined) return result;
+  const redeploy = lines.find(({ spec }) => spec.redeploy?.afterRestore && spec.redeploy.lines.includes(line.spec.id))?.result;
+  const problem = result.problem ?? redeploy?.problem;
+  const failure = redeploy?.problem && { redeploy: 'failed: the next run tries again' };
+  return { ...result, notes: { ...result.notes, ...redeploy?.notes, ...failure }, ...(problem && { problem }) };
+}
+
+/** A report that is not a receipt, or is damaged, must not keep the undo from ending. */
+function ledgerIn(body: string): readonly LedgerLine[] {
+  try {
+    return (JSON.parse(body) as Partial<Receipt>).ledger?.filter((line) => isValidLedgerLine({ ...line })) ?? [];
+  } catch {
+    return [];
+  }
+}
+
+/** For `undo --restore`: updates of the undone run that the ledger no longer attributes to it. Only its receipt still names them. */
+export async function supersededUpdates(ports: Ports, { options: { undo, restore } }: Run, ledger: readonly LedgerLine[]): Promise<string[]> {
+  const key = restore && undo !== undefined ? (await readRun(ports.table, undo))?.report : undefined;
+  const stored = key === undefined ? undefined : await ports.objects.get(key);
+  if (!stored) return [];
+  const current = new Map(ledger.flatMap(({ entries }) => entries.map((entry) => [identityHash(entry), entry] as const)));
+  const entries = ledgerIn(stored.body).flatMap((line) => line.entries);
+  return entries.flatMap((then) => {
+    if (then.updatedBy !== undo || (then.run === undo && then.createdBy !== 'adopted')) return [];
+    const now = current.get(identityHash(then));
+    if (!now) return `${then.label} (no longer managed)`;
+    const isRestored = now.updatedBy === then.previous?.recorded.updatedBy;
+    return now.updatedBy === undo || isRestored ? [] : `${then.label} (changed by run ${(now.updatedBy ?? now.run).slice(0, 12)})`;
+  });
+}
+
+/** For an undo without `--restore`: updated values that stay and contain an output of one of the `removed` lines. */
+export function danglingValues({ options: { undo, restore } }: Run, ledger: readonly LedgerLine[], removed: readonly string[]): string[] {
+  if (undo === undefined || restore) return [];
+  return ledger
+    .flatMap(({ entries }) => entries)
+    .flatMap(({ label, previous }) => {
+      const source = previous?.run === undo ? previous.sources.find((line) => removed.includes(line)) : undefined;
+      return source === undefined ? [] : `${label} (still points at removed line ${source}; \`lockkeeper undo ${undo.slice(0, 12)} --restore\` restores it)`;
+    });
+}

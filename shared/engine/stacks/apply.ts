@@ -1,0 +1,305 @@
+import type { Code } from '../../errors/codes.ts';
+import { LockkeeperError } from '../../errors/error.ts';
+import type { RunnerReport } from '../../iac/jobs/runner-limits.ts';
+import { closeSlot, readInput } from '../../iac/jobs/worker-mailbox.ts';
+import { createdAddresses } from '../../iac/values/compare-changes.ts';
+import type { ToolRecord } from '../../model/iac/tool-record.ts';
+import type { ToolFailure, ToolOutcome } from '../../model/iac/tool-work.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import type { StackOp } from '../../model/op/op.ts';
+import type { JobOutcome, LineResult, Run, RunLine } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { deadline } from '../../runtime/deadline.ts';
+import { bindLineOp } from '../../runtime/line-call.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { isStale, recordStale, recordWaitEnded } from '../../store/approvals/stale-plans.ts';
+import { takeClaim } from '../../store/lease/claim.ts';
+import { enterLease } from '../../store/lease/lease.ts';
+import { lockHolder } from '../../store/lease/parent-lock.ts';
+import { maxLineBytes } from '../../store/ledger/ledger-line.ts';
+import { readRunLine } from '../../store/runs/run-store.ts';
+import { unsavedStateAdvice } from '../../store/tool-jobs/unsaved-state.ts';
+import { checkInputsReady, ensureLedgerLine, skipInStaleRound } from '../apply/apply-job.ts';
+import { inheritIdentity } from '../apply/inherit.ts';
+import { nothingToAdopt } from '../inspect/adoption.ts';
+import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selection.ts';
+import { nothingToAccept } from '../inspect/drift-acceptance.ts';
+import { entryOf, readOwnership } from '../inspect/ownership.ts';
+import { readDependencies, resolveLine } from '../values/inputs.ts';
+import type { RunSecrets } from '../values/run-secrets.ts';
+import { secretInIdentity } from '../values/secret-in-identity.ts';
+import { buildApplyCommand, isApplied, isApproved, isSavedPlanAvailable } from './approval.ts';
+import { approvedChanges, savedPlanOf, stackChanges } from './effects.ts';
+import { begunEntry, finalizedEntry, hadExistingResources, unknownEntry, withEarlierJob } from './entry.ts';
+import { checkStackRunnable, requireToolPorts, stackOwnedByOther, stackRequest } from './job.ts';
+import { missingOutputs, storeStackOutputs, wantedOutputs } from './outputs.ts';
+import { planStack, resolveStack } from './plan.ts';
+import { failureProblem, listAddresses, lostProblem, partialApplyNotes, wroteNothing } from './problem.ts';
+import { readUnselectedStack } from './read-only.ts';
+import { recordJobEnd, recordNoWrites, type StackApplyContext, saveEntry } from './record.ts';
+import { stackDrift, stackNames, stackResult } from './result.ts';
+import { hasBegunTool, runUnderLease, type ToolRunStatus } from './run.ts';
+import { isAppliedUpstream, isPlannedBeforeUpstream } from './upstream.ts';
+
+const emptyResult = { changes: [], outputs: {} } as const;
+
+/**
+ * Applies one stack line. The tool job outlives this function, so each invocation resumes from stored state (P9): claim the stack, mark its
+ * entry as begun, record and start the job, poll it, then update the entry and close the job record in one write.
+ */
+export async function applyStackLine(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {
+  const begun = await hasBegunTool(ports, run, line);
+  if (!begun && run.stopping) return { result: { ...emptyResult, status: 'skipped' } };
+  if (!begun && run.gated && (await isStale(ports, run))) return skipInStaleRound(ports, run, line);
+  const readOnly = isUnselectedLine(run, line);
+  if (readOnly && line.spec.dependants.length === 0) return { result: unselectedResult };
+  const needs = await readDependencies(ports, run, line);
+  if (readOnly && needs.state !== 'ready') return { result: unselectedResult };
+  if (needs.state === 'dead') return { result: { ...emptyResult, status: 'skipped', problem: needs.problem } };
+  if (needs.state === 'waiting') return { result: { ...emptyResult, status: 'waiting', waitingOn: needs.on, waitingFor: needs.event } };
+
+  const scope = runScope(run);
+  const entry = await enterLease(ports, scope, run.id);
+  if (!entry.ours) return { result: { ...emptyResult, status: 'skipped', problem: lostLease(entry.lease?.holder) } };
+  const params = resolveLine(ports, run, line, needs.lines, secrets);
+  const refused = checkInputsReady(params, secrets.failures, needs.lines);
+  if (refused) return { result: readOnly ? unselectedResult : { ...emptyResult, ...refused } };
+
+  const guard = deadline(ports.clock, line.until, entry.tenure.deadline);
+  const { op, call } = await bindLineOp(ports, run, line, secrets, guard);
+  const attempt = { holder: lockHolder(run.id, line.spec.id, line.attempt), until: line.until };
+  if (readOnly)
+    return readUnselectedStack(
+      { world: ports, run, scope, line, op, call, params, ledger: undefined, parent: undefined, secrets },
+      op.stack as NonNullable<typeof op.stack>,
+    );
+  const ledger = await ensureLedgerLine(ports, run, line, scope, entry.tenure, guard);
+  const base = { world: ports, run, scope, line, op, call, params, ledger, tenure: entry.tenure, guard, attempt, parent: undefined, secrets };
+  const hand = await resolveStack(base, op.stack as NonNullable<typeof op.stack>);
+  const job: StackApplyContext = { ...base, hand };
+  return begun ? pollApply(job) : startApply(job);
+}
+
+const lostLease = (holder = 'unknown') => ({ code: 'LOCK_LOST', message: `Run ${holder} took over the lease on this scope.` }) as const;
+
+/** Checks the approval and claims the stack before the tool may write. */
+async function startApply(job: StackApplyContext): Promise<JobOutcome> {
+  const { world: ports, run, line, scope, op, hand, guard } = job;
+  const { identity } = hand;
+  const noResource = nothingToAdopt(job, []) ?? nothingToAccept(job);
+  const problem = noResource ?? secretInIdentity(ports, 'The name of a stack', [identity.key]) ?? checkStackRunnable(job, hand);
+  if (problem) return { result: { ...emptyResult, status: 'blocked', problem } };
+  const { approved } = line.spec;
+  if (approved && approved.length > 0 && !isApproved(hand, approved)) return waitEnded(job);
+  if (approved && !isApplied(job, approved) && (await isPlannedBeforeUpstream(job))) return markStale(job, 'drift', staleMessage(line.spec.id));
+  if (approved?.length === 0 && isAppliedUpstream(job, entryOf(job.ledger, identity))) return outputsOnly(job);
+  const isDone = approved !== undefined && (approved.length === 0 || isApplied(job, approved));
+  const hasDependents = line.spec.dependants.length > 0;
+  // An unchanged stack that is not yet in the ledger still runs the tool, so that it gets recorded.
+  if (isDone && !hasDependents && entryOf(job.ledger, identity)) return { result: { ...emptyResult, status: 'unchanged', ...identityFields(job, false) } };
+  if (approved && !isDone && savedPlanOf(approved) && !(await isSavedPlanAvailable(job)))
+    return markStale(job, 'state', `The saved plan for line ${line.spec.id} is no longer available.`);
+
+  const known = await readOwnership(ports, { scope, run: run.id, line: line.spec.id, ledger: job.ledger, predecessor: run.predecessor }, identity);
+  const owned = known.inherited ? { ...job, ledger: await inheritIdentity(job, identity, known.inherited) } : job;
+  const isIdle = async (other: string) => (await readRunLine(ports.table, run.id, other)) === undefined;
+  guard.beforeWrite(ports.timing.storeTimeout);
+  const claim = await takeClaim(ports, identity, scope, line.spec.id, isIdle);
+  if (!claim.ours && isDone && !hasDependents) return { result: { ...emptyResult, status: 'unchanged', ...identityFields(job, false) } };
+  if (!claim.ours) {
+    const problem = stackOwnedByOther(op, hand.stack, identity, claim.owner, { scope, line: line.spec.id });
+    return { result: { ...emptyResult, status: 'blocked', problem } };
+  }
+  const before = known.entry && withEarlierJob(ports, known.entry, owned.ledger.left);
+  const entry = begunEntry(owned, identity, hand.stack, before);
+  guard.beforeWrite(ports.timing.storeTimeout);
+  return pollApply({ ...owned, ledger: await saveEntry(owned, entry) });
+}
+
+/** The stack was approved as pending. The next round plans it. */
+async function waitEnded({ world: ports, run, line: { spec } }: StackApplyContext): Promise<JobOutcome> {
+  await recordWaitEnded(ports, run, spec.id);
+  const message = `Line ${spec.id} can be planned now that its dependencies are applied.`;
+  return { result: { ...emptyResult, status: 'skipped', moved: true, problem: { code: 'PLAN_STALE', message } } };
+}
+
+/** Reads the outputs of a stack that an earlier round applied. */
+async function outputsOnly(job: StackApplyContext): Promise<JobOutcome> {
+  const response = await planStack(job, job.op.stack as StackOp);
+  if ('later' in response) return response;
+  const { status, problem } = response.result;
+  if (problem) return { result: { ...response.result, status: 'failed' } };
+  return status === 'unchanged' || status === 'skipped' ? response : markStale(job, 'drift', staleMessage(job.line.spec.id));
+}
+
+/** Starts or polls the tool job, and records its outcome once it ends. */
+async function pollApply(job: StackApplyContext): Promise<JobOutcome> {
+  const { line, hand } = job;
+  try {
+    const ran = await runUnderLease(
+      job,
+      { ...job, ledger: job.ledger },
+      stackRequest(job, hand, { ...buildApplyCommand(job), ...wantedOutputs(job.op, line.spec) }),
+    );
+    return 'later' in ran ? ran : await finishApply(job, ran, line);
+  } catch (error) {
+    if (!(error instanceof LockkeeperError) || !roleErrorCodes.has(error.code)) throw error;
+    return roleRefused(job, error);
+  }
+}
+
+const roleErrorCodes: ReadonlySet<Code> = new Set<Code>(['ROLE_REFUSED', 'PROVIDER_AUTH']);
+
+/** Handles a failure to assume the role. Unless another worker already delivered the job's input, the job cannot have written anything. */
+async function roleRefused(job: StackApplyContext, error: LockkeeperError): Promise<JobOutcome> {
+  const record = job.ledger.external;
+  const end = requireToolPorts(job.world);
+  if (record) {
+    await closeSlot(end, record, 'input');
+    if ((await readInput(end, record)) !== 'closed') throw error;
+  }
+  await recordNoWrites(job, record);
+  return { result: { ...emptyResult, status: 'failed', problem: error.problem, ...identityFields(job, true) } };
+}
+
+async function finishApply(job: StackApplyContext, ran: Exclude<ToolRunStatus, { later: number }>, line: RunLine): Promise<JobOutcome> {
+  const { world: ports, run, hand } = job;
+  const { record } = ran;
+  if ('lost' in ran) {
+    await (ran.lost === 'not-begun' ? recordNoWrites(job, record) : recordJobEnd(job, record, (entry) => unknownEntry(entry, run.id)));
+    const skipped = ran.lost === 'not-begun' && run.stopping !== undefined;
+    return {
+      result: { ...emptyResult, status: skipped ? 'skipped' : 'failed', ...(skipped ? {} : { problem: lostProblem(ran) }), ...identityFields(job, true) },
+    };
+  }
+  const { outcome } = ran;
+  if (outcome.did === 'planned') throw new Error(`The tool job for line ${line.spec.id} returned a plan instead of applying`);
+  const toolResult = await stackResult(ports, { run: run.id, line: line.spec.id }, hand, outcome);
+  return outcome.did === 'failed' ? recordFailure(job, record, outcome, toolResult, ran) : recordSuccess(job, record, outcome, toolResult);
+}
+
+type Applied = Extract<ToolOutcome, { did: 'applied' }>;
+type ToolResult = Pick<LineResult, 'stack'>;
+
+async function recordSuccess(job: StackApplyContext, record: ToolRecord | undefined, outcome: Applied, toolResult: ToolResult): Promise<JobOutcome> {
+  const { world: ports, line, op, hand, ledger } = job;
+  const { key } = hand.identity;
+  const stored = storeStackOutputs(ports, op, line.spec, outcome.outputs);
+  const made = createdAddresses(outcome.changes);
+  const entry = entryOf(ledger, hand.identity);
+  const found = entry !== undefined && hadExistingResources(ports, entry, outcome.resources, made);
+  const plan = planOf(job);
+  const known = { ...(outcome.state ? { state: outcome.state } : {}), applied: { found, ...(plan === undefined ? {} : { plan }) } };
+  const writes = hasWrites(outcome.changes);
+  await recordJobEnd(job, record, (one) => finalizedEntry(ports, one, writes ? { ...known, by: job.run.id } : known));
+  const drift = outcome.plan ? stackDrift(line.spec, key, outcome.plan.drift) : [];
+  const missing = missingOutputs(stored);
+  const notes = {
+    ...(drift.length > 0 && writes ? { reconciled: listAddresses(drift.map(({ resource }) => resource.label ?? resource.key)) } : {}),
+    ...(outcome.differs.length > 0 ? { differs: listAddresses(outcome.differs) } : {}),
+    ...(ledger.left ? earlierJobNotes(ledger.left, line.spec.id) : {}),
+  };
+  if (outcome.differs.length > 0)
+    ports.log.error('the applied stack changes differ from the approved ones', { run: job.run.id, line: line.spec.id, differs: outcome.differs.length });
+  const result: LineResult = {
+    status: missing ? 'failed' : writes ? 'applied' : 'unchanged',
+    changes: stackChanges(key, outcome),
+    ...stored.result,
+    drift,
+    ...(missing ? { problem: missing } : {}),
+    ...(Object.keys(notes).length > 0 ? { notes } : {}),
+    names: stackNames(hand, writes, true),
+    stack: { key, ...toolResult.stack, ...(outcome.plan ? { version: outcome.plan.version } : {}) },
+  };
+  return { result: truncateToFit(line, result), secret: stored.secret };
+}
+
+/** Truncates the change and drift lists to fit the line's item. The apply has already happened, so size must not fail the line. */
+function truncateToFit({ spec }: RunLine, result: LineResult): LineResult {
+  const sizeOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(value));
+  let room = maxLineBytes - sizeOf([spec, { ...result, changes: [], drift: [] }]);
+  const fits = (one: unknown): boolean => {
+    room -= sizeOf(one) + 1;
+    return room >= 0;
+  };
+  const [changes, drift] = [result.changes.filter(fits), (result.drift ?? []).filter(fits)];
+  const left = result.changes.length - changes.length;
+  if (left + (result.drift ?? []).length === drift.length) return result;
+  return { ...result, changes, drift, notes: { ...result.notes, 'not listed': `${left} more changes` } };
+}
+
+/** SHA-256 of the saved plan that the job applied, if any. */
+const planOf = ({ line }: StackApplyContext): string | undefined => line.spec.approved && savedPlanOf(line.spec.approved)?.sha256;
+
+const hasWrites = (changes: Applied['changes']): boolean =>
+  changes.some(({ actions, previousAddress }) => previousAddress !== undefined || actions.some((one) => one !== 'none' && one !== 'read'));
+
+/** Notes about a tool job that outlived its run. */
+function earlierJobNotes({ run, did, done, notDone, unsavedState }: NonNullable<LedgerLine['left']>, line: string): Record<string, string> {
+  const what = did === 'applied' ? 'applied this stack' : did === 'failed' ? 'failed' : `ended without a result (${did})`;
+  const more = partialApplyNotes({ ...(done ? { done } : {}), ...(notDone ? { notDone } : {}) });
+  const toolResult = Object.entries(more).map(([name, text]) => `; ${name}: ${text}`);
+  return {
+    'earlier job': `the tool job of run ${run.slice(0, 12)} ${what}${toolResult.join('')}`,
+    ...(unsavedState ? { 'unsaved state': unsavedStateAdvice(run, line) } : {}),
+  };
+}
+
+async function recordFailure(
+  job: StackApplyContext,
+  record: ToolRecord | undefined,
+  failure: ToolFailure,
+  toolResult: ToolResult,
+  runner: RunnerReport,
+): Promise<JobOutcome> {
+  const { line, run, world: ports } = job;
+  const { approved } = line.spec;
+  if (approved && (failure.cause === 'state-moved' || failure.cause === 'not-approved')) {
+    // Mark the run stale first, so that a retry after a crash sees that the round has ended.
+    const response = await markStale(job, failure.cause === 'state-moved' ? 'state' : 'drift', staleMessage(line.spec.id));
+    await recordNoWrites(job, record);
+    return response;
+  }
+  // Every planned create counts as ours, finished or not, because the resource did not exist before.
+  const made = createdAddresses(failure.planned?.changes ?? approvedChanges(job.hand.identity.key, approved ?? []));
+  const known = { ...(failure.state ? { state: failure.state } : {}), made, fresh: wasEmpty(job, failure), by: run.id };
+  await (wroteNothing(failure, buildApplyCommand(job).do === 'plan-and-apply')
+    ? recordNoWrites(job, record)
+    : recordJobEnd(job, record, (entry) => finalizedEntry(ports, entry, known)));
+  const stopped = failure.cause === 'stopped' && run.stopping !== undefined && (failure.done ?? []).length === 0 && failure.unsavedState === undefined;
+  if (stopped) return { result: { ...emptyResult, status: 'skipped', ...identityFields(job, true), ...toolResult } };
+  const notes = partialApplyNotes(failure);
+  ports.log.warn('stack apply failed', { run: run.id, line: line.spec.id, cause: failure.cause });
+  return {
+    result: {
+      ...emptyResult,
+      status: 'failed',
+      problem: failureProblem(failure, runner, line),
+      ...(Object.keys(notes).length > 0 ? { notes } : {}),
+      ...identityFields(job, true),
+      ...toolResult,
+    },
+  };
+}
+
+/** Whether an interrupted apply started with no state. Pulumi plans do not reveal this. */
+function wasEmpty({ hand, line: { spec } }: StackApplyContext, { cause, planned, done = [] }: ToolFailure): boolean {
+  if (hand.stack.tool === 'pulumi' || (cause !== 'apply-failed' && done.length === 0)) return false;
+  if (planned) return planned.state === undefined;
+  const saved = spec.approved && savedPlanOf(spec.approved);
+  return saved !== undefined && saved.lineage === undefined;
+}
+
+const staleMessage = (line: string): string => `The changes to line ${line} no longer match what was approved, so they were not applied.`;
+
+/** Skips a line whose approved plan can no longer be applied, and marks the run for replanning (P7). */
+async function markStale({ world: ports, run, line }: StackApplyContext, cause: 'state' | 'drift', message: string): Promise<JobOutcome> {
+  await recordStale(ports, run, line.spec.id, cause);
+  return { result: { ...emptyResult, status: 'skipped', moved: true, problem: { code: 'PLAN_STALE', message } } };
+}
+
+/** Names the stack in every result, for conflict detection and so that its entry is kept whatever the outcome. */
+const identityFields = ({ hand }: StackApplyContext, writes: boolean): Pick<LineResult, 'names' | 'stack'> => ({
+  names: stackNames(hand, writes, true),
+  stack: { key: hand.identity.key },
+});

@@ -1,0 +1,47 @@
+/** Derives a stack's tool command from what was approved for its line. */
+
+import { unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
+import type { Effect } from '../../model/approval/effect.ts';
+import { encryptionKeyIdOf } from '../../secrets/encryption.ts';
+import { entryOf } from '../inspect/ownership.ts';
+import { approvedChanges, savedPlanOf, stackHeadEffect } from './effects.ts';
+import { driftOptions, type ResolvedStack, type StackCommand } from './job.ts';
+import type { StackApplyContext } from './record.ts';
+
+/** False if the stack was approved while still pending, because approvers have not seen its plan. */
+export const isApproved = (hand: ResolvedStack, approved: readonly Effect[]): boolean =>
+  savedPlanOf(approved.filter(({ address }) => address === stackHeadEffect(hand.identity).address)) !== undefined ||
+  approvedChanges(hand.identity.key, approved).length > 0;
+
+/** Whether an earlier round or attempt applied this exact saved plan. If so, the stack is replanned to check that no changes remain (P7). */
+export function isApplied({ ledger, hand }: StackApplyContext, approved: readonly Effect[]): boolean {
+  const saved = savedPlanOf(approved)?.sha256;
+  return saved !== undefined && entryOf(ledger, hand.identity)?.stack?.applied === saved;
+}
+
+/** Checks that the saved plan exists and was encrypted with the installation's current key. The tool job verifies its hash. */
+export async function isSavedPlanAvailable({ world: ports, line }: StackApplyContext): Promise<boolean> {
+  const saved = line.spec.stack?.saved;
+  if (saved === undefined || encryptionKeyIdOf(saved.sealed) !== ports.keys.sealing.id) return false;
+  return (await ports.objects?.get(saved.object)) !== undefined;
+}
+
+/** Applies the approved saved plan if there is one. Otherwise plans and applies in one job, limited to the approved changes if the line has an approval. */
+export function buildApplyCommand(job: StackApplyContext): StackCommand {
+  const { world: ports, run, line, hand } = job;
+  const { approved, stack } = line.spec;
+  const saved = approved && savedPlanOf(approved);
+  const driftCheck = driftOptions(run.options.ticked !== undefined);
+  if (!approved) return { do: 'plan-and-apply', lock: true, ...driftCheck };
+  const changes = approvedChanges(hand.identity.key, approved);
+  if (!saved || !stack?.saved || isApplied(job, approved)) return { do: 'plan-and-apply', lock: true, ...driftCheck, approved: { changes } };
+  const { sha256, lineage, serial } = saved;
+  const state = lineage === undefined || serial === undefined ? {} : { state: { lineage, serial } };
+  return {
+    do: 'apply',
+    lock: true,
+    ...driftCheck,
+    drift: false,
+    approved: { plan: { ...unwrapObjectKey(ports.keys, stack.saved), sha256 }, ...state, changes },
+  };
+}

@@ -1,0 +1,173 @@
+import { LockkeeperError, type Problem } from '../../errors/error.ts';
+import { unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
+import type { AdvanceJobPorts, ToolRequest } from '../../iac/jobs/tool-job.ts';
+import { roleTimeLimitMs } from '../../model/iac/role-time-limit.ts';
+import type { ToolWork } from '../../model/iac/tool-work.ts';
+import { type Identity, identityHash } from '../../model/ledger/identity.ts';
+import type { StackLine } from '../../model/op/op.ts';
+import type { LineSpec, StackSpec } from '../../model/run/run.ts';
+import { isCancelled } from '../../model/run/run.ts';
+import type { ToolPurpose } from '../../ports/tool-runner.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { InspectContext } from '../inspect/inspect-context.ts';
+import { type Owner, ownedByOther } from '../inspect/ownership-conflict.ts';
+import type { RunSecrets } from '../values/run-secrets.ts';
+import { stackFingerprintKey, stackKey } from './effects.ts';
+
+/** A stack from a plan line or ledger entry, with the policy settings for its tool. */
+export interface ResolvedStack {
+  readonly stack: StackLine;
+  readonly identity: Identity;
+  readonly given: StackSpec;
+  /** The commit that provides the stack's source files. */
+  readonly commit: string;
+  /** Strings to mask in addition to the secret variables. */
+  readonly masks: readonly string[];
+}
+
+export type StackContext = Pick<InspectContext, 'world' | 'run'> & { readonly secrets: RunSecrets };
+
+/** The options that vary between jobs of one stack. */
+export type StackCommand = Pick<ToolWork, 'do' | 'destroys' | 'lock' | 'drift' | 'refresh' | 'approved' | 'only' | 'outputs'>;
+
+/**
+ * With drift checking on, the plan also reverts the drift it finds (Pulumi refreshes only if it finds any). Scans and dashboard requests use
+ * the same options, so the dashboard shows what a request will do.
+ */
+export const driftOptions = (checksDrift: boolean): Pick<StackCommand, 'drift' | 'refresh'> =>
+  checksDrift ? { drift: true, refresh: true } : { drift: false };
+
+/** A request for one tool job. `approved`: the job may make only approved changes. */
+export interface StackRequest extends ToolRequest {
+  /** The stack's identity hash. */
+  readonly stack: string;
+  readonly approved: boolean;
+  /** The role's credentials set the time limit, so raising the policy's would not help. */
+  readonly roleLimited: boolean;
+}
+
+export const stackLabel = ({ tool, root }: StackLine): string => `${tool} ${stackKey(root)}`;
+
+export const stackIdentity = (adapter: string, account: Readonly<Record<string, string>>, { root }: StackLine): Identity => ({
+  adapter,
+  account,
+  key: stackKey(root),
+});
+
+export function stackOwnedByOther(op: Parameters<typeof ownedByOther>[0], stack: StackLine, { key }: Identity, owner: Owner, own: Owner): Problem {
+  const problem = ownedByOther(op, { key, kind: 'update', label: stackLabel(stack), fields: [] }, owner, own);
+  return problem.hint === undefined
+    ? { ...problem, hint: 'Give this line its own `workspace`, such as `shop-${ctx.slug}`, or release the stack in the other scope.' }
+    : problem;
+}
+
+/** @throws LockkeeperError if this process cannot run infrastructure tools. */
+export function requireToolPorts({ tools, objects, ...ports }: WorkerPorts): AdvanceJobPorts & Pick<WorkerPorts, 'roles'> {
+  if (tools && objects) return { ...ports, tools, objects };
+  throw new LockkeeperError({ code: 'INTERNAL', message: 'No runner for infrastructure tools is configured.' });
+}
+
+/** @throws LockkeeperError if the line was prepared by a version without stack support. */
+export function stackSpecOf({ id, stack }: LineSpec): StackSpec {
+  if (stack) return stack;
+  throw new LockkeeperError({ code: 'INTERNAL', message: `Line ${id} was prepared without stack settings.` });
+}
+
+/** Reports that a commit's source files are unavailable to the tool. */
+export function sourceProblem({ sources }: StackContext['run'], commit: string): Problem | undefined {
+  const source = sources?.[commit];
+  if (source && !('problem' in source)) return undefined;
+  const why = source === undefined ? 'they were not stored' : source.problem.message.replace(/\.$/, '');
+  return { code: 'SOURCE_UNUSABLE', message: `The files of commit ${commit.slice(0, 7)} are unavailable: ${why}.` };
+}
+
+export const checkStackRunnable = (job: StackContext, { given, commit }: Pick<ResolvedStack, 'given' | 'commit'>): Problem | undefined =>
+  (job.world.simulated ? notSimulated : undefined) ?? missingSecret(job, given) ?? sourceProblem(job.run, commit);
+
+const notSimulated = {
+  code: 'STACK_NOT_SIMULATED',
+  message: 'Stacks cannot be simulated: the tool would run against real state with fake secrets.',
+} as const;
+
+/** Reports the first secret in the tool's environment that could not be resolved. */
+function missingSecret({ secrets: { references, failures } }: StackContext, { secrets }: StackSpec): Problem | undefined {
+  const missing = Object.entries(secrets).find(([, address]) => references[address] === undefined);
+  if (!missing) return undefined;
+  const [name, address] = missing;
+  return { code: 'SECRET_UNRESOLVED', message: `stacks.secrets.${name}: ${failures[address] ?? `${address} has no value`}.` };
+}
+
+/** Builds a tool job request. `work` is evaluated when the job asks for its input. */
+export function stackRequest(job: StackContext, resolved: ResolvedStack, command: StackCommand): StackRequest {
+  const purpose = command.do === 'plan' ? 'plan' : 'apply';
+  return {
+    purpose,
+    stack: identityHash(resolved.identity),
+    ...timeLimitOf(resolved.given, purpose),
+    work: () => buildToolWork(job, resolved, command, purpose),
+    // A plan ends whenever its run stops. A running apply ends early only if a user cancels it.
+    ends: purpose === 'plan' ? job.run.stopping !== undefined : isCancelled(job.run),
+    approved: command.approved !== undefined,
+  };
+}
+
+function timeLimitOf({ planRole, applyRole, timeLimitMs }: StackSpec, purpose: ToolPurpose): Pick<StackRequest, 'timeLimitMs' | 'roleLimited'> {
+  const roleLimited = (purpose === 'plan' ? planRole : applyRole) !== undefined && timeLimitMs >= roleTimeLimitMs;
+  return { timeLimitMs: roleLimited ? roleTimeLimitMs : timeLimitMs, roleLimited };
+}
+
+async function buildToolWork(
+  job: StackContext,
+  { stack, identity, given, commit, masks }: ResolvedStack,
+  command: StackCommand,
+  purpose: ToolPurpose,
+): Promise<ToolWork> {
+  const { world: ports, run } = job;
+  const source = run.sources?.[commit];
+  if (!source || 'problem' in source)
+    throw new LockkeeperError(sourceProblem(run, commit) ?? { code: 'INTERNAL', message: 'The source files for the stack are missing.' });
+  const secret = { ...secretVariables(job, given), ...(await roleVariables(job, given, purpose)) };
+  const texts = stack.secretVariables.map((name) => String(stack.variables[name]));
+  return {
+    format: 1,
+    ...command,
+    tool: stack.tool,
+    ...(stack.version === undefined ? {} : { version: stack.version }),
+    root: stack.root,
+    source: unwrapObjectKey(ports.keys, source),
+    variables: stack.variables,
+    secretVariables: stack.secretVariables,
+    ...(stack.structured ? { structured: stack.structured } : {}),
+    ...(stack.backend ? { backendConfig: stack.backend.config } : {}),
+    ...(purpose === 'plan' && !run.gated ? { discardsPlan: true as const } : {}),
+    environment: { ...given.env, ...secret },
+    mask: [...new Set([...Object.values(secret), ...texts, ...nestedSecrets(stack), ...masks])],
+    show: given.show,
+    ...(run.kind === 'drift' || command.do === 'apply' ? {} : { diff: true }),
+    fingerprintKey: stackFingerprintKey(ports.keys.fingerprint, identityHash(identity)),
+    timeoutMs: timeLimitOf(given, purpose).timeLimitMs,
+  };
+}
+
+/** Secrets inside lists, maps and backend settings. The values next to them are not masked. */
+export const nestedSecrets = ({ structured = {}, backend }: Pick<StackLine, 'structured' | 'backend'>): string[] =>
+  [...Object.values(structured), backend].flatMap((part) => part?.secrets ?? []);
+
+function secretVariables({ secrets }: StackContext, given: StackSpec): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(given.secrets).flatMap(([name, address]) => {
+      const value = secrets.references[address];
+      return value === undefined ? [] : [[name, value]];
+    }),
+  );
+}
+
+/** Assumes the role named in the policy just before the job needs it, and registers the credentials for masking. */
+async function roleVariables({ world: ports, run }: StackContext, { planRole, applyRole }: StackSpec, purpose: ToolPurpose): Promise<Record<string, string>> {
+  const role = purpose === 'plan' ? planRole : applyRole;
+  if (role === undefined) return {};
+  if (!ports.roles) throw new LockkeeperError({ code: 'PROVIDER_AUTH', message: `Cannot assume role ${role}: roles are not supported here.` });
+  const credentials = await ports.roles.assume(role, `lockkeeper-${run.id.slice(0, 12)}`);
+  for (const [name, value] of Object.entries(credentials)) if (name !== 'AWS_ACCESS_KEY_ID') ports.redactor.register(value, name);
+  return { ...credentials };
+}

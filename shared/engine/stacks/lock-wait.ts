@@ -1,0 +1,45 @@
+/** Records who holds a tool's lock while a line waits for it. The terminal reads the record, and a control step copies it to the check. */
+
+import type { ToolRecord } from '../../model/iac/tool-record.ts';
+import type { ToolFailure } from '../../model/iac/tool-work.ts';
+import type { RunLine } from '../../model/run/run.ts';
+import { all, equal, lacks } from '../../ports/condition.ts';
+import { queueStep } from '../../store/runs/phase.ts';
+import { logEvent } from '../../store/runs/run-log.ts';
+import { lineKey } from '../../table/keys.ts';
+import { write } from '../../table/write.ts';
+import type { StackContext } from './job.ts';
+
+type Waiting = Pick<RunLine, 'round' | 'phase' | 'spec' | 'lockWait'>;
+
+/** Records a new holder. @param attempt the job that found the lock taken. */
+export async function noteLockWait(job: StackContext, line: Waiting, attempt: ToolRecord, { lock }: ToolFailure): Promise<void> {
+  const { world: ports, run } = job;
+  const holder = ports.redactor.mask(lockText(lock));
+  // A worker may have crashed between saving the record and queuing the message.
+  if (line.lockWait?.holder === holder) return line.lockWait.token === attempt.token ? queueStep(ports, run) : undefined;
+  await logEvent(ports, run, 'stack locked', { detail: `${line.spec.id}: ${holder}` });
+  await save(job, line, { holder, token: attempt.token, attemptMs: ports.clock.now() - attempt.started });
+}
+
+/** A job does not report that it got the lock. One that runs much longer than it took to be refused has it. */
+export async function endLockWaitIfRunning(job: StackContext, line: Waiting, attempt: ToolRecord): Promise<void> {
+  if (job.world.clock.now() - attempt.started > 2 * (line.lockWait?.attemptMs ?? 0) + 10_000) await endLockWait(job, line);
+}
+
+export async function endLockWait(job: StackContext, line: Waiting): Promise<void> {
+  if (line.lockWait?.holder !== undefined) await save(job, line, {});
+}
+
+async function save({ world: ports, run }: StackContext, { round, phase, spec }: Waiting, lockWait: NonNullable<RunLine['lockWait']>): Promise<void> {
+  await write(ports, lineKey(run.id, spec.id), { set: { lockWait } }, all(equal('round', round), equal('phase', phase), lacks('result')));
+  await queueStep(ports, run);
+}
+
+/** Describes the holder of the state lock, as reported by the tool. */
+export function lockText(lock: ToolFailure['lock']): string {
+  const { who, since, operation, id } = lock ?? {};
+  const by = who === undefined ? 'another process' : who;
+  const more = [since === undefined ? '' : ` since ${since}`, operation === undefined ? '' : `, for ${operation}`, id === undefined ? '' : ` (${id})`];
+  return `the state lock is held by ${by}${more.join('')}`;
+}

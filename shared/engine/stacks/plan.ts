@@ -1,0 +1,175 @@
+import type { Problem } from '../../errors/error.ts';
+import { savedPlansPrefix, storeEncryptedObject } from '../../iac/jobs/stored-object.ts';
+import { isWrite } from '../../model/approval/effect.ts';
+import { isJobOpen } from '../../model/iac/tool-record.ts';
+import type { StackPlan } from '../../model/iac/tool-work.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
+import type { StackOp } from '../../model/op/op.ts';
+import type { PlannedStatus } from '../../model/run/report.ts';
+import { type EncryptedArtifact, type JobOutcome, type LineResult, needsEffects, type RunLine, type StackResult } from '../../model/run/run.ts';
+import { maxLineBytes } from '../../store/ledger/ledger-line.ts';
+import type { InspectContext } from '../inspect/inspect-context.ts';
+import { entryOf, readOwnership } from '../inspect/ownership.ts';
+import type { RunSecrets } from '../values/run-secrets.ts';
+import { secretInIdentity } from '../values/secret-in-identity.ts';
+import { withPolicyBackend } from './backend.ts';
+import { inStack, stackChanges, stackEffects, waitingHead } from './effects.ts';
+import { checkStackRunnable, driftOptions, type ResolvedStack, requireToolPorts, stackIdentity, stackOwnedByOther, stackRequest, stackSpecOf } from './job.ts';
+import { missingOutputs, storeStackOutputs, wantedOutputs } from './outputs.ts';
+import { failureProblem, lostProblem } from './problem.ts';
+import { stackDrift, stackNames, stackResult } from './result.ts';
+import { runForPlan } from './run.ts';
+import { scannedStack, summarizeDriftRecords } from './scan-result.ts';
+import { isAppliedUpstream, pendingUpstream } from './upstream.ts';
+
+/** Whether the line's tool job may still be running. A stopping run must end such a job. */
+export const hasOpenToolJob = ({ tool }: Pick<RunLine, 'tool'>): boolean => isJobOpen(tool);
+
+const emptyResult = { changes: [], outputs: {} } as const;
+
+export interface StackPlanContext extends InspectContext {
+  readonly line: RunLine;
+  readonly secrets: RunSecrets;
+}
+
+export function resolveStack(job: Pick<StackPlanContext, 'world' | 'op' | 'call' | 'params' | 'run' | 'line'>, stackOp: StackOp): Promise<ResolvedStack> {
+  const stack = stackOp.of(job.params);
+  const identity = stackIdentity(job.op.adapter, job.call.identity, stack);
+  return withPolicyBackend(job, { stack, identity, given: stackSpecOf(job.line.spec), commit: job.run.commit, masks: [] });
+}
+
+/**
+ * Plans a stack in a read-only tool job, and saves the plan if the run requires approval. The plan from a passing recheck is never applied;
+ * the approved one is. A scan takes no state lock and also checks for drift, keeping partial findings if that check fails.
+ * @param isReadValid passed by scans only.
+ */
+export async function planStack(job: StackPlanContext, stackOp: StackOp, isReadValid?: () => Promise<boolean>): Promise<JobOutcome> {
+  const { world: ports, run, line } = job;
+  const resolved = await resolveStack(job, stackOp);
+  const problem = secretInIdentity(ports, 'The name of a stack', [resolved.identity.key]) ?? checkStackRunnable(job, resolved);
+  if (problem) return { result: { ...emptyResult, status: 'blocked', problem } };
+  const upstream = await pendingUpstream(job);
+  const waitingOn = upstream.at(-1);
+  if (waitingOn !== undefined) return { result: { ...(await waitingStack(job, stackOp, upstream)), waitingOn } };
+  const isScan = run.kind === 'drift';
+  // A preview of unmerged code must not lock others out of the stack.
+  const lock = !isScan && run.options.afterMerge !== true;
+  const request = stackRequest(job, resolved, {
+    do: 'plan',
+    lock,
+    ...wantedOutputs(job.op, line.spec),
+    ...driftOptions(isScan || run.options.ticked !== undefined),
+  });
+  const ran = await runForPlan(job, line, request);
+  if ('later' in ran) return ran;
+  if (request.ends) return { result: { ...emptyResult, status: 'skipped' } };
+  if ('lost' in ran) return { result: { ...emptyResult, status: 'error', problem: lostProblem(ran) } };
+  const at = { run: run.id, line: line.spec.id };
+  const { outcome } = ran;
+  const toolResult = await stackResult(ports, at, resolved, outcome);
+  if (outcome.did === 'failed') {
+    // In a scan, `blocked` means that the plan failed and `error` that the drift check after it failed.
+    const status = outcome.cause === 'output-missing' || (isScan && outcome.planned === undefined) ? 'blocked' : 'error';
+    const scanned = isScan ? { scanned: { looked: 'busy', resources: [], stack: summarizeDriftRecords(outcome.drift ?? []) } as const } : {};
+    return { result: dropScanIfTooLarge(job, { ...emptyResult, status, problem: failureProblem(outcome, ran, line), ...toolResult, ...scanned }) };
+  }
+  if (outcome.did === 'applied') return { result: { ...emptyResult, status: 'error', problem: unexpectedApply, ...toolResult } };
+  if (canDeferChanges(job, resolved, outcome.plan)) return deferredResult(job, resolved, outcome.plan, toolResult);
+  const response = await plannedResult(job, resolved, outcome.plan, toolResult);
+  if (!isScan || !('result' in response) || response.result.problem) return response;
+  const seen = (await (isReadValid?.() ?? true)) ? scannedStack(resolved.identity, outcome.plan, line.spec.ignores ?? []) : discardedScan;
+  return { ...response, result: limitSize(job, { ...response.result, scanned: seen }) };
+}
+
+/** Whether the run has applied this upstream stack, and no line uses an output that its further changes would alter. */
+function canDeferChanges(job: StackPlanContext, { identity }: ResolvedStack, plan: StackPlan): boolean {
+  const entry = entryOf(job.ledger, identity);
+  if (!isAppliedUpstream(job, entry) || statusOf(plan, entry) === 'unchanged') return false;
+  const isStable = (name: string): boolean => Object.hasOwn(plan.outputs, name) && !plan.changes.some(({ address }) => address === `output.${name}`);
+  return (job.line.spec.links?.usedOutputs ?? []).every(isStable);
+}
+
+function deferredResult(job: StackPlanContext, resolved: ResolvedStack, plan: StackPlan, toolResult: Pick<LineResult, 'stack'>): Promise<JobOutcome> {
+  const { diff: _diff, warnings = [], ...stack }: StackResult = toolResult.stack ?? { key: resolved.identity.key };
+  const left = { code: 'TOOL_WARNING', message: 'This run applied the stack, and its plan shows changes again. They are left for the next run.' } as const;
+  const outputs = Object.fromEntries(Object.entries(plan.outputs).filter(([name]) => !plan.changes.some(({ address }) => address === `output.${name}`)));
+  return plannedResult(job, resolved, { ...plan, changes: [], outputs }, { stack: { ...stack, warnings: [...warnings, left] } });
+}
+
+const discardedScan = { looked: 'busy', resources: [] } as const;
+
+const unexpectedApply = { code: 'INTERNAL', message: 'A tool job reported an apply, but only a plan was requested.' } as const;
+
+async function plannedResult(job: StackPlanContext, resolved: ResolvedStack, plan: StackPlan, toolResult: Pick<LineResult, 'stack'>): Promise<JobOutcome> {
+  const { world: ports, run, line, op } = job;
+  const { identity } = resolved;
+  const { effects, seen } = stackEffects(identity, plan);
+  const writes = effects.some(isWrite);
+  const stored = storeStackOutputs(ports, op, line.spec, plan.outputs);
+  const addresses = plan.changes.map(({ address, previousAddress = '' }) => `${inStack(identity.key, address)} ${previousAddress}`);
+  const refused = secretInIdentity(ports, 'The name of a resource', addresses) ?? (await (writes ? checkOwnership(job, resolved) : missingOutputs(stored)));
+  const stack = { ...toolResult.stack, key: identity.key, version: plan.version };
+  if (refused) return { result: { ...emptyResult, status: 'blocked', problem: refused, stack } };
+  const entry = entryOf(job.ledger, identity);
+  const saved = writes && run.gated ? await storeSavedPlan(job, plan) : undefined;
+  const result: LineResult = {
+    ...emptyResult,
+    status: statusOf(plan, entry),
+    changes: stackChanges(identity.key, plan),
+    ...stored.result,
+    ...(needsEffects(run) ? { effects, ...(seen.length > 0 ? { seen } : {}) } : {}),
+    names: stackNames(resolved, writes, entry !== undefined),
+    drift: stackDrift(line.spec, identity.key, plan.drift),
+    stack: { ...stack, ...(saved ? { saved } : {}) },
+  };
+  return { result: limitSize(job, result), secret: stored.secret };
+}
+
+/** Refuses changes to a stack with another owner before approval is requested. Reading such a stack unchanged is allowed. */
+async function checkOwnership(
+  { world: ports, run, scope, line, op, ledger }: StackPlanContext,
+  { identity, stack }: ResolvedStack,
+): Promise<Problem | undefined> {
+  if (run.kind === 'drift') return undefined;
+  const own = { scope, line: line.spec.id };
+  const { owner } = await readOwnership(ports, { ...own, run: run.id, ledger, predecessor: run.predecessor }, identity);
+  return owner.by === 'other' ? stackOwnedByOther(op, stack, identity, owner, own) : undefined;
+}
+
+async function storeSavedPlan({ world: ports }: StackPlanContext, { saved }: StackPlan): Promise<EncryptedArtifact | undefined> {
+  if (!saved) return undefined;
+  return storeEncryptedObject(requireToolPorts(ports), `${savedPlansPrefix}${saved.sha256}/`, ports.ids.fresh(), Buffer.from(saved.bytes, 'base64'));
+}
+
+/** The status describes the stack as a whole: `create` for a first apply, otherwise `update`, even if resources are deleted. */
+function statusOf({ changes }: Pick<StackPlan, 'changes'>, entry: Entry | undefined): PlannedStatus {
+  const done = new Set(changes.flatMap(({ actions, previousAddress }) => [...actions, ...(previousAddress === undefined ? [] : ['move'])]));
+  for (const idle of ['none', 'read']) done.delete(idle);
+  if (done.size === 0) return 'unchanged';
+  return done.size === 1 && done.has('create') && entry?.stack?.state === undefined ? 'create' : 'update';
+}
+
+/** Result for a stack that cannot be planned until other lines are applied. It needs a new approval then. */
+export async function waitingStack(
+  job: Pick<StackPlanContext, 'world' | 'op' | 'call' | 'params' | 'run' | 'line'>,
+  stackOp: StackOp,
+  waitsFor: readonly string[],
+): Promise<LineResult> {
+  const resolved = await resolveStack(job, stackOp);
+  const shown = needsEffects(job.run) ? { effects: [waitingHead(resolved.identity, waitsFor)] } : {};
+  return { ...emptyResult, status: 'pending', ...shown, names: stackNames(resolved, true, false) };
+}
+
+/** Drops partial scan findings if necessary, so that the failure itself always fits in the item. */
+function dropScanIfTooLarge({ line: { spec } }: StackPlanContext, result: LineResult): LineResult {
+  const { scanned: _scanned, ...rest } = result;
+  return Buffer.byteLength(JSON.stringify([spec, result])) <= maxLineBytes ? result : { ...rest, ...(result.scanned ? { scanned: discardedScan } : {}) };
+}
+
+/** Blocks a result too large for the line's item, which keeps the approved effects throughout the apply. */
+function limitSize({ line: { spec } }: StackPlanContext, result: LineResult): LineResult {
+  const size = Buffer.byteLength(JSON.stringify([spec.params, result.changes, result.effects, result.seen, result.scanned, result.drift]));
+  if (size <= maxLineBytes) return result;
+  const message = `The stack plan for line ${spec.id} takes ${Math.ceil(size / 1024)} KB. The limit is ${maxLineBytes / 1024} KB per line.`;
+  return { ...emptyResult, status: 'blocked', problem: { code: 'LINE_TOO_LARGE', message }, ...(result.stack ? { stack: result.stack } : {}) };
+}

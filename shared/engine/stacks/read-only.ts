@@ -1,0 +1,28 @@
+import type { StackOp } from '../../model/op/op.ts';
+import type { JobOutcome } from '../../model/run/run.ts';
+import { leaves } from '../../plan/resolve.ts';
+import { unselectedResult } from '../inspect/dashboard-selection.ts';
+import { secretInIdentity } from '../values/secret-in-identity.ts';
+import { checkStackRunnable, driftOptions, stackRequest } from './job.ts';
+import { storeStackOutputs } from './outputs.ts';
+import { resolveStack, type StackPlanContext } from './plan.ts';
+import { runForPlan } from './run.ts';
+
+/**
+ * Reads the outputs of a stack that a dashboard request did not select, using a plan without a lock. Outputs with pending changes are omitted,
+ * so their consumers wait. Never fails the line.
+ */
+export async function readUnselectedStack(job: StackPlanContext, stackOp: StackOp): Promise<JobOutcome> {
+  const { world: ports, line, op } = job;
+  if (line.spec.dependants.length === 0 || leaves(job.params).some(({ value }) => value.kind !== 'known')) return { result: unselectedResult };
+  const hand = await resolveStack(job, stackOp);
+  if (secretInIdentity(ports, 'The name of a stack', [hand.identity.key]) ?? checkStackRunnable(job, hand)) return { result: unselectedResult };
+  const ran = await runForPlan(job, line, stackRequest(job, hand, { do: 'plan', lock: false, ...driftOptions(false) }));
+  if ('later' in ran) return ran;
+  if ('lost' in ran || ran.outcome.did !== 'planned') return { result: unselectedResult };
+  const { changes, outputs } = ran.outcome.plan;
+  const pending = new Set(changes.filter(({ type }) => type === 'output').map(({ address }) => address));
+  const given = Object.fromEntries(Object.entries(outputs).filter(([name]) => !pending.has(`output.${name}`)));
+  const stored = storeStackOutputs(ports, op, line.spec, given);
+  return { result: { ...unselectedResult, ...stored.result }, secret: stored.secret };
+}

@@ -1,0 +1,55 @@
+/** Records the outcome of a stack's tool job in the ledger. */
+
+import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import { identityHash } from '../../model/ledger/identity.ts';
+import type { RunLine } from '../../model/run/run.ts';
+import { dropClaim, readClaim } from '../../store/lease/claim.ts';
+import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import type { ApplyContext } from '../inspect/apply-context.ts';
+import { entryOf } from '../inspect/ownership.ts';
+import type { RunSecrets } from '../values/run-secrets.ts';
+import { untouchedEntry } from './entry.ts';
+import type { ResolvedStack } from './job.ts';
+
+export interface StackApplyContext extends ApplyContext {
+  readonly line: RunLine;
+  readonly secrets: RunSecrets;
+  readonly hand: ResolvedStack;
+}
+
+export function saveEntry({ world: ports, scope, tenure, run, ledger, line, hand }: StackApplyContext, entry: Entry): Promise<LedgerLine> {
+  const { adapter, op, needs } = line.spec;
+  return saveLedgerLine(ports, scope, tenure, run.id, ledger, { entries: replaced(ledger, hand, entry), adapter, op, needs });
+}
+
+function replaced(ledger: LedgerLine, hand: ResolvedStack, entry: Entry | undefined): Entry[] {
+  const wanted = identityHash(hand.identity);
+  return [...ledger.entries.filter((one) => identityHash(one) !== wanted), ...(entry ? [entry] : [])];
+}
+
+/** Reverts the entry after a job that wrote nothing. If the stack was new in this run, removes its entry and claim. */
+export async function recordNoWrites(job: StackApplyContext, record: ToolRecord | undefined): Promise<void> {
+  const { world: ports, scope, run, line, hand } = job;
+  const isNew = (entry: Entry) => entry.run === run.id && entry.cleanAt === undefined && entry.updatedBy === undefined;
+  const entry = entryOf(job.ledger, hand.identity);
+  const claim = entry && isNew(entry) ? await readClaim(ports, hand.identity) : undefined;
+  await recordJobEnd(job, record, (one) => (isNew(one) ? undefined : untouchedEntry(one)));
+  if (claim?.scope === scope && claim.line === line.spec.id) await dropClaim(ports, hand.identity, claim);
+}
+
+/**
+ * Updates the entry and closes the job record in one atomic write, even when the deadline is near.
+ * @param next returns the new entry, or undefined to remove it.
+ */
+export async function recordJobEnd(
+  { world: ports, scope, tenure, run, ledger, hand }: StackApplyContext,
+  record: ToolRecord | undefined,
+  next: (entry: Entry) => Entry | undefined,
+): Promise<void> {
+  const entry = entryOf(ledger, hand.identity);
+  const entries = entry ? { entries: replaced(ledger, hand, next(entry)) } : {};
+  const external = record && isJobOpen(record) ? { external: { ...record, ended: ports.clock.now() } } : {};
+  if (Object.keys(entries).length === 0 && Object.keys(external).length === 0 && !ledger.left) return;
+  await saveLedgerLine(ports, scope, tenure, run.id, ledger, { ...entries, ...external, ...(ledger.left ? { left: null } : {}) });
+}

@@ -1,0 +1,49 @@
+/** Converts a tool job's outcome to line result fields. */
+
+import type { DriftFields } from '../../drift/format/record.ts';
+import { storeUserReadableObject, toolOutputPrefix } from '../../iac/jobs/stored-object.ts';
+import type { EncryptedObjectRef, ToolOutcome } from '../../model/iac/tool-work.ts';
+import type { DriftItem } from '../../model/ledger/drift.ts';
+import { identityHash } from '../../model/ledger/identity.ts';
+import type { LineResult, NamedResource, StackResult } from '../../model/run/run.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { inStack } from './effects.ts';
+import { type ResolvedStack, requireToolPorts, stackLabel } from './job.ts';
+
+/** Stores the tool output and returns the fields common to all stack results. */
+export async function stackResult(
+  ports: WorkerPorts,
+  at: { readonly run: string; readonly line: string },
+  { identity }: Pick<ResolvedStack, 'identity'>,
+  outcome: ToolOutcome | undefined,
+  more: Pick<StackResult, 'saved' | 'version'> = {},
+): Promise<Pick<LineResult, 'stack'>> {
+  const words = outcome === undefined || outcome.words === '' ? undefined : await storeToolOutput(ports, at, outcome.words);
+  const plan = outcome?.did === 'failed' ? outcome.planned : outcome?.plan;
+  const diff = plan?.diff ? await storeToolOutput(ports, at, plan.diff) : undefined;
+  const warnings = outcome?.warnings?.map(({ code, message }) => ({ code, message: ports.redactor.mask(message) }));
+  return { stack: { key: identity.key, ...more, ...(warnings ? { warnings } : {}), ...(words ? { words } : {}), ...(diff ? { diff } : {}) } };
+}
+
+/** Tool output is stored masked and encrypted, for authorized users only. */
+const storeToolOutput = (ports: WorkerPorts, { run, line }: { readonly run: string; readonly line: string }, words: string): Promise<EncryptedObjectRef> =>
+  storeUserReadableObject(requireToolPorts(ports), `${toolOutputPrefix}${run}/${line}/`, ports.ids.fresh(), Buffer.from(ports.redactor.mask(words)));
+
+/** Names the stack, to detect conflicts between lines. */
+export const stackNames = ({ identity, stack }: ResolvedStack, writes: boolean, owns: boolean): readonly NamedResource[] => [
+  { identity: identityHash(identity), label: stackLabel(stack), ...(writes ? { writes: true } : {}), ...(owns ? { owns: true } : {}) },
+];
+
+/** Drift items for stack resources that differ from the tool's state. */
+export function stackDrift(
+  line: { readonly id: string; readonly adapter: string; readonly op: string },
+  stack: string,
+  found: readonly DriftFields[],
+): DriftItem[] {
+  return found.flatMap(({ address, status }): DriftItem[] => {
+    const kind = status === 'drifted' ? 'changed' : status === 'missing' ? 'missing' : undefined;
+    if (kind === undefined) return [];
+    const message = kind === 'changed' ? `${address} was changed outside Lockkeeper.` : `${address} was deleted outside Lockkeeper.`;
+    return [{ kind, adapter: line.adapter, op: line.op, line: line.id, resource: { key: inStack(stack, address), label: address }, message }];
+  });
+}

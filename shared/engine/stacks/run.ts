@@ -1,0 +1,121 @@
+import { RetryLater } from '../../errors/retry-later.ts';
+import { type RunnerReport, runnerReport } from '../../iac/jobs/runner-limits.ts';
+import type { ToolJobResult } from '../../iac/jobs/stop-job.ts';
+import { advanceToolJob, type ToolRecordStore } from '../../iac/jobs/tool-job.ts';
+import type { RetryHistory, ToolRecord } from '../../model/iac/tool-record.ts';
+import type { ToolFailure } from '../../model/iac/tool-work.ts';
+import type { RunLine } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { all, equal, has, lacks } from '../../ports/condition.ts';
+import { readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { logEvent } from '../../store/runs/run-log.ts';
+import { type LeasedLine, ledgerRecordStore, planRecordStore } from '../../store/tool-jobs/record-stores.ts';
+import { storeUnsavedState } from '../../store/tool-jobs/unsaved-state.ts';
+import { lineKey } from '../../table/keys.ts';
+import { write } from '../../table/write.ts';
+import { requireToolPorts, type StackContext, type StackRequest } from './job.ts';
+import { endLockWait, endLockWaitIfRunning, noteLockWait } from './lock-wait.ts';
+
+/** Either the seconds until the next poll (`later`), or the outcome of the last job. */
+export type ToolRunStatus = { readonly later: number } | (ToolJobResult & RunnerReport & { readonly record?: ToolRecord; readonly waited?: RetryHistory });
+
+/** Stores job records for a tool request that may need several attempts. */
+interface JobRecordStore {
+  readonly place: ToolRecordStore;
+  /** Earlier unsuccessful attempts. */
+  readonly before: RetryHistory | undefined;
+  /** Closes the record so that the next step can start a new job. */
+  again(record: ToolRecord, retried: RetryHistory): Promise<unknown>;
+}
+
+/** Starts or polls a tool job that needs the lease. Its record is in the ledger line. */
+export function runUnderLease(job: StackContext, at: LeasedLine, request: StackRequest): Promise<ToolRunStatus> {
+  const { world: ports, run } = job;
+  const place = ledgerRecordStore({ ...ports, objects: requireToolPorts(ports).objects }, { ...at, stack: request.stack });
+  const { found } = place;
+  const isOver =
+    found?.again !== undefined && found.stack === request.stack && found.run === at.line.run && found.round === at.line.round && found.phase === at.line.phase;
+  const before = isOver ? found.again : found?.after;
+  return advanceWithRetries(job, at.line, request, {
+    place: isOver ? { ...place, found: undefined, of: { ...place.of, ...(before ? { after: before } : {}) } } : place,
+    before,
+    again(record, retried) {
+      at.guard.beforeWrite(ports.timing.storeTimeout);
+      const external = { ...record, ended: ports.clock.now(), again: retried };
+      return saveLedgerLine(ports, at.scope, at.tenure, run.id, at.ledger, { external });
+    },
+  });
+}
+
+/** Whether this round and phase already started a tool job. A started job is followed to its end even if the run has since stopped or gone stale. */
+export async function hasBegunTool(ports: StackContext['world'], run: StackContext['run'], line: RunLine): Promise<boolean> {
+  if (line.attempt < 2) return false;
+  const external = (await readLedgerLine(ports.table, runScope(run), line.spec.id))?.external;
+  return external !== undefined && external.run === run.id && external.round === line.round && external.phase === line.phase;
+}
+
+/** Starts or polls a plan job. It needs no lease, so its record is in the run line. */
+export function runForPlan(job: StackContext, line: RunLine, request: StackRequest): Promise<ToolRunStatus> {
+  return advanceWithRetries(job, line, request, {
+    place: planRecordStore(job.world, line),
+    before: line.again,
+    async again(_record, retried) {
+      const tries = line.again === undefined ? lacks('tries') : equal('tries', line.again.times);
+      const mine = all(equal('round', line.round), equal('phase', line.phase), lacks('result'), has('tool'), tries);
+      const change = { set: { again: retried, tries: retried.times }, remove: ['tool'] };
+      if (!(await write(job.world, lineKey(line.run, line.spec.id), change, mine)).won)
+        throw new RetryLater(`line ${line.spec.id} is already being planned`, 1);
+    },
+  });
+}
+
+async function advanceWithRetries(
+  job: StackContext,
+  line: LeasedLine['line'],
+  request: StackRequest,
+  { place, before, again }: JobRecordStore,
+): Promise<ToolRunStatus> {
+  const early = place.found || request.ends ? 0 : untilNextTry(job, before);
+  // Respect the retry delay even if another event, such as the end of a job, wakes the line early.
+  if (early > 0) return { later: early };
+  const tools = requireToolPorts(job.world);
+  const { refusal, ...ran } = await advanceToolJob(tools, place, request);
+  if (refusal && 'later' in ran)
+    await logEvent(job.world, job.run, 'build refused', { detail: job.world.redactor.mask(`${line.spec.id}: ${refusal.message}`) });
+  if ('later' in ran) {
+    if (place.found) await endLockWaitIfRunning(job, line, place.found);
+    return ran;
+  }
+  const { record } = ran;
+  if (record) await storeUnsavedState({ ...job.world, objects: tools.objects }, line.spec.id, record, ran);
+  const now = job.world.clock.now();
+  const retried = { since: before?.since ?? now, at: now, times: (before?.times ?? 0) + 1 };
+  if (!record || request.ends || refusal?.permanent || !shouldRetry(ran, retried, now, request)) {
+    const report = refusal ? { summary: refusal.message } : record && (await runnerReport(tools, record, ran, request.timeLimitMs));
+    await endLockWait(job, line);
+    return { ...ran, ...report, roleLimited: request.roleLimited, ...(before ? { waited: before } : {}) };
+  }
+  const busy = lockedOut(ran);
+  if (busy) await noteLockWait(job, line, record, busy);
+  await again(record, retried);
+  return { later: retryDelaySeconds(job) };
+}
+
+const retryDelaySeconds = ({ world: ports }: Pick<StackContext, 'world'>): number => Math.max(1, Math.min(30, Math.floor(ports.timing.leaseTtl / 3000)));
+
+const untilNextTry = (job: StackContext, before: RetryHistory | undefined): number =>
+  before?.at === undefined ? 0 : Math.ceil((before.at - job.world.clock.now()) / 1000) + retryDelaySeconds(job);
+
+const maxLockWaitMs = 10 * 60_000;
+const maxStarts = 5;
+
+/** Retries, within limits, if the state is locked, the state changed between the plan and apply of an unapproved job, or the job never started. */
+function shouldRetry(ended: ToolJobResult, { since, times }: RetryHistory, now: number, request: StackRequest): boolean {
+  if ('lost' in ended) return ended.lost === 'not-begun' && times < maxStarts;
+  if (lockedOut(ended)) return now - since <= Math.min(maxLockWaitMs, request.timeLimitMs);
+  return ended.outcome.did === 'failed' && ended.outcome.cause === 'state-moved' && !request.approved && times < maxStarts;
+}
+
+/** The failure of a job that found the tool's lock taken. */
+const lockedOut = (ended: ToolJobResult): ToolFailure | undefined =>
+  'outcome' in ended && ended.outcome.did === 'failed' && ended.outcome.cause === 'busy' ? ended.outcome : undefined;

@@ -1,0 +1,142 @@
+import { createHash } from 'node:crypto';
+import type { Attribute, DriftFields } from '../../drift/format/record.ts';
+import { canonicalJson } from '../../json/canonical-json.ts';
+import { type Effect, isWrite, withoutSavedPlan } from '../../model/approval/effect.ts';
+import type { StackChange, StackPlan } from '../../model/iac/tool-work.ts';
+import type { Identity } from '../../model/ledger/identity.ts';
+import type { ShownChange } from '../../model/op/op.ts';
+import type { Side } from '../../model/op/value.ts';
+import { type IgnoreRule, ignoredPaths } from '../../model/scan/ignored.ts';
+import type { ScannedLine, ScannedResource, StackScan } from '../../model/scan/scanned-line.ts';
+import { addressInStack, inStack, stackChanges, stackEffects, stackHeadEffect } from './effects.ts';
+
+/**
+ * Builds a stack's scan result: the drift and planned change of each resource. A tool applies its whole plan, so the result includes every
+ * effect if anything is reported, and none if the plan only reverts ignored drift.
+ * @param plan created with drift checking. For Pulumi it includes reverting the drift, as a repair would.
+ */
+export function scannedStack(identity: Identity, plan: StackPlan, rules: readonly IgnoreRule[]): ScannedLine {
+  const effects = new Map(stackEffects(identity, plan).effects.map((effect) => [effect.address, withoutSavedPlan(effect)]));
+  const shown = new Map(stackChanges(identity.key, plan).map((change) => [change.key, change]));
+  const changes = new Map(plan.changes.map((change) => [change.address, change]));
+  const drifted = new Map(plan.drift.filter(hasDrifted).map((record) => [record.address, record]));
+  const seen = [...new Set([...drifted.keys(), ...changes.keys()])].map((address): ScanInput => {
+    const key = inStack(identity.key, address);
+    return {
+      key,
+      address,
+      effectAddress: addressInStack(identity, address),
+      effect: effects.get(addressInStack(identity, address)),
+      change: changes.get(address),
+      shown: shown.get(key),
+      record: drifted.get(address),
+    };
+  });
+  const classified = seen.map((one) => classify(one, rules, drifted.size > 0));
+  const hasFindings = classified.some(({ told, pending }) => told || pending);
+  const resources = classified.flatMap((one) => resourceOf(one, hasFindings) ?? []);
+  const head = effects.get(stackHeadEffect(identity).address);
+  return { looked: 'yes', resources, stack: { ...summarizeDriftRecords(plan.drift, plan.version), ...(head && hasFindings ? { head } : {}) } };
+}
+
+/** Reduces the tool's drift records to the fields that reports use. */
+export function summarizeDriftRecords(records: readonly DriftFields[], version?: string): StackScan {
+  const told = records.map(({ address, resourceType, status, unobserved, attributes, attributesUnobserved, ownership, fellBackFrom }) =>
+    withoutUndefined({ address, resourceType, status, unobserved, attributes, attributesUnobserved, ownership, fellBackFrom }),
+  );
+  const others = told.filter(({ status }) => !isPlain(status));
+  const plain = told.filter(({ status }) => isPlain(status));
+  const [first] = records;
+  return {
+    ...(first ? { engine: first.engine, read: first.read } : {}),
+    ...(version === undefined ? {} : { version }),
+    records: [...others, ...plain.slice(0, maxPlainRecords)],
+    ...(plain.length > maxPlainRecords ? { more: plain.length - maxPlainRecords } : {}),
+  };
+}
+
+/** Caps the in-sync and unchecked records so that the result fits in the line's item. */
+const maxPlainRecords = 500;
+const isPlain = (status: DriftFields['status']): boolean => status === 'in-sync' || status === 'recorded';
+
+const withoutUndefined = <T extends object>(fields: { readonly [K in keyof T]: T[K] | undefined }): T =>
+  Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as T;
+
+const hasDrifted = ({ status }: DriftFields): boolean => status === 'drifted' || status === 'missing';
+
+/** One resource's drift record and planned change. */
+interface ScanInput {
+  readonly key: string;
+  readonly address: string;
+  readonly effectAddress: string;
+  readonly effect: Effect | undefined;
+  readonly change: StackChange | undefined;
+  readonly shown: ShownChange | undefined;
+  readonly record: DriftFields | undefined;
+}
+
+interface ClassifiedResource extends ScanInput {
+  readonly drifted: 'changed' | 'missing' | undefined;
+  readonly told: boolean;
+  readonly pending: boolean;
+  readonly ignored: NonNullable<ScannedResource['ignored']>;
+  /** Drifted attributes that policy does not ignore. `before` is the live value and `after` the recorded one. */
+  readonly fields: ShownChange['fields'];
+}
+
+function classify(seen: ScanInput, rules: readonly IgnoreRule[], isAnyDrifted: boolean): ClassifiedResource {
+  const { key, address, record, effect, change } = seen;
+  const drifted = record === undefined ? undefined : record.status === 'missing' ? 'missing' : 'changed';
+  const fields = (record?.attributes ?? []).map(fieldOf);
+  const writes = effect !== undefined && isWrite(effect);
+  // When resources have drifted, an output change may only be a result of that drift, so it does not count as pending.
+  const follows = change?.type === 'output' && isAnyDrifted;
+  if (drifted === undefined) return { ...seen, drifted, told: false, pending: writes && !follows, ignored: [], fields };
+  const { reasons, left, all } = ignoredPaths(rules, { key, label: address, fields }, drifted);
+  const pending = writes && change?.putsBack !== true;
+  return { ...seen, drifted, told: !all, pending, ignored: reasons, fields: left };
+}
+
+function resourceOf(one: ClassifiedResource, hasFindings: boolean): ScannedResource | undefined {
+  const { key, address, effectAddress, effect, shown, drifted, told, ignored } = one;
+  const appliedWithOthers = !told && !one.pending && hasFindings && effect !== undefined;
+  const pending = one.pending || (appliedWithOthers && drifted !== undefined);
+  if (!told && !pending && !appliedWithOthers && ignored.length === 0) return undefined;
+  const change = changeOf(one, pending);
+  return {
+    key,
+    label: shown?.label ?? address,
+    address: effectAddress,
+    ...(told && drifted ? { drifted, fingerprint: driftFingerprint(one) } : {}),
+    ...(pending ? { pending: true as const } : {}),
+    ...(ignored.length > 0 ? { ignored } : {}),
+    ...(change ? { change } : {}),
+    ...(effect && (told || pending || appliedWithOthers) ? { effect } : {}),
+  };
+}
+
+function changeOf({ key, address, shown, drifted, told, fields }: ClassifiedResource, pending: boolean): ShownChange | undefined {
+  if (pending || !told) return pending ? shown : undefined;
+  const kind = shown?.kind ?? (drifted === 'missing' ? 'create' : 'update');
+  return { ...(shown ?? { key, label: address }), kind, fields };
+}
+
+/** Swaps the sides: `before` is the expected value in a drift record, but the live value in a change. */
+function fieldOf({ path, before, after, sensitive }: Attribute): ShownChange['fields'][number] {
+  return sensitive === true ? { path, before: { state: 'sensitive' }, after: { state: 'sensitive' } } : { path, before: sideOf(after), after: sideOf(before) };
+}
+
+function sideOf(value: unknown): Side {
+  if (value === undefined) return { state: 'unshown' };
+  if (value === null) return { state: 'absent' };
+  return { state: 'literal', value: typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean' ? value : JSON.stringify(value) };
+}
+
+/** Identifies one instance of drift from live values only. Uses the whole resource's fingerprint if no attribute differs visibly, as with masked secrets. */
+function driftFingerprint({ effectAddress, drifted, record, change }: ClassifiedResource): string {
+  const live = (record?.attributes ?? []).map(({ path, after, fingerprints }) => [path, fingerprints?.after ?? null, after ?? null]);
+  const whole = live.length === 0 && drifted === 'changed' ? (change?.before?.mac ?? null) : null;
+  return createHash('sha256')
+    .update(canonicalJson([effectAddress, drifted, live, whole]))
+    .digest('hex');
+}

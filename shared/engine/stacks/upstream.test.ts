@@ -1,0 +1,71 @@
+import { expect, test } from 'vitest';
+import { answer } from '../../../test/support/ports/people.ts';
+import { openStackBench, type StackBench, stackLine } from '../../../test/support/ports/stack-bench.ts';
+import type { LineSpec, Run } from '../../model/run/run.ts';
+import { present } from '../../ports/condition.ts';
+import { renderTerminal } from '../../render/terminal/terminal.ts';
+import { write } from '../../table/write.ts';
+
+async function asked({ bench }: StackBench, lines: readonly object[], commit = 'one'): Promise<Run> {
+  bench.clock.advance(1000);
+  bench.pull(7, commit, lines);
+  const id = await bench.command({ commit, environment: 'production', scope: 'main' });
+  await bench.quiet();
+  return bench.run(id);
+}
+
+const jobsOf = ({ runner }: StackBench): string[] => runner.began.map(({ work }) => `${work.do} ${work.root.path.slice('infra/'.length)}`);
+const pair = (a: string, b: string): object[] => [stackLine('net', { a }), stackLine('app', { b }, { depends_on: ['net'] })];
+
+test.each([
+  ['directly', pair('1', '1')],
+  [
+    'through another line',
+    [stackLine('net', { a: '1' }), { id: 'mid', things: { x: '1' }, depends_on: ['net'] }, stackLine('app', { b: '1' }, { depends_on: ['mid'] })],
+  ],
+  ['and uses its output', [stackLine('net', { a: '1' }, { outputs: ['a'] }), stackLine('app', { b: { from: 'net.a' } }, { depends_on: ['net'] })]],
+])('a stack that depends on another %s is planned after that one is applied', async (_how, lines) => {
+  const self = openStackBench();
+  const first = await asked(self, lines);
+  expect((await self.bench.report(first.id)).lines.at(-1)).toMatchObject({ status: 'pending', waitingOn: 'net' });
+  const second = await answer(self.bench, first);
+  expect(jobsOf(self)).toEqual(['plan net', 'apply net', 'plan net', 'plan app']);
+  const text = renderTerminal(await self.bench.report(second.id), { colour: false, width: 200 });
+  expect(text).toContain('The dependencies of line app are applied.');
+  expect(text).not.toMatch(/Stopped|moved/);
+  expect((await answer(self.bench, second)).outcome).toBe('complete');
+  expect(self.state('infra/app').live.get('thing.b')).toBe('1');
+});
+
+test('one approval is enough if only one of the two stacks changes', async () => {
+  const self = openStackBench();
+  await answer(self.bench, await answer(self.bench, await asked(self, pair('1', '1'))));
+  expect((await answer(self.bench, await asked(self, pair('2', '1'), 'two'))).outcome).toBe('complete');
+  expect((await answer(self.bench, await asked(self, pair('2', '2'), 'three'))).outcome).toBe('complete');
+  expect([...self.state().live.values(), ...self.state('infra/app').live.values()]).toEqual(['2', '2']);
+});
+
+test('an upstream stack that always has changes is applied once, with a warning', async () => {
+  const self = openStackBench();
+  self.instead = () => void self.state().live.delete('thing.a');
+  let run = await asked(self, [...pair('1', '1'), stackLine('web', { c: '1' }, { depends_on: ['app'] })]);
+  for (let stage = 0; stage < 3; stage += 1) run = await answer(self.bench, run);
+  expect(run.outcome).toBe('complete');
+  expect(jobsOf(self).filter((job) => job.includes('apply'))).toEqual(['apply net', 'apply app', 'apply web']);
+  expect((await self.bench.report(run.id)).warnings).toMatchObject([{ message: expect.stringContaining('left for the next run') }]);
+});
+
+test('an approval that covers both plans, as older versions requested, does not apply the dependent one', async () => {
+  const self = openStackBench();
+  // While `net` is planned, `app` is given the spec that an older version stored.
+  self.instead = () => {
+    self.instead = undefined;
+    const { pk, sk, spec } = self.bench.memory.items().find((item) => item.sk === 'LINE#app') ?? expect.fail();
+    const { links: _links, ...older } = spec as unknown as LineSpec;
+    return void write(self.bench.world(), { pk, sk }, { set: { spec: older } }, present);
+  };
+  const first = await asked(self, pair('1', '1'));
+  const second = await answer(self.bench, first);
+  expect(jobsOf(self)).toEqual(['plan net', 'plan app', 'apply net', 'plan net', 'plan app']);
+  expect((await answer(self.bench, second)).outcome).toBe('complete');
+});

@@ -1,0 +1,34 @@
+import type { Run, RunLine } from '../../model/run/run.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { deriveRunKey, type EncryptionKey, freshSalt } from '../../secrets/keys.ts';
+import { decryptSecretSet, type SecretSet } from '../../secrets/secret-set.ts';
+import { runSecretsKey } from '../../table/keys.ts';
+import { decryptLineOutputs } from './encrypted-outputs.ts';
+
+/** A run's secrets and the key that encrypts its sensitive outputs. Deleting the stored secrets also destroys the key. */
+export interface RunSecrets extends SecretSet {
+  readonly ofOutputs: EncryptionKey;
+}
+
+/**
+ * Decrypts a run's secrets and registers them with the redactor. If they were already deleted, returns an empty set and a throwaway key.
+ * @throws LockkeeperError SEAL_UNREADABLE
+ */
+export async function decryptRunSecrets({ table, keys, redactor }: Pick<WorkerPorts, 'table' | 'keys' | 'redactor'>, run: Run): Promise<RunSecrets> {
+  const item = await table.get(runSecretsKey(run.id));
+  const { sealed, salt } = (item ?? { salt: freshSalt(keys.sealing) }) as { sealed?: string; salt?: string };
+  const set = sealed === undefined ? { references: {}, failures: {}, credentials: {} } : decryptSecretSet(keys.sealing, run.id, sealed, redactor);
+  // Older versions stored no salt and encrypted outputs with the installation's key.
+  return { ...set, ofOutputs: salt === undefined ? keys.sealing : deriveRunKey(keys.sealing, salt) };
+}
+
+/**
+ * Like {@link decryptRunSecrets}, but also masks the sensitive outputs of all given lines. For steps that report on the whole run; a line job
+ * loads only its dependencies' outputs, to avoid quadratic reads.
+ * @throws LockkeeperError SEAL_UNREADABLE
+ */
+export async function decryptSecretsAndOutputs(ports: WorkerPorts, run: Run, lines: readonly RunLine[]): Promise<RunSecrets> {
+  const secrets = await decryptRunSecrets(ports, run);
+  for (const line of lines) decryptLineOutputs(ports, secrets, line);
+  return secrets;
+}

@@ -1,0 +1,95 @@
+import { parseEmbeddedJson } from '../../drift/format/sensitive-key.ts';
+import { ExactNumber, type Json } from '../../drift/readers/parsing/json.ts';
+import { formatAttributePath } from '../../drift/readers/parsing/paths.ts';
+import type { StackAction, StackChange } from '../../model/iac/tool-work.ts';
+import { type AttributeDiff, attributeDiffs, type Mask, maskValue, overlaps, type ResourceValues } from './attributes.ts';
+
+const notation: Readonly<Record<StackAction, readonly [symbol: string, verb: string]>> = {
+  none: ['~', 'moved'],
+  read: ['<=', 'read during apply'],
+  create: ['+', 'created'],
+  update: ['~', 'updated in-place'],
+  delete: ['-', 'destroyed'],
+  import: ['<-', 'imported'],
+  forget: ['.', 'removed from the state, but not destroyed'],
+};
+
+/**
+ * Every change of a plan with its values, in Terraform's notation for all tools. It is rendered from the structured plan, not taken from the tool's
+ * own text, so that each value is masked before quoting and indentation can disguise a secret.
+ *
+ * @param values by address.
+ */
+export const fullDiff = (changes: readonly StackChange[], values: ReadonlyMap<string, ResourceValues>, mask: Mask): string =>
+  changes.map((change) => [heading(change), ...attributeRows(change, values.get(change.address), mask)].join('\n')).join('\n\n');
+
+/** Addresses are public already. Masking them would hide a resource's name wherever a sensitive value happens to hold the same word. */
+function heading({ address, previousAddress, actions }: StackChange): string {
+  const symbol = actions.map((action) => notation[action][0]).join('/');
+  const what = symbol === '-/+' || symbol === '+/-' ? 'must be replaced' : `will be ${actions.map((action) => notation[action][1]).join(' and ')}`;
+  return `${symbol.padStart(3)} ${address} ${what}${previousAddress === undefined ? '' : ` (was ${previousAddress})`}`;
+}
+
+function attributeRows({ actions, paths, replacePaths = [] }: StackChange, values: ResourceValues | undefined, mask: Mask): string[] {
+  if (values === undefined || actions.join() === 'forget') return [];
+  const leaves = attributeDiffs(values);
+  // Unchanged neighbours identify a list item: the port of the rule whose address range changes.
+  const context = new Set(['id', 'name', ...leaves.filter(({ changed }) => changed).map(blockOf)]);
+  const printed = leaves.filter((leaf) => actions.includes('import') || context.has(blockOf(leaf)));
+  const note = (path: string): string => (replacePaths.some((one) => overlaps(one, path)) ? ' # forces replacement' : '');
+  const rows = printed.flatMap((leaf) => {
+    const path = formatAttributePath(leaf.way);
+    const [first, ...rest] = valueRows(leaf, mask);
+    return [`${symbolOf(leaf)} ${mask(path)} = ${first}${leaf.changed ? note(path) : ''}`, ...rest];
+  });
+  const changed = printed.filter((leaf) => leaf.changed).map(({ way }) => formatAttributePath(way));
+  const unexplained = paths
+    .filter((path) => !changed.some((one) => overlaps(one, path)))
+    .map((path) => `~ ${mask(path)} = (the tool reports a change, but no value)${note(path)}`);
+  const hidden = leaves.length - printed.length;
+  return [...rows, ...unexplained, ...(hidden === 0 ? [] : [`  # (${hidden} unchanged ${hidden === 1 ? 'attribute' : 'attributes'} hidden)`])].map(
+    (row) => `      ${row}`,
+  );
+}
+
+/** The outermost list item that holds a leaf, or else the leaf itself. */
+const blockOf = ({ way }: AttributeDiff): string => formatAttributePath(way.slice(0, way.findIndex((step) => typeof step === 'number') + 1 || undefined));
+
+function symbolOf({ changed, before, after, unknown }: AttributeDiff): string {
+  if (!changed) return ' ';
+  if (before === undefined) return '+';
+  return after === undefined && !unknown ? '-' : '~';
+}
+
+function valueRows({ before, after, changed, unknown, sensitive }: AttributeDiff, mask: Mask): string[] {
+  if (sensitive) return ['(sensitive value)'];
+  const [was, is] = [before, after].map((value) => (value === undefined ? undefined : maskValue(value, mask)));
+  const next = unknown ? '(known after apply)' : literal(is);
+  const [old, fresh] = [linesOf(was), linesOf(is)];
+  if (changed && !unknown && old && fresh && Math.max(old.length, fresh.length) > 1) return ['<<-EOT', ...lineDiff(old, fresh), '  EOT'];
+  return [was === undefined || !changed ? next : `${literal(was)} -> ${next}`];
+}
+
+const literal = (value: Json = null): string => (value instanceof ExactNumber ? value.digits : JSON.stringify(value));
+
+/** The lines of a string. Compact JSON, such as an IAM policy, is indented where that loses nothing. */
+function linesOf(value: Json | undefined): string[] | undefined {
+  if (typeof value !== 'string') return value === undefined ? [] : undefined;
+  const parsed = parseEmbeddedJson(value);
+  return (JSON.stringify(parsed) === value ? JSON.stringify(parsed, undefined, 2) : value).split('\n');
+}
+
+/** Marks the lines between the common beginning and the common end. */
+function lineDiff(before: readonly string[], after: readonly string[]): string[] {
+  const shorter = Math.min(before.length, after.length);
+  let [head, tail] = [0, 0];
+  while (head < shorter && before[head] === after[head]) head += 1;
+  while (head + tail < shorter && before.at(-1 - tail) === after.at(-1 - tail)) tail += 1;
+  const marked = (symbol: string, lines: readonly string[]): string[] => lines.map((line) => `    ${symbol} ${line}`);
+  return [
+    ...marked(' ', before.slice(0, head)),
+    ...marked('-', before.slice(head, before.length - tail)),
+    ...marked('+', after.slice(head, after.length - tail)),
+    ...marked(' ', after.slice(after.length - tail)),
+  ];
+}

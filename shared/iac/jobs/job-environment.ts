@@ -1,0 +1,30 @@
+import type { ToolPurpose } from '../../ports/tool-runner.ts';
+
+/** The only per-job variable. The others are fixed on the CodeBuild project and contain no secrets. */
+export const tokenVariable = 'LOCKKEEPER_TOOL_TOKEN';
+/** Set on the CodeBuild project. */
+export const purposeVariable = 'LOCKKEEPER_TOOL_PURPOSE';
+export const bucketVariable = 'BUCKET_NAME';
+/** Set by CodeBuild and its emulator. */
+export const jobVariable = 'CODEBUILD_BUILD_ID';
+
+/** A job's identity and mailbox location. */
+export interface JobEnvironment {
+  readonly purpose: ToolPurpose;
+  readonly token: string;
+  readonly bucket: string;
+  /** The runner's id for this process, used to stop it. */
+  readonly job: string;
+}
+
+/** @throws Error if the process was not started by a tool runner. */
+export function readJobEnvironment(environment: Readonly<Record<string, string | undefined>>): JobEnvironment {
+  const required = (name: string): string => {
+    const value = environment[name];
+    if (value) return value;
+    throw new Error(`the variable ${name} is not set: this program must be started by a tool runner`);
+  };
+  const purpose = required(purposeVariable);
+  if (purpose !== 'plan' && purpose !== 'apply') throw new Error(`${purposeVariable} is ${purpose}: it must be plan or apply`);
+  return { purpose, token: required(tokenVariable), bucket: required(bucketVariable), job: required(jobVariable) };
+}

@@ -1,0 +1,61 @@
+import type { z } from 'zod';
+import type { ToolOutcome, ToolWork } from '../../model/iac/tool-work.ts';
+import type { Objects } from '../../ports/objects.ts';
+import { decrypt, encrypt } from '../../secrets/encryption.ts';
+import { closedMessage, deriveMessageKey, type hello, input, type Mailbox, mailboxKey, privateKeyOf, publicKeyOf } from './mailbox.ts';
+
+/** The job's side of the mailbox. */
+export interface JobMailbox {
+  /** Returns the work, undefined if it has not arrived yet, or `closed` if it never will. */
+  input(): Promise<ToolWork | 'closed' | undefined>;
+  /** Closes the input. If work arrived first, returns that work, and the job must run it. */
+  giveUp(): Promise<ToolWork | 'closed'>;
+  isCancelled(): Promise<boolean>;
+  /** Writes the encrypted outcome. Call it only after the tool has exited. */
+  sendOutcome(outcome: ToolOutcome): Promise<void>;
+}
+
+/** `job` is the runner's id for this process. */
+export interface JobMailboxOptions {
+  readonly objects: Pick<Objects, 'get' | 'put'>;
+  readonly job: string;
+  random(count: number): Uint8Array;
+}
+
+/**
+ * Claims the mailbox by writing `hello`. Returns undefined if another process claimed it or the job was cancelled before it started.
+ * @throws LockkeeperError STORE_UNREACHABLE
+ */
+export async function openJobMailbox({ objects, job, random }: JobMailboxOptions, mailbox: Mailbox): Promise<JobMailbox | undefined> {
+  const privateKey = privateKeyOf(random(32));
+  const body = JSON.stringify({ format: 1, key: publicKeyOf(privateKey), job } satisfies z.infer<typeof hello>);
+  const claim = await objects.put(mailboxKey(mailbox, 'hello'), body, { ifAbsent: true });
+  // The body contains this process's unique key, so it can recognize its own write after a lost response.
+  if (!claim.stored && (await objects.get(mailboxKey(mailbox, 'hello')))?.body !== body) return undefined;
+
+  let worker: string | undefined;
+  const nonce = () => random(12);
+  async function read(): Promise<ToolWork | 'closed' | undefined> {
+    const found = await objects.get(mailboxKey(mailbox, 'input'));
+    if (!found) return undefined;
+    const message = input.parse(JSON.parse(found.body));
+    if ('closed' in message) return 'closed';
+    worker = message.key;
+    return JSON.parse(decrypt(deriveMessageKey(mailbox, 'input', privateKey, message.key, nonce), message.sealed, mailboxKey(mailbox, 'input'))) as ToolWork;
+  }
+
+  return {
+    input: read,
+    async giveUp() {
+      await objects.put(mailboxKey(mailbox, 'input'), closedMessage, { ifAbsent: true });
+      return (await read()) ?? 'closed';
+    },
+    isCancelled: async () => (await objects.get(mailboxKey(mailbox, 'cancel'))) !== undefined,
+    async sendOutcome(outcome) {
+      if (worker === undefined) throw new Error('cannot send an outcome before receiving input');
+      const objectKey = mailboxKey(mailbox, 'result');
+      const sealed = encrypt(deriveMessageKey(mailbox, 'result', privateKey, worker, nonce), JSON.stringify(outcome), objectKey);
+      await objects.put(objectKey, JSON.stringify({ format: 1, sealed }), { ifAbsent: true });
+    },
+  };
+}

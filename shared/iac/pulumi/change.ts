@@ -1,0 +1,136 @@
+import { toPlainJson } from '../../drift/readers/parsing/disclose.ts';
+import { type Json, jsonEquals, memberOf } from '../../drift/readers/parsing/json.ts';
+import { type AttributePath, differences, formatAttributePath } from '../../drift/readers/parsing/paths.ts';
+import { parseShowPattern } from '../../drift/readers/parsing/show.ts';
+import { canonicalJson } from '../../json/canonical-json.ts';
+import type { StackChange } from '../../model/iac/tool-work.ts';
+import { fingerprint } from '../../secrets/fingerprint.ts';
+import type { FingerprintKey } from '../../secrets/keys.ts';
+import type { Mask, ResourceValues } from '../diff/attributes.ts';
+import { publicValues } from '../diff/public-values.ts';
+import type { PulumiStep } from './event.ts';
+import { deleteOps, foldSteps, type ResourceActions } from './fold.ts';
+import { markedValues, resourceValues } from './resource-values.ts';
+import { fingerprintAfter, fingerprintBefore, type PulumiState } from './state.ts';
+
+/** Which values of a preview may be shown, and the key for fingerprinting the rest. */
+export interface DisplayOptions {
+  readonly key: FingerprintKey;
+  /** The policy's `show` patterns, as `<type>#<path>`. */
+  readonly show: readonly string[];
+  /** Masks the secrets that the job knows. */
+  readonly mask?: Mask;
+}
+
+/** The root resource. It exists only in the state and carries the stack's outputs. */
+export const rootType = 'pulumi:pulumi:Stack';
+
+/** The `type` of a change to a stack output. */
+export const outputType = 'output';
+
+/**
+ * Converts preview steps to one change per changed resource or output, excluding the root resource. Sorts by address, because Pulumi's order
+ * varies.
+ * @param rootEnd the root resource's end event, the only one with the new outputs.
+ * @throws UnreadableError for an unknown operation.
+ */
+export function changesOf(steps: readonly PulumiStep[], rootEnd: PulumiStep | undefined, display: DisplayOptions): StackChange[] {
+  const resources = foldSteps(steps).filter(({ step }) => step.type !== rootType);
+  const outputs = rootEnd === undefined ? [] : outputChanges(rootEnd, display);
+  return [...resources.map((one) => changeOf(one, display)), ...outputs].sort((a, b) => (a.address < b.address ? -1 : 1));
+}
+
+/** The unmasked values of each resource and output of a preview, by address. */
+export function valuesOfSteps(steps: readonly PulumiStep[], rootEnd: PulumiStep | undefined): Map<string, ResourceValues> {
+  const resources = foldSteps(steps).map((one) => {
+    const { before, after, paths } = sidesOf(one);
+    return [one.address, resourceValues(before, after, paths)] as const;
+  });
+  const outputs = rootEnd === undefined ? [] : outputsOf(rootEnd).map(({ name, values }) => [`output.${name}`, values] as const);
+  return new Map([...resources, ...outputs]);
+}
+
+function sidesOf({ actions, step }: ResourceActions): { before: PulumiState | undefined; after: PulumiState | undefined; paths: string[] } {
+  const isNew = actions.includes('create') && !actions.includes('delete') && !actions.includes('forget');
+  const before = isNew ? undefined : step.old;
+  const after = actions.at(-1) === 'delete' && !actions.includes('create') ? undefined : step.now;
+  return { before, after, paths: pathsOf(changedPaths(step, before, after)) };
+}
+
+const disclosed = (
+  change: Pick<StackChange, 'type' | 'paths'>,
+  values: ResourceValues,
+  { show, mask = String }: DisplayOptions,
+): Pick<StackChange, 'shown' | 'withheld'> =>
+  publicValues(
+    change,
+    values,
+    show.flatMap((text) => parseShowPattern(text) ?? []),
+    mask,
+  );
+
+export function changeOf(one: ResourceActions, display: DisplayOptions): StackChange {
+  const { address, actions, previousAddress, step } = one;
+  const { key } = display;
+  const { before, after, paths } = sidesOf(one);
+  const replacePaths = pathsOf(step.replaceWays);
+  return {
+    address,
+    type: step.type,
+    actions,
+    ...(previousAddress === undefined ? {} : { previousAddress }),
+    paths,
+    ...(replacePaths.length === 0 ? {} : { replacePaths }),
+    ...(before === undefined ? {} : { before: fingerprintBefore(key, before) }),
+    ...(after === undefined ? {} : { after: fingerprintAfter(key, after) }),
+    ...(actions.join() === 'forget' ? {} : disclosed({ type: step.type, paths }, resourceValues(before, after, paths), display)),
+  };
+}
+
+/** Internal `__` properties, such as a dynamic provider's serialized code, are listed only if nothing else changed. */
+function pathsOf(ways: readonly AttributePath[]): string[] {
+  const visible = ways.filter(([first]) => !String(first).startsWith('__'));
+  return [...new Set((visible.length > 0 ? visible : ways).map(formatAttributePath))].sort();
+}
+
+/** Creates and deletes list no paths. */
+function changedPaths({ ways }: PulumiStep, before: PulumiState | undefined, after: PulumiState | undefined): readonly AttributePath[] {
+  if (after === undefined || before === undefined) return [];
+  if (ways.length > 0) return ways;
+  const inputChanges = differences(before.inputs, after.inputs);
+  // If the inputs are unchanged, this is a drift repair, so compare them with the live values.
+  return (inputChanges.length > 0 ? inputChanges : driftedInputs(before, after)).map(({ way }) => way);
+}
+
+const driftedInputs = (before: PulumiState, after: PulumiState) =>
+  Object.entries(after.inputs).flatMap(([name, value]) => {
+    const live = memberOf(before.outputs, name);
+    return live === undefined ? [] : differences(live, value, [name]);
+  });
+
+function outputsOf({ op, old, now }: PulumiStep): { name: string; was: Json | undefined; is: Json | undefined; values: ResourceValues }[] {
+  const [before, after] = [old?.outputs ?? {}, deleteOps.has(op) ? {} : (now?.outputs ?? {})];
+  return [...new Set([...Object.keys(before), ...Object.keys(after)])].map((name) => {
+    const [was, is] = [memberOf(before, name), memberOf(after, name)];
+    return { name, was, is, values: markedValues({ [name]: was ?? null }, { [name]: is ?? null }) };
+  });
+}
+
+/** Output changes are reported because other lines may depend on them. */
+function outputChanges(rootEnd: PulumiStep, display: DisplayOptions): StackChange[] {
+  const { key } = display;
+  return outputsOf(rootEnd).flatMap(({ name, was, is, values }) => {
+    if (jsonEquals(was, is)) return [];
+    const action = was === undefined ? 'create' : is === undefined ? 'delete' : 'update';
+    const mac = (value: Json) => fingerprint(key, canonicalJson(toPlainJson(value)));
+    return {
+      address: `output.${name}`,
+      type: outputType,
+      actions: [action],
+      paths: [],
+      ...(was === undefined ? {} : { before: mac(was) }),
+      ...(is === undefined ? {} : { after: mac(is) }),
+      ...disclosed({ type: outputType, paths: [] }, values, display),
+    };
+  });
+}

@@ -1,0 +1,76 @@
+import { urnParts } from '../../drift/format/urn.ts';
+import type { Diagnostic, ToolFailure, ToolFailureCause } from '../../model/iac/tool-work.ts';
+import { noSuchStackExitCode } from './commands.ts';
+import type { PulumiMessage } from './event.ts';
+
+/**
+ * Classifies errors by phrases that are stable across Pulumi versions. Only the kind, resource and property path are published, because a plan
+ * violation prints values, including old secrets that Lockkeeper no longer knows.
+ */
+const kinds: readonly (readonly [kind: string, words: RegExp])[] = [
+  ['violates-plan', /\bviolates plan\b/],
+  ['expected-change-not-seen', /\bexpected resource operations for .+ but none were seen/s],
+  ['wrong-passphrase', /\bincorrect passphrase\b/],
+  ['no-passphrase', /\bpassphrase must be set with\b/],
+  ['not-logged-in', /\b(?:PULUMI_ACCESS_TOKEN must be set|not logged in|invalid access token)\b/i],
+  ['no-stack', /\bno stack named\b/],
+  ['no-project', /\bno Pulumi\.yaml project file\b/],
+  ['locked', /\bthe stack is currently locked by\b|\bAnother update is currently in progress\b/],
+  ['pending-operations', /\bpending operations\b/i],
+  ['protected', /\bcannot be deleted because it is protected\b|\bmarked for protection\b/],
+  ['no-plugin', /\bno (?:resource|language|analyzer) plugin\b/],
+  ['unknown-flag', /\bunknown (?:shorthand )?flag\b/],
+  ['missing-configuration', /\bmissing required configuration (?:variable|key)\b/i],
+  ['runtime-missing', /\bexecutable file not found\b|\bcould not find \S+ on the \$PATH/],
+  ['dependency', /\binstalling dependencies\b|\bnpm (?:ERR!|error)|\bCannot find module\b|\bModuleNotFoundError\b|\bSDK has not been installed\b/],
+  ['compile', /\berror (?:TS|CS)\d+|\bSyntaxError\b|\berror in compiling\b/],
+  ['program', /\bunhandled (?:exception|error)\b|\bmost recent call last\b/],
+  ['configuration', /\bon \S+\.yaml line \d|\bcould not (?:unmarshal|validate)\b/],
+];
+
+/** Unrecognized messages map to `failed`. */
+export const kindOf = (text: string): string => kinds.find(([, pattern]) => pattern.test(text))?.[0] ?? 'failed';
+
+const maxReported = 50;
+
+/** Returns the publishable diagnostics without duplicates, errors first. */
+export function diagnosticsOf(messages: readonly PulumiMessage[], positionIn?: (text: string) => Pick<Diagnostic, 'file' | 'line'>): Diagnostic[] {
+  const ordered = [...messages.filter(({ severity }) => severity === 'error'), ...messages.filter(({ severity }) => severity === 'warning')];
+  const all = ordered.slice(0, maxReported).map(({ severity, urn, message }): Diagnostic => {
+    const address = addressIn(urn, message);
+    const path = pathIn(message);
+    const about = { ...(address === undefined ? {} : { address }), ...(path === undefined ? {} : { path }) };
+    return { severity: severity === 'error' ? 'error' : 'warning', kind: kindOf(message), ...about, ...positionIn?.(message) };
+  });
+  const seen = new Set<string>();
+  return all.filter((one) => {
+    const id = JSON.stringify(one);
+    return !seen.has(id) && seen.add(id) !== undefined;
+  });
+}
+
+/** Fallback for a failure without an error event. */
+export function diagnosticOfExit(exit: number | null, stderr: string): Diagnostic {
+  return { severity: 'error', kind: exit === noSuchStackExitCode ? 'no-stack' : kindOf(stderr) };
+}
+
+const addressIn = (urn: string | undefined, message: string): string | undefined => {
+  const named = urn ?? /\bresource (urn:pulumi:\S+) violates plan\b/.exec(message)?.[1];
+  return named !== undefined && urnParts(named) !== undefined && named.length <= 2048 && !/\p{Cc}/u.test(named) ? named : undefined;
+};
+
+/** Extracts only the first property of a plan violation, because the text after it contains values. */
+const pathIn = (message: string): string | undefined => /\bviolates plan: properties changed: (?:~~|\+\+|--)([\w$./:-]{1,200})\[/.exec(message)?.[1];
+
+export function causeOf(diagnostics: readonly Diagnostic[], defaultCause: ToolFailureCause): ToolFailureCause {
+  const has = (kind: string): boolean => diagnostics.some((one) => one.severity === 'error' && one.kind === kind);
+  if (has('locked')) return 'busy';
+  return defaultCause;
+}
+
+/** Parses the lock holder from a self-managed backend's error. Pulumi Cloud does not report one. */
+export function parseLockHolder(text: string): ToolFailure['lock'] {
+  const [, id, who, since] = /([\w-]+)\.json: created by (\S{1,200}) \(pid \d+\) at (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:Z|[+-]\d\d:\d\d))/.exec(text) ?? [];
+  if (who === undefined || since === undefined) return {};
+  return { who, since: new Date(since).toISOString(), ...(id === undefined ? {} : { id }) };
+}

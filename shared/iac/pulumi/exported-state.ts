@@ -1,0 +1,81 @@
+import { urnParts } from '../../drift/format/urn.ts';
+import { isMap, type Json, jsonEquals } from '../../drift/readers/parsing/json.ts';
+import { childNode, hasValue, itemsIn, rootNode } from '../../drift/readers/parsing/json-node.ts';
+import { rootType } from './change.ts';
+import type { PulumiStep } from './event.ts';
+import { foldSteps, type ResourceActions } from './fold.ts';
+import { matchesPlanned, type PulumiState, stateAt } from './state.ts';
+
+/** Parsed output of `pulumi stack export`. */
+export interface ExportedState {
+  readonly resources: readonly PulumiState[];
+  /** URNs of operations that were in progress when an update was interrupted. */
+  readonly pending: ReadonlySet<string>;
+}
+
+/** @throws UnreadableError */
+export function parseExportedState(document: Json): ExportedState {
+  const deployment = childNode(rootNode(document), 'deployment');
+  if (!hasValue(deployment)) return { resources: [], pending: new Set() };
+  const pending = itemsIn(childNode(deployment, 'pending_operations')).map((one) => {
+    const resource = childNode(one, 'resource').value;
+    return isMap(resource) ? String(resource['urn']) : '';
+  });
+  return { resources: itemsIn(childNode(deployment, 'resources')).flatMap((one) => stateAt(one) ?? []), pending: new Set(pending) };
+}
+
+/** URNs of all current resources except the root stack and providers. */
+export const managedUrns = ({ resources }: ExportedState): string[] => [
+  ...new Set(resources.filter(({ urn, leftBehind }) => !leftBehind && isManaged(urn)).map(({ urn }) => urn)),
+];
+
+function isManaged(urn: string): boolean {
+  const type = urnParts(urn)?.type;
+  return type !== undefined && type !== rootType && !type.startsWith('pulumi:providers:');
+}
+
+export interface UpdateProgress {
+  readonly done: readonly string[];
+  readonly notDone: readonly string[];
+}
+
+/**
+ * Splits the planned changes into completed and remaining, using the update's events and the current state.
+ * @param state undefined if unreadable; only the events count then.
+ */
+export function updateProgress(planned: readonly PulumiStep[], ended: readonly PulumiStep[], state: ExportedState | undefined): UpdateProgress {
+  const changes = foldSteps(planned).filter(({ step, actions }) => step.type !== rootType && actions.some((action) => action !== 'read' && action !== 'none'));
+  const isDone = (one: ResourceActions): boolean => {
+    const reported = isReportedDone(one, ended);
+    return state === undefined ? reported : isDoneInState(one, state, reported);
+  };
+  const done = changes.filter(isDone).map(({ address }) => address);
+  return { done, notDone: changes.map(({ address }) => address).filter((address) => !done.includes(address)) };
+}
+
+function isReportedDone({ address, actions }: ResourceActions, ended: readonly PulumiStep[]): boolean {
+  const found = tryFold(ended.filter((step) => address === step.urn || address.startsWith(`${step.urn} (`))).find((one) => one.address === address);
+  return found !== undefined && found.actions.join() === actions.join();
+}
+
+/** A half-finished replacement cannot be folded, and counts as not done. */
+function tryFold(steps: readonly PulumiStep[]): ResourceActions[] {
+  try {
+    return foldSteps(steps);
+  } catch {
+    return [];
+  }
+}
+
+function isDoneInState({ actions, step }: ResourceActions, { resources, pending }: ExportedState, reported: boolean): boolean {
+  if (pending.has(step.urn)) return false;
+  const all = resources.filter(({ urn }) => urn === step.urn);
+  const removed = step.old;
+  const writes = actions.some((action) => action === 'create' || action === 'update' || action === 'import');
+  if (!writes) return !all.some(({ id }) => removed === undefined || id === removed.id);
+  const now = all.find(({ leftBehind }) => !leftBehind);
+  if (now === undefined || all.some(({ leftBehind }) => leftBehind)) return false;
+  const reached = matchesPlanned(step.now?.inputs, now.inputs);
+  const changed = removed === undefined || !jsonEquals(removed.inputs, now.inputs) || !jsonEquals(removed.outputs, now.outputs);
+  return reached && (reported || changed);
+}

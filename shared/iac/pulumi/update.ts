@@ -1,0 +1,90 @@
+import { UnreadableError } from '../../drift/readers/parsing/unreadable.ts';
+import { type PulumiMessage, type PulumiStep, parsePulumiEvent, type Summary } from './event.ts';
+import { createJsonSplitter } from './json-splitter.ts';
+
+/** The parsed output of an update or destroy so far. */
+export interface UpdateOutput {
+  /** Successful write steps, in order. Excludes reads, refreshes and preview steps. */
+  readonly done: readonly PulumiStep[];
+  /** URNs of steps that failed or never finished. */
+  readonly failed: ReadonlySet<string>;
+  /** Whether any write may have started. */
+  readonly wrote: boolean;
+  readonly said: readonly PulumiMessage[];
+  readonly summary: Summary | undefined;
+  /** Part of the output could not be parsed, so the state must be checked for changes. */
+  readonly unread: boolean;
+}
+
+/** Parses `pulumi up --json` or `pulumi destroy --json` line by line, so that long output never aborts an update. */
+export interface UpdateReader {
+  take(line: string): void;
+  snapshot(): UpdateOutput;
+}
+
+const readOnlyOps: ReadonlySet<string> = new Set(['same', 'read', 'read-replacement', 'refresh']);
+
+/** Further errors and warnings appear only in the tool output. */
+const maxMessages = 1000;
+
+export function createUpdateReader(onMessage: (said: PulumiMessage) => void): UpdateReader {
+  const done: PulumiStep[] = [];
+  const refreshed: PulumiStep[] = [];
+  const open = new Map<string, PulumiStep>();
+  const failed = new Set<string>();
+  const said: PulumiMessage[] = [];
+  let [summary, wrote, unread]: [Summary | undefined, boolean, boolean] = [undefined, false, false];
+  const values = createJsonSplitter((value) => {
+    const event = parsePulumiEvent(value);
+    if (event === undefined) return;
+    if (event.kind === 'said') addMessage(event.said);
+    else if (event.kind === 'document') event.said.forEach(addMessage);
+    else if (event.planning) return;
+    else if (event.kind === 'begun') {
+      open.set(keyOf(event.step), event.step);
+      wrote ||= !readOnlyOps.has(event.step.op);
+    } else if (event.kind === 'ended') {
+      if (open.has(`refresh ${event.step.urn}`) && !open.has(keyOf(event.step))) {
+        open.delete(`refresh ${event.step.urn}`);
+        refreshed.push(event.step);
+      } else {
+        open.delete(keyOf(event.step));
+        if (!readOnlyOps.has(event.step.op)) done.push(event.step);
+      }
+    } else if (event.kind === 'failed') failed.add(event.urn);
+    else if (event.kind === 'summary') summary = event.summary;
+  });
+
+  function addMessage(one: PulumiMessage): void {
+    onMessage(one);
+    if (one.severity !== 'info' && said.length < maxMessages) said.push(one);
+  }
+
+  function take(line: string): void {
+    if (unread) return;
+    try {
+      values.take(line);
+    } catch (thrown) {
+      if (!(thrown instanceof UnreadableError)) throw thrown;
+      unread = true;
+    }
+  }
+
+  function snapshot(): UpdateOutput {
+    const incomplete = unread || (summary !== undefined && countsMore(summary, [...done, ...refreshed]));
+    const begun = [...open.values()].filter(({ op }) => !readOnlyOps.has(op)).map(({ urn }) => urn);
+    return { done, failed: new Set([...failed, ...begun]), wrote: wrote || incomplete, said, summary, unread: incomplete };
+  }
+
+  return { take, snapshot };
+}
+
+/** Whether the summary counts changes that no event identified. The summary may or may not include refresh results. */
+function countsMore({ counts }: Summary, ended: readonly PulumiStep[]): boolean {
+  const countSteps = (op: string): number => ended.filter((step) => step.op === op).length;
+  const reportedCount = (op: string): number =>
+    op === 'replace' ? Math.max(countSteps(op), countSteps('create-replacement'), countSteps('import-replacement')) : countSteps(op);
+  return [...counts].some(([op, count]) => !readOnlyOps.has(op) && count > reportedCount(op));
+}
+
+const keyOf = ({ op, urn }: PulumiStep): string => `${op} ${urn}`;

@@ -1,0 +1,86 @@
+import type { CommandRecord } from '../../../events/command-record.ts';
+import { LockkeeperError } from '../../errors/error.ts';
+import { listed, quoted } from '../../errors/quoted.ts';
+import type { Policy, PolicyPlan } from '../../model/config/policy.ts';
+import type { RunKind } from '../../model/run/report.ts';
+import { planWithPath } from '../../plan/plan-path.ts';
+import { scopeName } from '../../plan/scope.ts';
+import type { Repository } from '../../ports/code-host.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import type { NewRun } from '../../store/runs/create-run.ts';
+
+type RunCommand = CommandRecord & { readonly intent: RunKind };
+
+/**
+ * Builds the run for a CLI command: resolves the plan and scope, and checks that the commit is pushed.
+ * @throws LockkeeperError PLAN_MISSING, COMMIT_NOT_PUSHED, NOT_FOUND, POLICY_DENIED, USAGE.
+ */
+export async function buildCommandRun(ports: Ports, repository: Repository, policy: Policy, command: RunCommand): Promise<NewRun> {
+  const plan = requirePlanAt(policy, command.path);
+  const target =
+    command.pullRequest === undefined ? await onBranch(ports, repository, command) : await onPullRequest(ports, repository, command, command.pullRequest);
+  const { environment, commit, person } = command;
+  const scope = scopeName({ pullRequest: target.pullRequest, branch: target.branch, defaultBranch: repository.defaultBranch });
+  const { only, confirmed, recreate } = command;
+  const selection = { ...(only === undefined ? {} : { only }), ...(confirmed ? { confirmed } : {}), ...(recreate ? { recreate } : {}) };
+  const busy = command.intent === 'recover' ? 'fail' : 'wait';
+  const options = { busy, ...(command.reconcile ? { reconcile: true } : {}), ...selection } as const;
+  return {
+    repository,
+    plan: { name: plan.name, path: plan.path },
+    environment,
+    scope,
+    commit,
+    ...target,
+    options,
+    ...(person.name === undefined ? {} : { triggeredBy: person.name }),
+  };
+}
+
+/** Finds the policy's plan with this file path. @throws LockkeeperError PLAN_MISSING. */
+export function requirePlanAt({ plans }: Policy, path: string): PolicyPlan {
+  const plan = planWithPath(plans, path);
+  if (plan) return plan;
+  const message = `lockkeeper.yaml on the default branch has no plan at ${quoted(path)}. It lists ${listed(plans.map((one) => one.path))}.`;
+  throw new LockkeeperError({ code: 'PLAN_MISSING', message, hint: 'Select a listed plan with --plan, or add the file to `plans`.' });
+}
+
+/** These run kinds use only the ledger and receipts, so they work after the branch is deleted. */
+const needsNoCommit: ReadonlySet<RunKind> = new Set<RunKind>(['destroy', 'prune', 'recover']);
+
+type RunTarget = Pick<NewRun, 'intent' | 'branch'> & { readonly pullRequest?: number };
+
+async function onBranch(ports: Ports, repository: Repository, { intent, branch, commit }: RunCommand): Promise<RunTarget> {
+  if (needsNoCommit.has(intent)) return { intent, branch };
+  const tip = await ports.codeHost.branchTip(repository, branch);
+  await assertPushed(ports, repository, commit, tip, `branch ${quoted(branch)}`);
+  return { intent, branch };
+}
+
+/** An apply follows the pull request like a webhook run: only the head is applied, and resources are destroyed if it has since closed (P6). */
+async function onPullRequest(ports: Ports, repository: Repository, { intent, commit }: RunCommand, number: number): Promise<RunTarget> {
+  const pull = await ports.codeHost.pullRequest(repository, number);
+  const label = `pull request #${number}`;
+  if (!pull) throw new LockkeeperError({ code: 'NOT_FOUND', message: `There is no ${label} in ${repository.owner}/${repository.name}.`, hint: 'Check --pr.' });
+  if (pull.head.fork)
+    throw new LockkeeperError({
+      code: 'POLICY_DENIED',
+      message: `Cannot run ${label}: pull requests from forks cannot read secrets or apply changes.`,
+      hint: 'Push the branch to the repository itself.',
+    });
+  const { branch } = pull.head;
+  if (needsNoCommit.has(intent)) return { intent, branch, pullRequest: number };
+  if (intent === 'apply' && !pull.open) {
+    throw new LockkeeperError({ code: 'USAGE', message: `Cannot apply ${label} because it is closed.`, hint: 'Reopen the pull request to apply it.' });
+  }
+  await assertPushed(ports, repository, commit, pull.head.sha, label);
+  return { intent: intent === 'apply' ? 'follow' : intent, branch, pullRequest: number };
+}
+
+/** Requires the commit to be on the branch. Existence is not enough, because GitHub also serves commits from forks under the parent repository. */
+async function assertPushed(ports: Ports, repository: Repository, commit: string, tip: string | undefined, where: string): Promise<void> {
+  if (tip === commit) return;
+  if (tip !== undefined && (await ports.codeHost.ancestry(repository, commit, tip)) === 'behind') return;
+  const message = `Commit ${commit.slice(0, 7)} is not on ${where} of ${repository.owner}/${repository.name}.`;
+  throw new LockkeeperError({ code: 'COMMIT_NOT_PUSHED', message });
+}

@@ -1,0 +1,135 @@
+import { type CommandRecord, commandRecord } from '../../../events/command-record.ts';
+import type { Said } from '../../../events/line-command.ts';
+import { authorizeActor, authorizeRemoval } from '../../approvals/authorize.ts';
+import { setFreeze } from '../../approvals/set-freeze.ts';
+import { LockkeeperError, type Problem, problemOf } from '../../errors/error.ts';
+import { affectedEnvironments, cancelRun } from '../../lifecycle/control/cancel.ts';
+import { retryRun } from '../../lifecycle/control/retry.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import type { Repository } from '../../ports/code-host.ts';
+import { equal } from '../../ports/condition.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
+import type { Actor } from '../../store/overrides/override.ts';
+import { loadPolicy } from '../../store/repositories/load-policy.ts';
+import { createRun, type NewRun } from '../../store/runs/create-run.ts';
+import { readRun } from '../../store/runs/run-store.ts';
+import { buildUndoRun, undoRun } from '../../store/runs/undo.ts';
+import { commandKey } from '../../table/keys.ts';
+import { write } from '../../table/write.ts';
+import { selectForRemoval } from '../../workflows/release/prepare-removal.ts';
+import { confirmLine } from '../requests/confirm-line.ts';
+import { optionsForLineCommand, recordLineCommand } from '../requests/record-line-command.ts';
+import { identifyCaller, resolveCommandRepository } from './command-caller.ts';
+import { buildCommandRun } from './command-run.ts';
+import { startCommandScan } from './command-scan.ts';
+
+/**
+ * Processes a CLI command and stores the run id or error for the CLI to read (P6). Safe to repeat after a crash, because the run id is derived
+ * from the command id.
+ */
+export async function commandStep(ports: Ports, id: string): Promise<void> {
+  const item = await ports.table.get(commandKey(id));
+  if (!item) return ports.log.warn('the message refers to an unknown record', { run: id });
+  const { pk: _pk, sk: _sk, ...attributes } = item;
+  const command = commandRecord.parse(attributes);
+  if (command.status !== 'recorded') return;
+  const result = await tryCommand(ports, command);
+  await storeCommandResult(ports, command.id, 'done', result);
+}
+
+/** The first result written wins. */
+export async function storeCommandResult(
+  ports: Pick<Ports, 'table' | 'ids'>,
+  id: string,
+  status: 'done' | 'died',
+  result: { readonly run?: string } | { readonly problem: Problem },
+): Promise<void> {
+  await write(ports, commandKey(id), { set: { status, ...result }, remove: ['since'] }, equal('status', 'recorded'));
+}
+
+async function tryCommand(ports: Ports, command: CommandRecord): Promise<{ run?: string } | { problem: Problem }> {
+  try {
+    const run = await start(ports, command);
+    return run === undefined ? {} : { run };
+  } catch (error) {
+    const problem = problemOf(error);
+    if (retryableCodes.has(problem.code)) throw error;
+    return { problem: { ...problem, message: ports.redactor.mask(problem.message) } };
+  }
+}
+
+/** Returns the run id, or undefined for commands that need no run. */
+async function start(ports: Ports, recorded: CommandRecord): Promise<string | undefined> {
+  const repository = await resolveCommandRepository(ports, recorded);
+  const policy = await loadPolicy(ports, repository);
+  const command = { ...recorded, person: identifyCaller(policy, recorded) };
+  const { intent, said } = command;
+  if (said?.verb === 'confirm') return confirmManualStep(ports, repository, policy, command, said.line);
+  if (intent === 'freeze' || intent === 'unfreeze') return changeFreeze(ports, repository, policy, command);
+  if (intent === 'drift') return startCommandScan(ports, repository, policy, command);
+  if (intent !== 'retry' && intent !== 'cancel' && intent !== 'undo') {
+    const run = await buildCommandRun(ports, repository, policy, { ...command, intent });
+    if (run.intent === 'destroy' || run.intent === 'prune') await authorizeRunRemoval(ports, policy, run, actorOf(command.person));
+    return createRun(ports, command.id, said ? await withLineCommand(ports, command, run, said) : run);
+  }
+  const target = await readRun(ports.table, command.again ?? '');
+  if (target?.repository.id !== repository.id)
+    throw new LockkeeperError({ code: 'NOT_FOUND', message: `Run ${command.again} was not found in this repository.` });
+  const by = actorOf(command.person);
+  if (intent === 'cancel') {
+    await authorizeActor(ports, by, { repository, policy, environments: affectedEnvironments(target) });
+    await cancelRun(ports, target, { name: by.name });
+    return target.id;
+  }
+  if (intent === 'undo') {
+    const undoSpec = buildUndoRun(target, { restore: command.restore });
+    await authorizeRunRemoval(ports, policy, undoSpec, by);
+    return undoRun(ports, target, { start: command.id, restore: command.restore, triggeredBy: command.person.name });
+  }
+  if (target.intent === 'destroy' || target.intent === 'prune') await authorizeRunRemoval(ports, policy, target, by);
+  return retryRun(ports, target, command.id, command.person.name);
+}
+
+/** Resumes the run waiting on a manual step, even if its pull request is closed or its branch is deleted. */
+async function confirmManualStep(ports: Ports, repository: Repository, policy: Policy, command: CommandRecord, line: string): Promise<string> {
+  const where = await buildCommandRun(ports, repository, policy, { ...command, intent: 'destroy' });
+  const { id, person, receivedAt } = command;
+  return confirmLine(ports, runScope(where), line, { by: actorOf(person), start: id, at: receivedAt });
+}
+
+/** Requires an approver in a protected environment, and write access elsewhere. */
+async function changeFreeze(
+  ports: Ports,
+  repository: Repository,
+  policy: Policy,
+  { id, environment, person, receivedAt, freeze }: CommandRecord,
+): Promise<undefined> {
+  const by = actorOf(person);
+  await authorizeActor(ports, by, { repository, policy, environments: [environment] });
+  await setFreeze(ports, { policy, repository, environment }, freeze ? { ...freeze, reason: ports.redactor.mask(freeze.reason) } : 'thaw', {
+    by,
+    start: id,
+    at: receivedAt,
+  });
+  ports.log.info(freeze ? 'environment frozen' : 'environment unfrozen', { environment, repository: repository.id, by: by.name });
+  return undefined;
+}
+
+/** Authorizes removal of protected resources before the run is created. The run still requires approval. */
+async function authorizeRunRemoval(ports: Ports, policy: Policy, run: NewRun, by: Actor): Promise<void> {
+  if (run.intent === 'prune' && !run.options.confirmed) return;
+  await authorizeRemoval(ports, by, run, policy, selectForRemoval(run, await readLedger(ports.table, runScope(run))));
+}
+
+const actorOf = ({ name, principal }: CommandRecord['person']): Actor => ({ name: name ?? '', through: 'aws', principal });
+
+/** Records the line command before the run that uses it is created. */
+async function withLineCommand(ports: Ports, { id, person, receivedAt }: CommandRecord, run: NewRun, said: Said): Promise<NewRun> {
+  await recordLineCommand(ports, run, said, actorOf(person), id, receivedAt);
+  return { ...run, options: optionsForLineCommand(run.options, said) };
+}
+
+/** Other errors are reported immediately, because the user is waiting. */
+const retryableCodes: ReadonlySet<string> = new Set(['PROVIDER_AGAIN', 'PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT', 'STORE_UNREACHABLE', 'INTERNAL']);

@@ -1,0 +1,95 @@
+import type { CheckButton } from '../../../events/check-button.ts';
+import type { InboundEventOf } from '../../../events/inbound-event.ts';
+import { type Problem, problemOf } from '../../errors/error.ts';
+import type { Decision } from '../../model/approval/decision.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { Repository } from '../../ports/code-host.ts';
+import { linesBlockedByDrift } from '../../render/github/check-actions.ts';
+import { refusedCommandText } from '../../render/github/refused-command.ts';
+import { publishNote } from '../../reporting/publish/publish.ts';
+import { maskProblem } from '../../runtime/line-call.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { approvalRequestTag } from '../../store/approvals/approval-request.ts';
+import { explainClosedRequestInRun } from '../../store/approvals/closed-request.ts';
+import { accountOf, readDecisions } from '../../store/approvals/decision.ts';
+import { openRequestOf } from '../../store/approvals/find-request.ts';
+import { createRun } from '../../store/runs/create-run.ts';
+import { readCurrentReport } from '../../store/runs/read-report.ts';
+import { readRun } from '../../store/runs/run-store.ts';
+import { recordGitHubDecision } from '../requests/github-decision.ts';
+import { optionsForLineCommand, recordLineCommand } from '../requests/record-line-command.ts';
+import { isTransientProblem } from '../requests/transient.ts';
+
+export type CheckButtonEvent = InboundEventOf<'check_run'> & { readonly check: { readonly pressed: CheckButton; readonly id: number } };
+
+/** Handles a click on a check's button. The check's run must match the repository and commit. A refusal is shown on the same check. */
+export async function handleCheckButton(ports: Ports, event: CheckButtonEvent, repository: Repository): Promise<void> {
+  const { sha, externalId, pressed, id } = event.check;
+  const run = await readRun(ports.table, externalId);
+  if (run?.repository.id !== repository.id || run.commit !== sha) return ports.log.warn('ignored a button click on an unknown check', { intake: event.id });
+  const problem = pressed.verb === 'reconcile' ? await reconcile(ports, event, run) : await decide(ports, event, run, pressed);
+  if (!problem) return;
+  ports.log.info('refused a check button click', { intake: event.id, run: run.id, verb: pressed.verb, code: problem.code });
+  const asked = pressed.verb === 'reconcile' ? pressed.verb : `${pressed.verb} ${pressed.digest}`;
+  // Reload the run, because the decision may have advanced it.
+  const current = (await readRun(ports.table, run.id)) ?? run;
+  await publishNote(
+    ports,
+    current,
+    refusedCommandText({ author: event.sender.login, asked, problem: maskProblem(ports, problem), stack: ports.stackName }, run.pullRequest !== undefined),
+    id,
+  );
+}
+
+/** A button is valid only for the approval request it was shown with, and only while that request is pending. */
+async function decide(
+  ports: Ports,
+  event: CheckButtonEvent,
+  run: Run,
+  { verb, digest, question: tag }: Exclude<CheckButton, { verb: 'reconcile' }>,
+): Promise<Problem | undefined> {
+  const samePlan = run.question?.digest.startsWith(digest) ? run.question : undefined;
+  const request = samePlan && approvalRequestTag({ run: run.id, q: samePlan.q }) === tag ? samePlan : undefined;
+  if (request && (await openRequestOf(ports, run))) return recordGitHubDecision(ports, event, run, request, verb, 'check');
+  if (request && (await hasSameDecision(ports, event, run, request, verb))) return undefined;
+  const staleMessage = samePlan && !request ? `This button belongs to an earlier approval request. Plan ${digest} has a new request.` : undefined;
+  const explanation = staleMessage ?? (await explainClosedRequestInRun(ports, run, digest));
+  return {
+    code: 'QUESTION_UNKNOWN',
+    message: explanation ?? `Run ${run.id.slice(0, 12)} is not waiting for approval of plan ${digest}.`,
+    hint: 'Reload the check to see its current state.',
+  };
+}
+
+/** Detects a repeated click, which needs no reply. */
+async function hasSameDecision(
+  ports: Ports,
+  { sender }: CheckButtonEvent,
+  run: Run,
+  { digest, q }: NonNullable<Run['question']>,
+  verdict: Decision['verdict'],
+): Promise<boolean> {
+  const account = accountOf({ name: sender.login, through: 'github' });
+  return (await readDecisions(ports.table, { digest, run: run.id, q })).some((one) => accountOf(one.person) === account && one.verdict === verdict);
+}
+
+/** Equivalent to commenting `/lockkeeper reconcile <line>` for each line changed outside Lockkeeper. */
+async function reconcile(ports: Ports, event: CheckButtonEvent, run: Run): Promise<Problem | undefined> {
+  const lines = run.phase === 'done' ? linesBlockedByDrift(await readCurrentReport(ports, run)) : [];
+  const start = `${event.id}#${run.scope}`;
+  if (lines.length === 0)
+    return { code: 'USAGE', message: 'Nothing to reconcile: no line in this run was blocked by a change made outside Lockkeeper.', hint: 'Re-run the check.' };
+  try {
+    for (const line of lines)
+      await recordLineCommand(ports, run, { verb: 'reconcile', line }, { name: event.sender.login, through: 'github' }, start, event.receivedAt);
+  } catch (error) {
+    const problem = problemOf(error);
+    if (isTransientProblem(problem)) throw error;
+    return problem;
+  }
+  const { intent, repository, plan, environment, scope, commit, branch, pullRequest } = run;
+  const fixed = { intent, repository, plan: { name: plan.name, path: plan.path }, environment, scope, commit, branch, triggeredBy: event.sender.login };
+  const options = { ...optionsForLineCommand({ busy: 'wait' }, { verb: 'reconcile', line: '' }), reconcile: lines };
+  await createRun(ports, start, { ...fixed, options, retryOf: run.id, ...(pullRequest === undefined ? {} : { pullRequest }) });
+  return undefined;
+}

@@ -1,0 +1,60 @@
+import { problemOf } from '../../errors/error.ts';
+import { readPlanLines } from '../../lifecycle/prepare/load-plan.ts';
+import { credentialVariables } from '../../lifecycle/prepare/store-secrets.ts';
+import type { ActiveLine } from '../../model/config/plan.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import { planFileAt } from '../../plan/plan-path.ts';
+import { canPlanBeforeMerge, deferralReason, mergeRuns } from '../../policy/after-merge.ts';
+import { authorizeLines } from '../../policy/authorize-lines.ts';
+import type { Repository } from '../../ports/code-host.ts';
+import { type DeferredLine, renderPlannedLater } from '../../render/github/after-merge.ts';
+import { isStack } from '../../runtime/line-call.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { createRun, type NewRun } from '../../store/runs/create-run.ts';
+import { buildDefaultBranchRun } from '../requests/default-branch.ts';
+import { isTransientProblem } from '../requests/transient.ts';
+import type { RunTrigger } from '../requests/trigger.ts';
+
+const externalId = (commit: string): string => `after-merge-${commit}`;
+/** Whether the id belongs to this commit's check listing the lines that are planned only after the merge. */
+export const isPlannedLaterCheck = (id: string, commit: string): boolean => id === externalId(commit);
+
+/**
+ * Previews a merge in each environment that runs on push but not on pull requests. If the policy allows planning before the merge, starts a
+ * plan-only run in the default branch's scope. Otherwise publishes a check that lists the lines.
+ */
+export async function planMerge(ports: Ports, trigger: RunTrigger, repository: Repository, policy: Policy, commit: string): Promise<void> {
+  for (const each of mergeRuns(policy, repository.defaultBranch)) {
+    const run: NewRun = { ...buildDefaultBranchRun(trigger, repository, each, commit), intent: 'plan', options: { busy: 'wait', afterMerge: true } };
+    if (!canPlanBeforeMerge(policy, each.environment)) await showPlannedLater(ports, run, policy);
+    else if (await planFileAt(ports.codeHost, repository, each.path, commit)) await createRun(ports, `${trigger.start}#after-merge`, run);
+  }
+}
+
+async function showPlannedLater(ports: Ports, run: NewRun, policy: Policy): Promise<void> {
+  const { repository, plan, environment, commit } = run;
+  const lines = await linesIfAny(ports, run);
+  if (lines.length === 0) return;
+  const variables = (line: ActiveLine) => credentialVariables(ports, [line]);
+  const denied = new Map(
+    authorizeLines(policy, environment, lines, variables, (line) => isStack(ports, line)).map(({ message, details }) => [details?.['line'], message]),
+  );
+  const later = lines.map((line): DeferredLine => {
+    const refused = denied.get(line.id);
+    const why =
+      refused ?? deferralReason(policy, environment, line, variables(line), isStack(ports, line)) ?? 'the policy does not allow planning before the merge';
+    return { id: ports.redactor.mask(line.id), why: ports.redactor.mask(why), refused: refused !== undefined };
+  });
+  const check = renderPlannedLater(plan.name, environment, commit, later);
+  await ports.codeHost.surfaces?.upsertCheck(repository, { ...check, commit, externalId: externalId(commit), status: 'completed' });
+}
+
+/** Returns no lines for a missing or invalid plan file. The pull request's own check reports the error. */
+async function linesIfAny(ports: Ports, run: NewRun): Promise<readonly ActiveLine[]> {
+  try {
+    return (await readPlanLines(ports, run)).lines;
+  } catch (error) {
+    if (isTransientProblem(problemOf(error))) throw error;
+    return [];
+  }
+}

@@ -1,0 +1,85 @@
+import { type InboundEvent, inboundEvent as intakeSchema } from '../../../events/inbound-event.ts';
+import type { Repository } from '../../ports/code-host.ts';
+import { any, equal } from '../../ports/condition.ts';
+import type { Item } from '../../ports/table.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { recordRepository } from '../../store/repositories/known-repository.ts';
+import { runKey } from '../../table/keys.ts';
+import { write } from '../../table/write.ts';
+import { triggerOf } from '../requests/trigger.ts';
+import { type CheckButtonEvent, handleCheckButton } from './check-button.ts';
+import { handleDecisionComment } from './comment-decision.ts';
+import { handleLineComment } from './comment-line-command.ts';
+import { handlePruneComment } from './comment-prune.ts';
+import { handleRunComment } from './comment-run-command.ts';
+import { handleDashboardEvent } from './dashboard-issue.ts';
+import { handleDeployment } from './deployment.ts';
+import { checkMergeGroup } from './merge-group.ts';
+import { handlePullRequest } from './pull-request.ts';
+import { handlePush } from './push.ts';
+import { handleCheckRerun, handleRetryComment, handleSuiteRerun } from './rerun.ts';
+
+/** Processes a stored webhook event and marks it done (P6). Safe to repeat, because run ids are derived from the event id. */
+export async function processInboundEvent(ports: Ports, item: Item): Promise<void> {
+  const { pk: _pk, sk: _sk, ...attributes } = item;
+  const recorded = intakeSchema.parse(attributes);
+  if (recorded.status === 'done') return;
+  const repository = await resolveRepository(ports, recorded);
+  if (repository) {
+    await recordRepository(ports, repository);
+    const { tracked, woken } = trackQueued(ports);
+    await dispatch(tracked, recorded, repository);
+    const { id, event } = recorded;
+    ports.log.info(woken.length > 0 ? 'event processed' : 'event processed: nothing was started', { intake: id, event, woken });
+  } else {
+    ports.log.warn('repository not found on GitHub, or its id does not match the event', { intake: recorded.id, repository: recorded.repository.id });
+  }
+  const open = any(equal('status', 'recorded'), equal('status', 'died'));
+  await write(ports, runKey(recorded.id), { set: { status: 'done' }, remove: ['since'] }, open);
+}
+
+/** Wraps the control queue to collect what the event queued, for the log. */
+function trackQueued(ports: Ports): { readonly tracked: Ports; readonly woken: readonly string[] } {
+  const woken: string[] = [];
+  const queues: Ports['queues'] = {
+    lines: (messages, seconds) => ports.queues.lines(messages, seconds),
+    control(message, seconds) {
+      woken.push('run' in message ? message.run : message.look);
+      return ports.queues.control(message, seconds);
+    },
+  };
+  return { tracked: { ...ports, queues }, woken };
+}
+
+/**
+ * Reads the repository from GitHub. The default branch selects the policy and the id selects the scopes, so neither is trusted from a payload
+ * that anyone with the webhook secret could forge.
+ */
+async function resolveRepository(ports: Ports, { repository }: InboundEvent): Promise<Repository | undefined> {
+  const found = await ports.codeHost.repository(repository);
+  return found?.id === repository.id ? found : undefined;
+}
+
+function dispatch(ports: Ports, event: InboundEvent, repository: Repository): Promise<void> {
+  switch (event.event) {
+    case 'pull_request':
+      return handlePullRequest(ports, event, repository);
+    case 'push':
+      return handlePush(ports, event, repository);
+    case 'deployment_status':
+      return handleDeployment(ports, event, repository);
+    case 'check_run':
+      return event.check.pressed ? handleCheckButton(ports, event as CheckButtonEvent, repository) : handleCheckRerun(ports, event, repository);
+    case 'check_suite':
+      return handleSuiteRerun(ports, event, repository);
+    case 'merge_group':
+      return checkMergeGroup(ports, triggerOf(event), repository, event.mergeGroup);
+    case 'issues':
+      return handleDashboardEvent(ports, event, repository);
+    case 'issue_comment':
+      if (event.comment.answered) return handleDecisionComment(ports, event, event.comment.answered, repository);
+      if (event.comment.wished) return handleRunComment(ports, event, event.comment.wished, repository);
+      if (event.comment.prune) return handlePruneComment(ports, event, repository);
+      return event.comment.said ? handleLineComment(ports, event, event.comment.said, repository) : handleRetryComment(ports, event, repository);
+  }
+}

@@ -1,0 +1,101 @@
+import type { InboundEventOf } from '../../../events/inbound-event.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import { planFileAt } from '../../plan/plan-path.ts';
+import { scopeName } from '../../plan/scope.ts';
+import { isExcludedBot } from '../../policy/excluded-bots.ts';
+import { type EventRun, policyOf, runsFor } from '../../policy/policy.ts';
+import type { PullRequest, Repository } from '../../ports/code-host.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { readHead } from '../../store/ledger/head.ts';
+import { createRun, type NewRun } from '../../store/runs/create-run.ts';
+import { scopeKey } from '../../table/keys.ts';
+import { findPolicy, policyIfAny, showBrokenPolicy } from '../requests/policy.ts';
+import { listScopeAddresses } from '../requests/scopes.ts';
+import { type RunTrigger, triggerOf } from '../requests/trigger.ts';
+import { planMerge } from './plan-merge.ts';
+import { showExcludedBot, showFork, showNothingToDo, showStillManaged } from './skipped-checks.ts';
+
+interface PullRequestCommit {
+  readonly number: number;
+  readonly commit: string;
+  readonly branch: string;
+}
+
+/** Handles a pull request event using the current state from GitHub. Each run decides what to do once it holds the lease. */
+export async function handlePullRequest(ports: Ports, event: InboundEventOf<'pull_request'>, repository: Repository): Promise<void> {
+  const { number, fork, headSha, headBranch } = event.pullRequest;
+  const pull = fork ? undefined : await ports.codeHost.pullRequest(repository, number);
+  if (fork || pull?.head.fork) return handleFork(ports, event, repository);
+  const at: PullRequestCommit = { number, commit: headSha, branch: pull?.head.branch ?? headBranch };
+  if (event.action === 'closed') return startCleanupRuns(ports, triggerOf(event), repository, at);
+  if (!pull) return ports.log.warn('pull request not found on GitHub', { intake: event.id, repository: repository.id, pullRequest: number });
+  if (event.action === 'edited') return previewMerge(ports, triggerOf(event), repository, pull, headSha);
+  await startPullRequestRuns(ports, triggerOf(event), repository, pull, headSha);
+}
+
+/** Refreshes only the merge preview, for example after the base branch changed. */
+export async function previewMerge(ports: Ports, trigger: RunTrigger, repository: Repository, pull: PullRequest, commit: string): Promise<void> {
+  const { policy, broken } = await findPolicy(ports, repository);
+  if (!pull.open || pull.head.sha !== commit) return;
+  if (broken) return showBrokenPolicy(ports, repository, commit, broken);
+  if (isExcludedBot(policy, pull)) return showExcludedBot(ports, repository, policy, pull);
+  if (targetsDefaultBranch(repository, pull)) await planMerge(ports, trigger, repository, policy, commit);
+}
+
+export const targetsDefaultBranch = ({ defaultBranch }: Repository, { base }: PullRequest): boolean => (base ?? defaultBranch) === defaultBranch;
+
+/** Pull requests from forks get no run, only a check that explains why. */
+async function handleFork(ports: Ports, { id, action, pullRequest }: InboundEventOf<'pull_request'>, repository: Repository): Promise<void> {
+  ports.log.info('skipped a pull request from a fork', { intake: id });
+  if (action !== 'closed') await showFork(ports, repository, pullRequest.headSha);
+}
+
+/** Starts one run per plan and environment in the policy, for a current or former head commit. */
+export async function startPullRequestRuns(ports: Ports, trigger: RunTrigger, repository: Repository, pull: PullRequest, commit: string): Promise<void> {
+  const { policy, broken } = await findPolicy(ports, repository);
+  const isCurrentHead = pull.open && pull.head.sha === commit;
+  if (broken) return isCurrentHead ? showBrokenPolicy(ports, repository, commit, broken) : undefined;
+  const runs = runsFor(policy, { kind: 'pull_request' });
+  if (isCurrentHead && runs.length === 0) await showNothingToDo(ports, repository, policy, commit);
+  if (isExcludedBot(policy, pull)) return isCurrentHead ? showExcludedBot(ports, repository, policy, pull) : undefined;
+  for (const each of runs) {
+    const run = buildPullRequestRun(trigger, repository, { number: pull.number, commit, branch: pull.head.branch }, each);
+    if (await planFileAt(ports.codeHost, repository, each.path, commit)) await createRun(ports, trigger.start, run);
+    else if (isCurrentHead) await showStillManaged(ports, run, policy);
+  }
+  if (isCurrentHead && targetsDefaultBranch(repository, pull)) await planMerge(ports, trigger, repository, policy, commit);
+}
+
+/**
+ * Starts one run for each existing scope of a closed pull request, even if the policy is unreadable or no longer lists it. Each run confirms
+ * with GitHub that the pull request is closed.
+ */
+async function startCleanupRuns(ports: Ports, trigger: RunTrigger, repository: Repository, at: PullRequestCommit): Promise<void> {
+  const policy = (await policyIfAny(ports, repository)) ?? policyOf();
+  for (const address of await listScopeAddresses(ports, repository, scopeOf(repository, at), runsFor(policy, { kind: 'pull_request' }))) {
+    const { plan, environment } = address;
+    if (!(await readHead(ports.table, scopeKey(address)))) continue;
+    // mutation-point: pull-request.closed-run
+    await createRun(ports, trigger.start, buildPullRequestRun(trigger, repository, at, { plan, environment, path: pathOf(policy, plan) }));
+  }
+}
+
+export function buildPullRequestRun({ by }: RunTrigger, repository: Repository, at: PullRequestCommit, { plan, path, environment }: EventRun): NewRun {
+  return {
+    intent: 'follow',
+    repository,
+    plan: { name: plan, path },
+    environment,
+    scope: scopeOf(repository, at),
+    commit: at.commit,
+    branch: at.branch,
+    pullRequest: at.number,
+    triggeredBy: by,
+    options: { busy: 'wait' },
+  };
+}
+
+const scopeOf = ({ defaultBranch }: Repository, { number, branch }: PullRequestCommit): string => scopeName({ pullRequest: number, branch, defaultBranch });
+
+/** A destroy does not read the plan file, so the fallback path for an unlisted plan is only for display. */
+const pathOf = ({ plans }: Policy, plan: string): string => plans.find(({ name }) => name === plan)?.path ?? (policyOf().plans[0]?.path as string);

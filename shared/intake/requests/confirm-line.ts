@@ -1,0 +1,99 @@
+import { authorizeActor } from '../../approvals/authorize.ts';
+import { LockkeeperError } from '../../errors/error.ts';
+import { resumeById } from '../../lifecycle/control/resume.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
+import type { LineResult, Run, RunLine } from '../../model/run/run.ts';
+import { environmentsOf } from '../../model/run/run-scope.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
+import { readLease } from '../../store/lease/lease.ts';
+import { noteEvent, readHead } from '../../store/ledger/head.ts';
+import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { type Actor, readOverride, timestampAfter, writeOverride } from '../../store/overrides/override.ts';
+import { loadPolicy } from '../../store/repositories/load-policy.ts';
+import { readRun, readRunLine } from '../../store/runs/run-store.ts';
+
+/** A manual step waiting for confirmation, with the instructions shown to the user. */
+export interface PendingStep {
+  readonly run: Run;
+  readonly line: RunLine;
+  readonly manual: NonNullable<LineResult['manual']>;
+}
+
+/** A step that was already confirmed. Confirming it again has no effect. */
+export interface DoneStep {
+  readonly run: string;
+  readonly done: NonNullable<Entry['manual']>;
+}
+
+/** `start` is the id of the event or command. `at` is in ISO 8601. */
+export interface Confirmation {
+  readonly by: Actor;
+  readonly start: string;
+  readonly at: string;
+}
+
+/**
+ * Finds the unfinished run that is waiting for this manual step, or its undo, to be confirmed. The run may still be applying other lines.
+ * @throws LockkeeperError USAGE if the line is not a manual step or no run is waiting for it.
+ */
+export async function findStep(ports: Pick<BasePorts, 'table' | 'clock' | 'timing' | 'ids'>, scope: string, line: string): Promise<PendingStep | DoneStep> {
+  const head = await readHead(ports.table, scope);
+  const holder = (await readLease(ports, scope))?.holder;
+  for (const id of [...(head?.openRuns ?? []), ...(holder === undefined ? [] : [holder])]) {
+    const run = await readRun(ports.table, id);
+    const runLine = run && (await readRunLine(ports.table, id, line));
+    if (!run || run.phase === 'done' || runLine?.round !== run.round) continue;
+    if (runLine.result?.manual) return { run, line: runLine, manual: runLine.result.manual };
+    if (runLine.result?.status === 'waiting' && runLine.result.waitingFor === 'confirmation') throw notManual(line, runLine.spec, runLine.result.waitingOn);
+  }
+  const ledger = await readLedgerLine(ports.table, scope, line);
+  const done = ledger?.entries.find((entry) => entry.manual)?.manual;
+  if (done && head?.settled) return { run: head.settled.run, done };
+  if (ledger && ledger.entries.length > 0) throw notManual(line, ledger);
+  throw new LockkeeperError({
+    code: 'USAGE',
+    message: `No run in this scope is waiting for confirmation of line ${line}.`,
+    hint: 'Run `lockkeeper apply` to see the manual step, then confirm it.',
+  });
+}
+
+const notManual = (line: string, { adapter, op }: { readonly adapter: string; readonly op: string }, on?: string): LockkeeperError =>
+  new LockkeeperError({
+    code: 'USAGE',
+    message: `Line ${line} is not a manual step: it uses ${adapter}.${op}.`,
+    hint: on === undefined ? 'Only `manual.step` lines can be confirmed.' : `It is waiting for line ${on}. Run \`lockkeeper confirm ${on}\`.`,
+  });
+
+/**
+ * Records the confirmation, notes it on the scope head, then resumes the run. In this order, a run that is about to pause still sees it (P5).
+ * After a crash, repeating the call with the same `start` completes the remaining steps.
+ */
+export async function confirmStep(ports: BasePorts, scope: string, { run, line, manual }: PendingStep, { by, start, at }: Confirmation): Promise<void> {
+  const before = await readOverride(ports.table, scope, 'confirm', line.spec.id);
+  const isRetry = before?.said.endsWith(`#${start}`) === true;
+  // A retry must not confirm instructions that changed since the first attempt.
+  if (isRetry && before.shown?.mac !== manual.shown.mac) return;
+  if (!isRetry) await writeOverride(ports, scope, start, { kind: 'confirm', line: line.spec.id, by, at: timestampAfter(before, at), shown: manual.shown });
+  await noteEvent(ports, scope, `confirmed ${line.spec.id} ${start}`);
+  await resumeById(ports, run.id);
+  ports.log.info('manual step confirmed', { scope, line: line.spec.id, run: run.id, through: by.through });
+}
+
+/**
+ * Authorizes the user under the current policy, for every environment that the line writes or wrote, then confirms the step. Protected
+ * environments require an approver.
+ * @returns the id of the resumed run, or of the run that already recorded the step.
+ * @throws LockkeeperError USAGE, NOT_AN_APPROVER, APPROVER_NOT_A_PERSON, or a code host error.
+ */
+export async function confirmLine(ports: Ports, scope: string, line: string, confirmation: Confirmation): Promise<string> {
+  const found = await findStep(ports, scope, line);
+  if ('done' in found) return found.run;
+  const { run, line: runLine } = found;
+  const policy = await loadPolicy(ports, run.repository);
+  const ledger = await readLedgerLine(ports.table, scope, line);
+  const writes = runLine.spec.writes ?? ledger?.writes;
+  const environments = environmentsOf(run, { ...(writes === undefined ? {} : { writes }), wrote: ledger?.wrote ?? [] });
+  await authorizeActor(ports, confirmation.by, { repository: run.repository, policy, environments });
+  await confirmStep(ports, scope, found, confirmation);
+  return run.id;
+}

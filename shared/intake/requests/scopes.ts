@@ -1,0 +1,15 @@
+import type { EventRun } from '../../policy/policy.ts';
+import type { Repository } from '../../ports/code-host.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
+
+/**
+ * Lists every plan and environment where this scope may have resources, from both the policy and the stored scope heads. The caller must check
+ * whether each head exists.
+ */
+export async function listScopeAddresses(ports: Ports, repository: Repository, scope: string, named: readonly EventRun[]): Promise<ScopeAddress[]> {
+  const listed = await ports.table.list({ index: 'repo', partition: repository.id, prefix: `scope#${scope}#` });
+  const byPolicy = named.map(({ plan, environment }): ScopeAddress => ({ repository: repository.id, plan, environment, scope }));
+  const all = [...byPolicy, ...listed.map((item) => item['address'] as ScopeAddress)];
+  return [...new Map(all.map((address) => [scopeKey(address), address])).values()];
+}

@@ -1,0 +1,45 @@
+import { channelRefusal } from '../../approvals/channel-rules.ts';
+import { markIfIgnored } from '../../approvals/evaluate-request.ts';
+import { alreadyDecided, alreadyWithdrawn, submitDecision } from '../../approvals/submit-decision.ts';
+import { type Problem, problemOf } from '../../errors/error.ts';
+import type { Decision } from '../../model/approval/decision.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { accountOf, isSameChannel, readDecisions } from '../../store/approvals/decision.ts';
+import type { PendingApproval } from '../../store/approvals/find-request.ts';
+import { loadPolicy } from '../../store/repositories/load-policy.ts';
+
+/**
+ * Records a decision and wakes the run. If the user has a decision from another channel or principal, that one is validated first, because
+ * anyone with table access could have forged a rejection in their name.
+ * @returns the user's current decision, which may still not count, or the reason for refusal.
+ */
+export async function giveAnswer(
+  ports: Ports,
+  run: Run,
+  { digest, q }: Pick<PendingApproval, 'digest' | 'q'>,
+  decision: Pick<Decision, 'verdict' | 'person' | 'told' | 'at'>,
+): Promise<Decision | Problem> {
+  const refusal = await refusedReplacement(ports, run, { digest, q }, decision);
+  if (refusal !== undefined) return { code: 'NOT_AN_APPROVER', message: refusal, hint: 'Your earlier decision is unchanged.' };
+  const record = () => submitDecision(ports, run, { digest, q }, decision);
+  const first = await record();
+  const isFromOtherIdentity = !isSameChannel(first.person, decision.person) && first.withdrawn === undefined;
+  const current = isFromOtherIdentity && (await markIfIgnored(ports, run, first)) ? await record() : first;
+  if (current.withdrawn !== undefined) return problemOf(alreadyWithdrawn(current));
+  return current.verdict === decision.verdict ? current : problemOf(alreadyDecided(current, run));
+}
+
+/** A person has one decision item, so a decision from a refused channel must not replace one that came another way. */
+async function refusedReplacement(
+  ports: Ports,
+  run: Run,
+  request: Pick<PendingApproval, 'digest' | 'q'>,
+  { person, verdict }: Pick<Decision, 'person' | 'verdict'>,
+): Promise<string | undefined> {
+  const earlier = (await readDecisions(ports.table, { ...request, run: run.id })).find((one) => accountOf(one.person) === accountOf(person));
+  if (!earlier || isSameChannel(earlier.person, person)) return undefined;
+  // Without a readable policy the decision is recorded and evaluated later: a rejection must not wait for GitHub.
+  const policy = await loadPolicy(ports, run.repository).catch(() => undefined);
+  return policy && channelRefusal(policy, run.protects ?? [run.environment], person, verdict);
+}

@@ -1,0 +1,77 @@
+import type { ScanMessage } from '../../../events/control-message.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import { planFileAt } from '../../plan/plan-path.ts';
+import { mainScope } from '../../plan/scope.ts';
+import { environmentPolicy } from '../../policy/policy.ts';
+import type { Repository } from '../../ports/code-host.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { readHead } from '../../store/ledger/head.ts';
+import { type ScanSchedule, slotAt } from '../../store/scans/schedule.ts';
+import { startScan } from '../../store/scans/start-scan.ts';
+import { advanceScanSchedule, deleteScanSchedule, readScanSchedule } from '../../store/scans/update-schedule.ts';
+import { scopeKey } from '../../table/keys.ts';
+import { findPolicy } from '../requests/policy.ts';
+
+/**
+ * Starts an environment's scans for one time slot under the current policy, then advances the schedule. Safe to repeat after a crash, because
+ * run ids are derived from the slot. Skips slots that were already handled or are more than one interval old.
+ */
+export async function startScheduledScans(ports: Ports, { group, environment, slot }: ScanMessage): Promise<void> {
+  const item = await readScanSchedule(ports, group, environment);
+  if (!item || item.next > slot) return;
+  const logFields = { repository: group, environment, slot };
+  if (ports.clock.now() - Date.parse(slot) > item.scheduleMs) {
+    ports.log.warn('skipped a scan that is more than one interval late', logFields);
+    return void (await advanceScanSchedule(ports, item, nextSlot(slotAt(item, ports.clock.now()), item.scheduleMs)));
+  }
+  const repository = await resolveRepository(ports, item);
+  if (!repository) {
+    ports.log.warn('disabled scans: the repository is missing, inaccessible or not on the allow-list', logFields);
+    return deleteScanSchedule(ports, item);
+  }
+  const { policy, broken } = await findPolicy(ports, repository);
+  if (broken) {
+    ports.log.warn('skipped a scan: the policy is invalid', { ...logFields, code: broken.code });
+    return void (await advanceScanSchedule(ports, item, nextSlot(slot, item.scheduleMs)));
+  }
+  const { drift } = environmentPolicy(policy, environment);
+  if (!drift.enabled) return deleteScanSchedule(ports, item);
+  const plans = await start(ports, repository, policy, environment, slot);
+  await advanceScanSchedule(ports, item, nextSlot(slot, drift.scheduleMs), { plans, scheduleMs: drift.scheduleMs });
+}
+
+const nextSlot = (slot: string, scheduleMs: number): string => new Date(Date.parse(slot) + scheduleMs).toISOString();
+
+async function resolveRepository(ports: Ports, { repository }: ScanSchedule): Promise<Repository | undefined> {
+  const found = await ports.codeHost.repository(repository);
+  return found?.id === repository.id && ports.serves(found) ? found : undefined;
+}
+
+/** Starts one scan per plan and returns the plan names. */
+async function start(ports: Ports, repository: Repository, policy: Policy, environment: string, slot: string): Promise<string[]> {
+  const commit = await ports.codeHost.defaultTip(repository);
+  if (commit === undefined) return [];
+  const started: string[] = [];
+  for (const { name, path } of await plansReleasedIn(ports, repository, policy, environment)) {
+    if (!(await planFileAt(ports.codeHost, repository, path, commit))) continue;
+    await startScan(ports, { repository, plan: { name, path }, environment, commit, scan: { by: 'schedule', slot } });
+    started.push(name);
+  }
+  return started;
+}
+
+/** Plans that a push applies to this environment, or that were applied there before. */
+export async function plansReleasedIn(
+  { table }: Pick<Ports, 'table'>,
+  repository: Pick<Repository, 'id'>,
+  policy: Policy,
+  environment: string,
+): Promise<Policy['plans']> {
+  const has = await Promise.all(
+    policy.plans.map(async ({ name, events }) => {
+      if (events.push.includes(environment)) return true;
+      return (await readHead(table, scopeKey({ repository: repository.id, plan: name, environment, scope: mainScope }))) !== undefined;
+    }),
+  );
+  return policy.plans.filter((_, at) => has[at]);
+}

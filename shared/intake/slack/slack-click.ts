@@ -1,0 +1,99 @@
+import { type SlackClick, slackClick } from '../../../events/slack-click.ts';
+import { whyIgnored } from '../../approvals/evaluate-request.ts';
+import { type Problem, problemOf } from '../../errors/error.ts';
+import type { Run } from '../../model/run/run.ts';
+import { loginForSlackMember } from '../../policy/policy.ts';
+import type { Chat } from '../../ports/chat.ts';
+import { decisionRecordedText, refusalText } from '../../render/slack/replies.ts';
+import { formatUtc } from '../../render/text/labels.ts';
+import { refreshClickedCard } from '../../reporting/publish/slack-card.ts';
+import { maskProblem } from '../../runtime/line-call.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { explainClosedRequestInRun } from '../../store/approvals/closed-request.ts';
+import { openRequestOf } from '../../store/approvals/find-request.ts';
+import { loadPolicy } from '../../store/repositories/load-policy.ts';
+import { queueStep } from '../../store/runs/phase.ts';
+import { readRun } from '../../store/runs/run-store.ts';
+import { deliveryKey } from '../../table/keys.ts';
+import { giveAnswer } from '../requests/submit-decision.ts';
+import { isTransientProblem } from '../requests/transient.ts';
+import { closeClick } from './close-click.ts';
+
+/**
+ * Processes a Slack click (P6): identifies the user, records the decision and sends an ephemeral reply. The run updates the card itself.
+ * Safe to repeat after a crash, although the reply may be sent twice. Transient errors retry the message, so the user lookup is never skipped.
+ */
+export async function clickStep(ports: Ports, id: string): Promise<void> {
+  const item = await ports.table.get(deliveryKey(id));
+  if (!item) return ports.log.warn('the message refers to an unknown record', { run: id });
+  const { pk: _pk, sk: _sk, ...attributes } = item;
+  const click = slackClick.parse(attributes);
+  if (click.status !== 'recorded') return;
+  // Slack may have been disconnected since the click was stored.
+  if (ports.chat) await handle(ports, ports.chat, click);
+  await closeClick(ports, id, 'done');
+}
+
+async function handle(ports: Ports, chat: Chat, click: SlackClick): Promise<void> {
+  const run = await readRun(ports.table, click.question.run);
+  const refusal = await decide(ports, chat, click, run);
+  if (refusal) ports.log.info('refused a Slack click', { delivery: click.id, run: click.question.run, code: refusal.code });
+  const text = refusal ? refusalText(maskProblem(ports, refusal).message) : decisionRecordedText(click.verdict, click.question.digest);
+  try {
+    await chat.postEphemeral(click.channel, click.user, text);
+  } catch (error) {
+    // The reply is only feedback. The decision is valid without it.
+    ports.log.warn('could not reply to a Slack click', { delivery: click.id, code: problemOf(error).code });
+  }
+}
+
+/** Records the decision. Returns the reason if it is refused or does not count. */
+async function decide(ports: Ports, chat: Chat, click: SlackClick, run: Run | undefined): Promise<Problem | undefined> {
+  const { q, digest } = click.question;
+  if (run?.repository.id !== click.repository.id) return unknown('This approval request was not found.');
+  if ((await chat.team()) !== click.team) return notAPerson('Your account is not in the Slack workspace connected to this installation.');
+  // mutation-point: slack.open-request
+  const question = await openRequestOf(ports, run);
+  // mutation-point: slack.match-request
+  if (question?.q !== q || question.digest !== digest) return refuseStale(ports, click, run);
+  if (question.expiresAt <= ports.clock.now()) return refuseExpired(ports, run, question.expiresAt);
+  const policy = await orProblem(() => loadPolicy(ports, run.repository));
+  if ('code' in policy) return policy;
+  const name = loginForSlackMember(policy, click.user);
+  if (name === undefined) {
+    return notAPerson(
+      `Your Slack account is not linked to an approver. Add \`slack: ${click.user}\` to your approver entry in lockkeeper.yaml on ${run.repository.defaultBranch}.`,
+    );
+  }
+  const person = { name, through: 'slack', principal: click.user } as const;
+  // mutation-point: slack.record-decision
+  const current = await giveAnswer(ports, run, { digest, q }, { verdict: click.verdict, person, told: click.id, at: click.receivedAt });
+  return 'code' in current ? current : whyIgnored(ports, run, current);
+}
+
+/** Also wakes the run, which may not have noticed the expiry yet. */
+async function refuseExpired(ports: Ports, run: Run, expiresAt: number): Promise<Problem> {
+  await queueStep(ports, run);
+  return unknown(`This approval request expired at ${formatUtc(new Date(expiresAt).toISOString())}. The plan will not be applied.`);
+}
+
+/** Also refreshes the stale card, in case its final update was lost. */
+async function refuseStale(ports: Ports, { channel, message, question }: SlackClick, run: Run): Promise<Problem> {
+  await refreshClickedCard(ports, run, { channel, ts: message });
+  const explanation = await explainClosedRequestInRun(ports, run, question.digest);
+  return unknown(explanation ?? 'This approval request is no longer pending. See the GitHub check for the current state.');
+}
+
+/** Returns policy errors and rethrows transient ones. */
+async function orProblem<T extends object>(read: () => Promise<T>): Promise<T | Problem> {
+  try {
+    return await read();
+  } catch (error) {
+    const problem = problemOf(error);
+    if (isTransientProblem(problem)) throw error;
+    return { ...problem, message: `Plans cannot be approved or rejected until lockkeeper.yaml is fixed. ${problem.message}` };
+  }
+}
+
+const unknown = (message: string): Problem => ({ code: 'QUESTION_UNKNOWN', message });
+const notAPerson = (message: string): Problem => ({ code: 'APPROVER_NOT_A_PERSON', message });

@@ -1,0 +1,43 @@
+import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { limitLeaseWait } from '../../runtime/wait-limits.ts';
+import { type Grant, grantLease, type Lease, waitForLease } from '../../store/lease/lease.ts';
+import { queueStep } from '../../store/runs/phase.ts';
+import { logEvent } from '../../store/runs/run-log.ts';
+import { freedStep, saveRun } from '../../store/runs/run-store.ts';
+
+/** `tookOver` names the previous holder if its lease expired. */
+export interface HeldLease {
+  readonly tenure: Tenure;
+  readonly tookOver?: string;
+}
+
+/** Acquires the scope's lease. If another run holds it, schedules a retry and returns undefined. */
+export async function awaitLease(ports: Ports, run: Run): Promise<HeldLease | undefined> {
+  for (;;) {
+    const grant = await grantLease(ports, runScope(run), run.id, { ttl: run.leaseTtlMs });
+    if (grant.granted) return toHeldLease(grant);
+    if ((await waitForLease(ports, runScope(run), run.id, grant.lease)) === 'free') continue;
+    await scheduleLeaseRetry(ports, run, grant.lease);
+    return undefined;
+  }
+}
+
+export const toHeldLease = ({ tenure, tookOver }: Extract<Grant, { granted: true }>): HeldLease => (tookOver === undefined ? { tenure } : { tenure, tookOver });
+
+/** Keeps one delayed message queued for the lease's expiry. SQS allows a delay of at most 900 s. */
+async function scheduleLeaseRetry(ports: Ports, run: Run, lease: Lease): Promise<void> {
+  const now = ports.clock.now();
+  const { round, phase } = run;
+  const leaseWait = run.leaseWait?.round === round && run.leaseWait.phase === phase ? run.leaseWait : { round, phase, since: now };
+  limitLeaseWait(run.id, lease.holder, now - leaseWait.since);
+  const step = freedStep(run);
+  const seconds = Math.min(900, Math.max(1, Math.ceil((lease.expiresAt + ports.timing.skew - now) / 1000) + 1));
+  const hasMessage = run.waitsUntil !== undefined && run.waitsUntil > now;
+  await saveRun(ports, run, hasMessage ? { step } : { step, leaseWait, waitsUntil: now + seconds * 1000 });
+  if (hasMessage) return;
+  await logEvent(ports, run, 'waiting for the lease', { detail: `held by ${lease.holder}` });
+  await queueStep(ports, run, seconds);
+}

@@ -1,0 +1,28 @@
+import { createHash } from 'node:crypto';
+import type { JobOutcome, Run, RunLine } from '../../model/run/run.ts';
+import { isCancelled } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { enterLease } from '../../store/lease/lease.ts';
+
+/**
+ * Seconds until a line tries a busy provider again: a quarter of its wait so far, from 6 to 60, less up to half.
+ * The jitter is a hash, so that competing runs spread out and simulations stay repeatable.
+ */
+export function busySeconds(run: string, line: string, waitedMs: number): number {
+  const jitter = createHash('sha256').update(`${run} ${line} ${waitedMs}`).digest().readUInt8() / 512;
+  return Math.round(Math.min(60, Math.max(6, waitedMs / 4000)) * (1 - jitter));
+}
+
+/** Skips or defers a requeued line if its plan was cancelled or its provider's rate limit has not ended. Renews the lease meanwhile. */
+export async function deferIfPaused(ports: WorkerPorts, run: Run, line: RunLine): Promise<JobOutcome | undefined> {
+  const cancelled = isCancelled(run) && run.phase !== 'rolling-back';
+  if (cancelled && run.phase === 'planning' && line.deferredSince !== undefined && !runsTool(ports, line))
+    return { result: { changes: [], outputs: {}, status: 'skipped' } };
+  const left = (line.notBefore ?? 0) - ports.clock.now();
+  if (cancelled || left <= 0) return undefined;
+  if (run.phase !== 'planning') await enterLease(ports, runScope(run), run.id);
+  return { later: Math.ceil(left / 1000) };
+}
+
+export const runsTool = ({ registry }: WorkerPorts, { spec }: RunLine): boolean => Boolean(spec.stack || registry.find(spec.adapter, spec.op)?.stack);

@@ -1,0 +1,44 @@
+import { LockkeeperError } from '../../errors/error.ts';
+import type { Person } from '../../model/approval/decision.ts';
+import type { Phase } from '../../model/phase/phase.ts';
+import type { Run, Stopping } from '../../model/run/run.ts';
+import { isCancelled } from '../../model/run/run.ts';
+import { all, any, equal, lacks, present } from '../../ports/condition.ts';
+import type { BasePorts } from '../../runtime/ports.ts';
+import { queueStep } from '../../store/runs/phase.ts';
+import { logEvent } from '../../store/runs/run-log.ts';
+import { readRun } from '../../store/runs/run-store.ts';
+import { runKey } from '../../table/keys.ts';
+import { write } from '../../table/write.ts';
+
+/** Rollback and finalization cannot be cancelled (P1). */
+const stoppable: readonly Phase[] = ['preparing', 'planning', 'awaiting', 'guarding', 'applying', 'waiting'];
+
+/**
+ * Stops a run permanently: running lines finish and no new line starts. Applied changes are kept, because `undo` needs its own authorization.
+ * If the wake-up is lost, the sweep or a repeated command wakes the run.
+ * @returns `ending` if the run is already rolling back or finalizing.
+ * @throws LockkeeperError RUN_OVER if it has ended.
+ */
+export async function cancelRun(ports: BasePorts, run: Pick<Run, 'id' | 'repository' | 'round'>, by: Pick<Person, 'name'>): Promise<'stopped' | 'ending'> {
+  const stopping: Stopping = { cause: 'cancelled', round: run.round, problem: { code: 'CANCELLED', message: `${by.name} cancelled the run.` } };
+  const inTime = all(present, lacks('stopping'), any(...stoppable.map((phase) => equal('phase', phase))));
+  // The new version makes a concurrent step's save fail. `since` makes a waiting run visible to the sweep.
+  const since = new Date(ports.clock.now()).toISOString();
+  const stopped = await write(ports, runKey(run.id), (writeId) => ({ set: { stopping, since, version: writeId } }), inTime);
+  if (stopped.won) await logEvent(ports, run, 'cancelled', { detail: `by ${by.name}` });
+  const now = stopped.won ? undefined : await readRun(ports.table, run.id);
+  if (now?.phase === 'done' && !isCancelled(now)) throw runOver(now);
+  await queueStep(ports, run);
+  return now && !isCancelled(now) ? 'ending' : 'stopped';
+}
+
+/** The environments in which a user needs permission to cancel the run. */
+export const affectedEnvironments = ({ environment, protects = [] }: Pick<Run, 'environment' | 'protects'>): readonly string[] => [
+  ...new Set([environment, ...protects]),
+];
+
+function runOver({ id, outcome }: Run): LockkeeperError {
+  const message = `Run ${id.slice(0, 12)} has already ended (${outcome ?? 'done'}) and cannot be cancelled.`;
+  return new LockkeeperError({ code: 'RUN_OVER', message, hint: `Run \`lockkeeper undo ${id.slice(0, 12)}\` to remove what it created.` });
+}

@@ -1,0 +1,59 @@
+import { LockkeeperError } from '../../errors/error.ts';
+import type { WriteGuard } from '../../model/op/bind.ts';
+import type { Run, RunLine } from '../../model/run/run.ts';
+import { outputsIn } from '../../plan/references.ts';
+import { resolveParams } from '../../plan/resolve.ts';
+import { bindLineOp, credentialsOf, opOf } from '../../runtime/line-call.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { resolveSecretSet } from '../../secrets/secret-set.ts';
+import { awaitedFor, firstPollAfter, longestDeployWait } from '../../store/runs/deploy-wait.ts';
+import { readLinesOfRound } from '../../store/runs/run-store.ts';
+
+export const readOnlyGuard: WriteGuard = {
+  beforeWrite() {
+    throw new Error('a read-only call tried to write to a provider');
+  },
+};
+
+/** Whether a waiting run must start its next round: its deployment has ended, or its deadline has passed. */
+export async function isWaitOver(ports: Ports, run: Run): Promise<boolean> {
+  if (run.phase !== 'waiting') return false;
+  const hasWaited = (ms: number): boolean => awaitedFor(run, ms, ports.clock.now()).length > 0;
+  if (hasWaited(longestDeployWait)) return true;
+  return (ports.stack === 'embedded' || hasWaited(firstPollAfter)) && eventHappened(ports, run);
+}
+
+/** Binds a line's op for polling, outside any round. */
+export async function readOnlyCall(ports: Ports, run: Run, line: RunLine): ReturnType<typeof bindLineOp> {
+  const variables = credentialsOf(opOf(ports, line.spec), line.spec.provider).map(({ variable }) => variable);
+  return bindLineOp(ports, run, line, await resolveSecretSet(ports.secrets, run.environment, [], variables, ports.redactor), readOnlyGuard);
+}
+
+/** Polls the provider once per awaited line. Provider errors are left to the next poll. */
+async function eventHappened(ports: Ports, run: Run): Promise<boolean> {
+  const lines = await readLinesOfRound(ports.table, run);
+  const awaited = new Set(lines.flatMap(({ result }) => (result?.status === 'waiting' && result.waitingFor === 'deploy' ? (result.waitingOn ?? []) : [])));
+  for (const line of lines.filter(({ spec }) => awaited.has(spec.id))) {
+    if (await hasDeploymentEnded(ports, run, line, lines)) return true;
+  }
+  return false;
+}
+
+async function hasDeploymentEnded(ports: Ports, run: Run, line: RunLine, lines: readonly RunLine[]): Promise<boolean> {
+  const op = opOf(ports, line.spec);
+  if (!op.awaitExternal) return false;
+  const known = new Map(lines.map(({ spec, result }) => [spec.id, result?.outputs ?? {}]));
+  const params = resolveParams(line.spec.params, {
+    output: (id, name) => ({ value: known.get(id)?.[name] ?? undefined, sensitive: false }),
+    secret: () => undefined,
+  });
+  try {
+    const { call } = await readOnlyCall(ports, run, line);
+    const outputs = await op.awaitExternal(params, call);
+    const wanted = lines.flatMap(({ spec, result }) => (result?.status === 'waiting' ? outputsIn(spec.params) : [])).filter((one) => one.line === line.spec.id);
+    return outputs !== undefined && wanted.some(({ output }) => outputs[output] !== undefined);
+  } catch (error) {
+    if (!(error instanceof LockkeeperError)) throw error;
+    return error.code === 'EXTERNAL_FAILED' || error.code === 'BUILD_SKIPPED';
+  }
+}

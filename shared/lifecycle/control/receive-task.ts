@@ -1,0 +1,62 @@
+import { approvalRequestOf, isRechecking, type Run } from '../../model/run/run.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { readDecisions } from '../../store/approvals/decision.ts';
+import { saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { requestApprovalOutput } from './task-tokens.ts';
+
+/** A Step Functions state that is waiting for the controller to complete its task token. */
+export interface StateMachineTask {
+  readonly step: 'ask' | 'guard' | 'replan';
+  readonly token: string;
+  /** When the state was entered, ISO 8601. */
+  readonly entered: string;
+  /** Name of the waiting execution. Absent in messages from older versions. */
+  readonly execution?: string;
+}
+
+/** Replanning can start a new execution, which makes the previous execution's tasks obsolete. */
+export const isFromOldExecution = (run: Run, { execution }: StateMachineTask): boolean =>
+  execution !== undefined && run.execution !== undefined && execution !== run.execution;
+
+/**
+ * Handles a state machine task under the step claim. Tasks can arrive late, twice or out of order: one that matches the run's phase is stored,
+ * and any other is completed so the execution catches up. `processApprovalRequest` stores the RequestApproval token.
+ */
+export async function receiveTask(ports: Ports, run: Run, task: StateMachineTask): Promise<Run> {
+  const { phase } = run;
+  if (isFromOldExecution(run, task)) return completeTask(ports, run, task, 'done');
+  if (isRechecking(run)) return task.step === 'guard' ? storeTaskToken(ports, run, task) : completeTask(ports, run, task, 'done');
+  if (phase === 'preparing' || phase === 'planning')
+    return task.step === 'replan' ? storeTaskToken(ports, run, task) : completeTask(ports, run, task, 'replan');
+  if (phase === 'guarding') return task.step === 'guard' ? storeTaskToken(ports, run, task) : completeTask(ports, run, task, 'done');
+  if (phase !== 'awaiting') return completeTask(ports, run, task, 'done');
+  if (task.step === 'ask') return run;
+  return task.step === 'guard' && !run.stopping && (await hasApproval(ports, run))
+    ? enterApprovalCheck(ports, run, task)
+    : completeTask(ports, run, task, 'ask');
+}
+
+async function completeTask(ports: Ports, run: Run, { token }: StateMachineTask, next: 'done' | 'replan' | 'ask'): Promise<Run> {
+  await ports.machine.succeed(token, next === 'ask' ? requestApprovalOutput(ports, run) : { next });
+  return run;
+}
+
+/** Tests only that an approval exists. The approval check validates it. */
+async function hasApproval(ports: Ports, run: Run): Promise<boolean> {
+  const { q, digest } = approvalRequestOf(run);
+  return (await readDecisions(ports.table, { q, digest, run: run.id })).some(({ verdict }) => verdict === 'approve');
+}
+
+async function enterApprovalCheck(ports: Ports, run: Run, { token, entered }: StateMachineTask): Promise<Run> {
+  const since = new Date(ports.clock.now()).toISOString();
+  return saveRunOrRetry(ports, run, { phase: 'guarding', status: 'open', guard: { token, entered }, since });
+}
+
+/** Keeps the token of the most recently entered state, since retries invalidate older tokens. */
+async function storeTaskToken(ports: Ports, run: Run, { step, token, entered }: StateMachineTask): Promise<Run> {
+  const name = step === 'guard' ? 'guard' : 'replan';
+  const known = run[name];
+  if (known !== undefined && known.entered >= entered) return run;
+  // mutation-point: step.store-token
+  return saveRunOrRetry(ports, run, { [name]: { token, entered } });
+}

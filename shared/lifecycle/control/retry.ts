@@ -1,0 +1,54 @@
+import { LockkeeperError } from '../../errors/error.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { BasePorts } from '../../runtime/ports.ts';
+import { createRun } from '../../store/runs/create-run.ts';
+import { resumeRun } from './resume.ts';
+
+/**
+ * Creates a new run with the same commit, plan, scope and options. It checks current state under its own lease, so retrying an old commit
+ * changes nothing (P6). A waiting run or a failed destroy is resumed instead.
+ * @param start an inbound event's id, to deduplicate retries.
+ * @param triggeredBy GitHub login of the retrying user.
+ * @returns the active run's id.
+ * @throws LockkeeperError RUN_NOT_OVER; USAGE for a dashboard request.
+ */
+export async function retryRun(ports: BasePorts, run: Run, start: string = ports.ids.fresh(), triggeredBy?: string): Promise<string> {
+  if (await resumeRun(ports, run)) return run.id;
+  if (run.options.ticked) throw dashboardRunNotRetryable();
+  if (run.phase !== 'done') throw runNotOver(run);
+  const { intent, repository, plan, environment, scope, commit, branch, pullRequest } = run;
+  // `--recreate` is destructive, so a retry never repeats it.
+  const { recreate: _said, ...options } = run.options;
+  const { name, path, object } = plan;
+  // Overrides apply only to the run they started.
+  const { adopt: _lift, accept: _acceptance, ...kept } = options;
+  return createRun(ports, start, {
+    intent,
+    repository,
+    plan: { name, path, ...(object === undefined ? {} : { object }) },
+    environment,
+    scope,
+    commit,
+    branch,
+    options: kept,
+    retryOf: run.id,
+    ...(pullRequest === undefined ? {} : { pullRequest }),
+    ...(triggeredBy === undefined ? {} : { triggeredBy }),
+  });
+}
+
+function dashboardRunNotRetryable(): LockkeeperError {
+  return new LockkeeperError({
+    code: 'USAGE',
+    message: 'A run started from the dashboard cannot be retried.',
+    hint: 'Select the checkbox on the dashboard again.',
+  });
+}
+
+function runNotOver(run: Run): LockkeeperError {
+  const short = run.id.slice(0, 12);
+  if (run.phase !== 'awaiting') return new LockkeeperError({ code: 'RUN_NOT_OVER', message: `Run ${short} is still running (${run.phase}).` });
+  const digest = run.question?.digest.slice(0, 12) ?? '';
+  const hint = `Run \`lockkeeper approve ${digest}\` or \`lockkeeper reject ${digest}\` first.`;
+  return new LockkeeperError({ code: 'RUN_NOT_OVER', message: `Run ${short} is waiting for approval of plan ${digest}.`, hint });
+}

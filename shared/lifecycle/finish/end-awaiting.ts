@@ -1,0 +1,59 @@
+import { reportedDecisions } from '../../approvals/evaluate-request.ts';
+import type { Problem } from '../../errors/error.ts';
+import type { Decision } from '../../model/approval/decision.ts';
+import type { Freeze } from '../../model/approval/freeze.ts';
+import type { RunStatus } from '../../model/run/report.ts';
+import { approvalRequestOf, type Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { publish } from '../../reporting/publish/publish.ts';
+import { buildReport } from '../../reporting/report/build-report.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { closeApprovalRequest } from '../../store/approvals/approval-request.ts';
+import { readStaleRecords } from '../../store/approvals/stale-plans.ts';
+import { frozenProblem } from '../../store/freezes/active-freeze.ts';
+import { dropOpenRuns } from '../../store/ledger/head.ts';
+import { countManagedResources } from '../../store/ledger/managed.ts';
+import { storeReport } from '../../store/runs/reports.ts';
+import { readLinesOfRound } from '../../store/runs/run-store.ts';
+import { endRun } from './end-run.ts';
+import { finalizeAs, hasApplied } from './finalize-early.ts';
+
+/** Ends a run that is waiting for approval. Changes approved in earlier rounds are kept and get a receipt. */
+export async function endAwaitingRun(
+  ports: Ports,
+  run: Run,
+  status: Extract<RunStatus, 'rejected' | 'expired' | 'cancelled' | 'superseded' | 'stale' | 'failed'>,
+  { answers = [], problem }: { readonly answers?: readonly Decision[]; readonly problem?: Problem } = {},
+): Promise<void> {
+  const { q, digest } = approvalRequestOf(run);
+  // mutation-point: request.close-on-end
+  await closeApprovalRequest(ports, { q, digest, run: run.id });
+  if (await hasApplied(ports, run)) await finalizeAs(ports, run, status, { answers, ...(problem ? { problem } : {}) });
+  else await endWithoutReceipt(ports, problem ? { ...run, problem } : run, status, answers);
+}
+
+/** The error for an approved plan that expired, either during a freeze or before it could be applied. */
+export const approvalExpiredProblem = (run: Run, freeze?: Freeze): Problem =>
+  freeze
+    ? frozenProblem(freeze, run.options.ticked ? undefined : run)
+    : {
+        code: 'EXPIRED',
+        message: `The approval of plan ${approvalRequestOf(run).digest.slice(0, 12)} expired before all changes were applied.`,
+        ...(run.options.ticked ? { hint: 'Select the checkbox on the dashboard again.' } : {}),
+      };
+
+async function endWithoutReceipt(ports: Ports, run: Run, status: RunStatus, counted: readonly Decision[]): Promise<void> {
+  const lines = await readLinesOfRound(ports.table, run);
+  const managed = await countManagedResources(ports, run);
+  const decisions = reportedDecisions(counted);
+  const finishedAt = new Date(ports.clock.now()).toISOString();
+  const question = approvalRequestOf(run);
+  const shown = { digest: question.digest, expiresAt: new Date(question.expiresAt).toISOString() };
+  const report = ports.redactor.maskJson(
+    buildReport(run, { status, lines, managed, finishedAt, question: shown, decisions, stops: await readStaleRecords(ports, run.id) }),
+  );
+  const key = await storeReport(ports, report);
+  await publish(ports, run, report);
+  await dropOpenRuns(ports, runScope(run), [run.id]);
+  await endRun(ports, run, report, key);
+}

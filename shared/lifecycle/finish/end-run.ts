@@ -1,0 +1,118 @@
+import { problemOf } from '../../errors/error.ts';
+import type { RunReport } from '../../model/run/report.ts';
+import type { Run, RunLine } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { wakeDashboardRequests } from '../../reporting/dashboard/finish-request.ts';
+import { recordOpenRun, recordRunEndOnDashboard } from '../../reporting/dashboard/record-run.ts';
+import { rescanAfterRun } from '../../reporting/dashboard/rescan-after-run.ts';
+import { untilNextRound } from '../../runtime/backoff.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { closeApprovalRequest } from '../../store/approvals/approval-request.ts';
+import { announceStalePlans } from '../../store/approvals/stale-plans.ts';
+import { markDashboardDirty } from '../../store/dashboard/mark-dirty.ts';
+import { addOpenRun, readHead } from '../../store/ledger/head.ts';
+import { deleteRunSecrets } from '../../store/runs/delete-secrets.ts';
+import { deployWaitsOf, firstPollAfter, longestDeployWait } from '../../store/runs/deploy-wait.ts';
+import { logEvent } from '../../store/runs/run-log.ts';
+import { freedStep, readRunLines, saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { releaseAndWake } from '../control/release.ts';
+import { resumeRun } from '../control/resume.ts';
+import { completeAllTasks, completeObsoleteTasks } from '../control/task-tokens.ts';
+
+/** Ends a run: deletes its secrets, saves the final status, releases the state machine and then the lease (P3). */
+export async function endRun(ports: Ports, run: Run, report: RunReport, key: string, lines: readonly RunLine[] = []): Promise<void> {
+  await deleteRunSecrets(ports, run);
+  const retryAt = nextRetryAt(ports, run, report);
+  const due = retryAt === undefined ? {} : { since: new Date(retryAt).toISOString(), resumeAt: retryAt };
+  // After a break-glass approval GitHub may still be down, so the sweep publishes the result again later.
+  const untold = run.honoured?.head === undefined ? {} : { untold: true as const, status: 'untold', since: new Date(ports.clock.now()).toISOString() };
+  const problem = report.problem ? { problem: report.problem } : {};
+  const change = {
+    ...ended(run, report, key),
+    phase: 'done' as const,
+    status: report.status,
+    kind: report.kind,
+    ...redeployWatchFields(ports, run, report, lines),
+    ...untold,
+    ...due,
+    ...problem,
+  };
+  await recordRunEndOnDashboard(ports, run, report);
+  // If this save loses, another step ends the run and releases the lease.
+  await saveRunOrRetry(ports, run, change, 'since' in change ? ['cursor'] : ['since', 'cursor']);
+  await logEvent(ports, run, 'settled', { detail: report.status });
+  ports.log.info('run ended', { run: run.id, kind: report.kind, status: report.status, environment: run.environment, scope: run.scope });
+  if (report.stops !== undefined) await announceStalePlans(ports, run);
+  await announceRunEnd(ports, report);
+  // A consumed request was already closed by the approval check.
+  const hasOpenRequest = run.question && run.honoured?.q !== run.question.q;
+  // mutation-point: request.close-on-finalize
+  if (run.question && hasOpenRequest) await closeApprovalRequest(ports, { ...run.question, run: run.id });
+  await (hasOpenRequest ? completeAllTasks : completeObsoleteTasks)(ports, { ...run, phase: 'done' });
+  await releaseAndWake(ports, run);
+  await wakeDashboardRequests(ports, run);
+  if (run.kind === 'drift' && run.board) await markDashboardDirty(ports, run.repository);
+  await rescanAfterRun(ports, run, report);
+}
+
+/** Pauses a run until an external event. Releases the lease and rechecks the head's event notes, since the event may already have arrived (P5). */
+export async function pauseRun(ports: Ports, run: Run, report: RunReport, key: string): Promise<void> {
+  await deleteRunSecrets(ports, run, 'wait');
+  await addOpenRun(ports, runScope(run), run.id);
+  const lines = await readRunLines(ports.table, run.id);
+  const resumeAt = lines.flatMap((line) => line.result?.resumeAt ?? []).sort((a, b) => a - b)[0];
+  const deployWaits = deployWaitsOf(run, lines, ports.clock.now());
+  const polls = Object.keys(deployWaits).length > 0;
+  // `since` puts the run into the sweep's index, where it stays until it is resumed.
+  const wakeAt = polls ? ports.clock.now() + firstPollAfter : resumeAt;
+  const timed = {
+    ...(resumeAt !== undefined && { resumeAt }),
+    ...(wakeAt !== undefined && { since: new Date(wakeAt).toISOString() }),
+    ...(polls && { deployWaits }),
+  };
+  const unset = (['since', 'resumeAt', 'deployWaits'] as const).filter((name) => !(name in timed));
+  await recordOpenRun(ports, run, 'waiting');
+  const change = { ...ended(run, report, key), phase: 'waiting' as const, status: 'waiting', ...timed };
+  const waiting = await saveRunOrRetry(ports, run, change, unset);
+  await logEvent(ports, run, 'settled', { detail: report.status });
+  await afterWait(ports, waiting);
+}
+
+/** Repeated on every step of a waiting run, so a crash cannot lose the event. */
+export async function afterWait(ports: Ports, waiting: Run): Promise<void> {
+  // Read before releasing the lease, because the next holder consumes the notes.
+  const head = await readHead(ports.table, runScope(waiting));
+  await releaseAndWake(ports, waiting);
+  // mutation-point: deployment.check-notes
+  if (head && head.notes.length > 0 && head.openRuns.includes(waiting.id)) await resumeRun(ports, waiting);
+}
+
+const ended = (run: Run, report: RunReport, key: string) => ({ outcome: report.status, report: key, step: freedStep(run) });
+
+/** The event is informational, so bus errors are only logged. */
+async function announceRunEnd(ports: Ports, { run, kind, status, repository, environment, scope, commit }: RunReport): Promise<void> {
+  try {
+    await ports.bus.publish('run.settled', { run, kind, status, repository, environment, scope, commit });
+  } catch (error) {
+    ports.log.warn('could not publish the run.settled event', { run, code: problemOf(error).code });
+  }
+}
+
+/**
+ * When the sweep should retry a failed pull request destroy, or a run that crashed before learning whether it is one (P4). Clean-up runs are
+ * not retried; the next night starts a new one.
+ */
+function nextRetryAt(ports: Ports, run: Run, report: RunReport): number | undefined {
+  const crashedBeforeKindKnown = run.stopping?.cause === 'died' && run.kind === undefined && run.intent === 'follow';
+  const removes = report.kind === 'destroy' && run.pullRequest !== undefined;
+  if (report.status !== 'failed' || run.options.cleanUp || !(removes || crashedBeforeKindKnown)) return undefined;
+  return ports.clock.now() + untilNextRound(run.round);
+}
+
+/** Keeps a complete apply in the sweep's index until a build has picked up its values. */
+function redeployWatchFields(ports: Ports, run: Run, report: RunReport, lines: readonly RunLine[]): { status?: string; since?: string; watchUntil?: number } {
+  const retriable = report.kind === 'apply' && report.status === 'complete' && !run.options.ticked && run.honoured?.head === undefined;
+  if (!retriable || ports.stack === 'embedded' || !lines.some(({ result }) => result?.buildPending)) return {};
+  const now = ports.clock.now();
+  return { status: 'deploying', since: new Date(now + firstPollAfter).toISOString(), watchUntil: now + longestDeployWait };
+}

@@ -1,0 +1,30 @@
+import type { Problem } from '../../errors/error.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { publish, publishSuperseded } from '../../reporting/publish/publish.ts';
+import { buildReport } from '../../reporting/report/build-report.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { dropOpenRuns } from '../../store/ledger/head.ts';
+import { countManagedResources } from '../../store/ledger/managed.ts';
+import { deleteRunSecrets } from '../../store/runs/delete-secrets.ts';
+import { storeReport } from '../../store/runs/reports.ts';
+import { readRunLines, saveRun } from '../../store/runs/run-store.ts';
+
+/**
+ * Ends a superseded or cancelled run that is waiting for an event. Its receipt was already written when the wait began.
+ * @returns false if the run was resumed meanwhile.
+ */
+export async function endWaiting(ports: Ports, run: Run, status: 'superseded' | 'cancelled', problem: Problem | undefined): Promise<boolean> {
+  const lines = (await readRunLines(ports.table, run.id)).filter((line) => line.round === run.round);
+  const managed = await countManagedResources(ports, run);
+  const reason = problem ? { problem } : {};
+  const report = buildReport(run, { status, lines, managed, finishedAt: new Date(ports.clock.now()).toISOString(), ...reason });
+  const key = await storeReport(ports, report);
+  if (status === 'cancelled') await publish(ports, run, report);
+  else await publishSuperseded(ports, run, report);
+  // Delete secrets first: a retry after a crash does not revisit an ended run.
+  await deleteRunSecrets(ports, run);
+  if (status === 'cancelled') await dropOpenRuns(ports, runScope(run), [run.id]);
+  const ended = { phase: 'done' as const, outcome: status, status, report: key, ...reason };
+  return (await saveRun(ports, run, ended, ['since', 'resumeAt'])) !== undefined;
+}

@@ -1,0 +1,89 @@
+import { entryCalls } from '../../engine/apply/entry-call.ts';
+import { resolveIntents } from '../../engine/apply/intents.ts';
+import { LockkeeperError, type Problem } from '../../errors/error.ts';
+import type { DriftItem } from '../../model/ledger/drift.ts';
+import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
+import { identityHash } from '../../model/ledger/identity.ts';
+import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { RunReport } from '../../model/run/report.ts';
+import type { Run, RunLine } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { findOrphans } from '../../reporting/report/orphans.ts';
+import { deadline } from '../../runtime/deadline.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import type { SecretSet } from '../../secrets/secret-set.ts';
+import { dropClaim, readClaim } from '../../store/lease/claim.ts';
+import { readLedger, removeLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { inBatches } from '../../table/in-batches.ts';
+import { runKey } from '../../table/keys.ts';
+
+const retryableCodes: ReadonlySet<string> = new Set(['STORE_UNREACHABLE', 'PROVIDER_AGAIN']);
+
+/** Each wait of a control step uses up a receive of its message. After a minute the intent is left to the next run, so that the receipt is written. */
+async function busyTooLong({ clock, table }: Ports, run: Run, { details }: Problem): Promise<boolean> {
+  if (details?.['busy'] !== true) return false;
+  const since = (await table.get(runKey(run.id)))?.['since'];
+  return typeof since !== 'string' || clock.now() - Date.parse(since) > 60_000;
+}
+
+/** Resolves every intent in the scope, including those of lines no longer in the plan (P4). An unresolvable intent is kept and fails the run. */
+export async function resolveScopeIntents(ports: Ports, run: Run, tenure: Tenure, secrets: SecretSet): Promise<{ ledger: LedgerLine[]; unresolved?: Problem }> {
+  const scope = runScope(run);
+  const ledger = await readLedger(ports.table, scope);
+  if (!ledger.some((line) => line.entries.some(isIntent))) return { ledger };
+  const guard = deadline(ports.clock, run.step?.until ?? 0, tenure.deadline);
+  let unresolved: Problem | undefined;
+  const resolved: LedgerLine[] = [];
+  for (const line of ledger) {
+    const callOf = entryCalls(ports, run, line.line, secrets, guard);
+    try {
+      resolved.push(await resolveIntents({ world: ports, run, scope, tenure, guard, ledger: line, callOf }));
+    } catch (error) {
+      if (!(error instanceof LockkeeperError) || (retryableCodes.has(error.code) && !(await busyTooLong(ports, run, error.problem)))) throw error;
+      const message = `Could not check whether an interrupted create of line ${line.line} succeeded: ${ports.redactor.mask(error.message)}`;
+      unresolved ??= { code: 'INTENT_UNRESOLVED', message };
+      resolved.push(line);
+    }
+  }
+  return unresolved ? { ledger: resolved, unresolved } : { ledger: resolved };
+}
+
+/** Marks undeclared entries as orphans and drops those that need no removal. */
+export async function markOrphans(
+  ports: Ports,
+  run: Run,
+  tenure: Tenure,
+  ledger: readonly LedgerLine[],
+  lines: readonly RunLine[],
+): Promise<{ ledger: LedgerLine[]; drift: readonly DriftItem[] }> {
+  const found = findOrphans(ledger, lines);
+  const settled = await inBatches(ledger, async (line) => {
+    const next = found.entries.get(line.line);
+    return next ? replaceEntries(ports, run, tenure, line, next) : line;
+  });
+  return { ledger: settled, drift: found.drift };
+}
+
+async function replaceEntries(ports: Ports, run: Run, tenure: Tenure, line: LedgerLine, next: readonly Entry[]): Promise<LedgerLine> {
+  const scope = runScope(run);
+  const kept = new Set(next.map(identityHash));
+  const dropped = line.entries.filter((entry) => !kept.has(identityHash(entry)));
+  const claims = await Promise.all(dropped.map((entry) => readClaim(ports, entry)));
+  const saved = await saveLedgerLine(ports, scope, tenure, run.id, line, { entries: next });
+  for (const [at, entry] of dropped.entries()) {
+    const claim = claims[at];
+    if (claim?.scope === scope && claim.line === line.line) await dropClaim(ports, entry, claim);
+  }
+  return saved;
+}
+
+/**
+ * Deletes empty ledger lines once the run is final; any earlier, its own approval check would see a state change (P7). Lines still in the plan
+ * are kept for the next run.
+ */
+export async function clearEmptyLines(ports: Ports, run: Run, tenure: Tenure, ledger: readonly LedgerLine[], report: RunReport): Promise<void> {
+  if (report.status === 'partial') return;
+  const planned = new Set(report.kind === 'apply' ? report.lines.map((line) => line.id) : []);
+  const empty = ledger.filter((line) => line.entries.length === 0 && !planned.has(line.line));
+  await inBatches(empty, (line) => removeLedgerLine(ports, runScope(run), tenure, line));
+}

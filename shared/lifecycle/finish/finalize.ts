@@ -1,0 +1,207 @@
+import { reportedDecisions } from '../../approvals/evaluate-request.ts';
+import { danglingValues, supersededUpdates } from '../../engine/restore/report.ts';
+import { decryptSecretsAndOutputs } from '../../engine/values/run-secrets.ts';
+import { type Problem, problemOf } from '../../errors/error.ts';
+import { isJobOpen } from '../../model/iac/tool-record.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import { withoutKeptValues } from '../../model/ledger/previous-value.ts';
+import type { Tenure } from '../../model/ledger/tenure.ts';
+import { isRemoval, type RunReport } from '../../model/run/report.ts';
+import type { Run, RunLine } from '../../model/run/run.ts';
+import { isCancelled } from '../../model/run/run.ts';
+import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { publish, publishFencedOut } from '../../reporting/publish/publish.ts';
+import { buildReport, roundStatus } from '../../reporting/report/build-report.ts';
+import { maskLines } from '../../reporting/report/mask-lines.ts';
+import { findOrphans } from '../../reporting/report/orphans.ts';
+import { planInputs } from '../../reporting/report/plan-inputs.ts';
+import { blockConflictingLines } from '../../reporting/report/resource-conflicts.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import type { SecretSet } from '../../secrets/secret-set.ts';
+import { readStaleRecords } from '../../store/approvals/stale-plans.ts';
+import { enterLease } from '../../store/lease/lease.ts';
+import { dropNotes, dropOpenRuns, ensureHead, finalizedBy, type Head, readHead, saveHead, withCommit } from '../../store/ledger/head.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { countManagedResources } from '../../store/ledger/managed.ts';
+import { writtenByLine } from '../../store/ledger/written-by.ts';
+import { receiptKey, storeReceipt } from '../../store/receipts/chain.ts';
+import { storeReport } from '../../store/runs/reports.ts';
+import { logEvent } from '../../store/runs/run-log.ts';
+import { readLinesOfRound } from '../../store/runs/run-store.ts';
+import { clearAppliedDrift } from '../../store/scans/clear-applied-drift.ts';
+import { stopRecordedJobs } from '../../store/tool-jobs/stop-recorded-jobs.ts';
+import { scopePath } from '../../table/keys.ts';
+import { awaitLease } from '../control/await-lease.ts';
+import { endRun, pauseRun } from './end-run.ts';
+import { clearEmptyLines, markOrphans, resolveScopeIntents } from './finalize-ledger.ts';
+
+/** Stores and publishes a plan's report. Takes no lease and writes no receipt. */
+export async function finalizePlan(ports: Ports, run: Run): Promise<void> {
+  const { lines: planned } = await loadMaskedLines(ports, run);
+  const lines = blockConflictingLines(planned);
+  const { drift } = findOrphans(await readLedger(ports.table, runScope(run)), lines);
+  const report = ports.redactor.maskJson(
+    buildReport(run, { status: roundStatus(run, lines), lines, inputs: planInputs(ports, lines), managed: 0, finishedAt: iso(ports), drift }),
+  );
+  const key = await storeReport(ports, report);
+  await publish(ports, run, report);
+  await endRun(ports, run, report, key);
+}
+
+/**
+ * Finalizes a round of an apply or removal under its lease: resolves intents, marks orphans, writes the receipt and head, publishes, and
+ * releases the lease (P4, P5). Idempotent.
+ */
+export async function finalizeRun(ports: Ports, run: Run): Promise<void> {
+  const scope = runScope(run);
+  const entry = await enterLease(ports, scope, run.id);
+  if (!entry.ours && run.ending === undefined) return endFencedOut(ports, run, entry.lease?.holder ?? 'another run');
+  // A run that ended while parked released its lease on purpose, so it waits for the lease rather than ending as fenced out.
+  const tenure = entry.ours ? entry.tenure : (await awaitLease(ports, run))?.tenure;
+  if (!tenure) return;
+  const head = run.ending === undefined ? await readHead(ports.table, scope) : await ensureHead(ports, runAddress(run), tenure);
+  if (!head) return endFencedOut(ports, run, 'no run (the scope’s head record is missing)');
+  const { secrets, lines } = await loadMaskedLines(ports, run);
+  const { ledger, unresolved } = await resolveScopeIntents(ports, run, tenure, secrets);
+  const running = runningToolJobs(run, ledger);
+  if (running.length > 0) {
+    await stopRecordedJobs(ports, scope, tenure.fence, running);
+    return finalizeRun(ports, run);
+  }
+  // Only an apply of the whole plan that was not stopped can orphan resources.
+  const skipsOrphans = isRemoval(run.kind) || run.ending !== undefined || isCancelled(run) || run.options.ticked !== undefined;
+  // Restored values may point at what the failed plan no longer names, so nothing becomes an orphan.
+  const restored = run.rollback === 'restore' && lines.some(({ phase }) => phase === 'rolling-back');
+  const orphans = skipsOrphans || restored ? { ledger, drift: [] } : await markOrphans(ports, run, tenure, ledger, lines);
+  const decided = { stops: await readStaleRecords(ports, run.id), ...approvalOf(run) };
+  const report = buildFinalReport(ports, run, lines, { ...orphans, ...decided }, unresolved);
+  await recordReceiptAndEnd(
+    ports,
+    run,
+    tenure,
+    head,
+    orphans.ledger,
+    { ...report, notUndone: [...report.notUndone, ...(await supersededUpdates(ports, run, ledger))] },
+    lines,
+  );
+}
+
+/** Ledger lines with an unfinished tool job of this run. These must stop before the run is finalized (P9). */
+export const runningToolJobs = (run: Run, ledger: readonly LedgerLine[]): LedgerLine[] =>
+  ledger.filter(({ external }) => isJobOpen(external) && external.run === run.id);
+
+/**
+ * Registers the run's secrets with the redactor and returns the round's masked lines. If decryption fails, continues without secrets so the
+ * run can still end; results were already masked when stored.
+ */
+export async function loadMaskedLines(ports: Ports, run: Run): Promise<{ secrets: SecretSet; lines: readonly RunLine[] }> {
+  const lines = await readLinesOfRound(ports.table, run);
+  try {
+    const secrets = await decryptSecretsAndOutputs(ports, run, lines);
+    return { secrets, lines: await maskLines(ports, lines) };
+  } catch (error) {
+    const problem = problemOf(error);
+    if (problem.code !== 'SEAL_UNREADABLE') throw error;
+    ports.log.error('run is finalized without its secrets, which cannot be decrypted', { run: run.id, code: problem.code });
+    return { secrets: { references: {}, failures: {}, credentials: {} }, lines };
+  }
+}
+
+/** The approval request and the decisions that started or ended the run, if any. */
+function approvalOf({ honoured, answers, question }: Run): Pick<RunReport, 'question' | 'decisions'> {
+  const [asked, decisions] = answers ? [question, answers] : [honoured, honoured?.decisions ?? []];
+  if (!asked || decisions.length === 0) return {};
+  return { question: { digest: asked.digest, expiresAt: new Date(asked.expiresAt).toISOString() }, decisions: reportedDecisions(decisions) };
+}
+
+function buildFinalReport(
+  ports: Ports,
+  run: Run,
+  lines: readonly RunLine[],
+  { ledger, drift, ...gate }: Awaited<ReturnType<typeof markOrphans>> & Pick<RunReport, 'stops' | 'question' | 'decisions'>,
+  unresolved?: Problem,
+): RunReport {
+  const managed = ledger.reduce((count, line) => count + line.entries.length, 0);
+  const outcome = unresolved ? 'failed' : (run.ending ?? roundStatus(run, lines));
+  const status = run.kind === 'destroy' && managed > 0 && outcome === 'complete' ? 'failed' : outcome;
+  const problem = unresolved ? { problem: unresolved } : {};
+  const removed = lines.filter(({ result }) => result?.status === 'destroyed').map(({ spec }) => spec.id);
+  const left = {
+    notUndone: [...notUndone(run, ledger), ...danglingValues(run, ledger, removed)],
+    stays: keptChanges(run, ledger),
+    ...(run.round > 1 && !isRemoval(run.kind) ? { earlier: writtenByLine(run.id, ledger) } : {}),
+  };
+  return buildReport(run, { status, lines, managed, finishedAt: iso(ports), drift, ...left, ...gate, ...problem });
+}
+
+/** Resources that an apply wrote before it was cancelled, rejected or otherwise stopped (P7). */
+function keptChanges(run: Run, ledger: readonly LedgerLine[]): string[] {
+  if (run.kind !== 'apply' || (run.ending === undefined && !isCancelled(run))) return [];
+  const entries = ledger.flatMap((line) => line.entries);
+  const written = entries.filter((entry) => (entry.run === run.id && entry.createdBy === 'lockkeeper') || entry.updatedBy === run.id);
+  return written.map(({ label }) => label);
+}
+
+/** Updates and one-time actions that were not rolled back. */
+function notUndone(run: Run, ledger: readonly LedgerLine[]): string[] {
+  const entries = ledger.flatMap((line) => line.entries);
+  const id = (run.options.restore && run.options.undo) ?? run.id;
+  const updated = entries.filter((entry) => entry.updatedBy === id);
+  const sent = entries.filter((entry) => entry.action?.run === id);
+  return [
+    ...updated.map((entry) => (entry.foretells && !entry.previous?.restoring ? `${entry.label} (it may have been written)` : entry.label)),
+    ...sent.map(({ label }) => `${label} (it was sent)`),
+  ];
+}
+
+async function recordReceiptAndEnd(
+  ports: Ports,
+  run: Run,
+  tenure: Tenure,
+  head: Head,
+  ledger: readonly LedgerLine[],
+  unmasked: RunReport,
+  lines: readonly RunLine[],
+): Promise<void> {
+  const scope = runScope(run);
+  const report = ports.redactor.maskJson(unmasked);
+  const history =
+    isRemoval(run.kind) || run.options.ticked?.box === 'repair' || isOvertaken(run, head)
+      ? head.history
+      : withCommit(head.history, run.commit, report.finishedAt);
+  const path = scopePath(runAddress(run));
+  const snapshot = ledger.map((line) => ({ ...line, entries: line.entries.map(withoutKeptValues) }));
+  const stored = await storeReceipt(
+    ports,
+    { path, scope },
+    { ...report, fence: tenure.fence, ledger: snapshot, history, ...(head.tombstone ? { tombstone: head.tombstone } : {}) },
+  );
+  if (stored === 'lost') return endFencedOut(ports, run, 'another run');
+  const key = receiptKey(path, run.id, run.round);
+  await saveHead(ports, scope, tenure, head, { history, ...finalizedBy(head, run.id, tenure.fence), receipt: key });
+  await clearEmptyLines(ports, run, tenure, ledger, report);
+  await publish(ports, run, report);
+  if (report.status === 'partial') return pauseRun(ports, run, report, key);
+  await dropNotes(ports, scope, head.notes);
+  await dropOpenRuns(ports, scope, [run.id]);
+  await clearAppliedDrift(ports, run, report, ledger);
+  await endRun(ports, run, report, key, lines);
+}
+
+/** Whether another run has finalized since this run last wrote, making that run's commit the latest applied. */
+function isOvertaken({ id, ending, honoured, appliedUnder }: Run, { settled }: Head): boolean {
+  return ending !== undefined && settled !== undefined && settled.run !== id && settled.fence > Math.max(honoured?.fence ?? 0, appliedUnder ?? 0);
+}
+
+/** Ends a run that lost its lease. Its intents and entries are left for the new holder (P3). */
+async function endFencedOut(ports: Ports, run: Run, holder: string): Promise<void> {
+  const { lines } = await loadMaskedLines(ports, run);
+  const problem: Problem = { code: 'LOCK_LOST', message: `The lease expired and is now held by ${holder}.` };
+  const managed = await countManagedResources(ports, run);
+  const report = buildReport(run, { status: 'fenced-out', lines, managed, finishedAt: iso(ports), problem });
+  await logEvent(ports, run, 'fenced out', { problem });
+  await publishFencedOut(ports, run, report, holder);
+  await endRun(ports, run, report, await storeReport(ports, report));
+}
+
+const iso = (ports: Ports): string => new Date(ports.clock.now()).toISOString();

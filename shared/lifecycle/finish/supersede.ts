@@ -1,0 +1,64 @@
+import type { Run } from '../../model/run/run.ts';
+import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { all, equal, lacks, present } from '../../ports/condition.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { addOpenRun, dropOpenRuns, ensureHead, readHead } from '../../store/ledger/head.ts';
+import { canSupersede, isNewer, newerOpenRun, otherOpenRuns } from '../../store/runs/open-runs.ts';
+import { queueStep } from '../../store/runs/phase.ts';
+import { readRun } from '../../store/runs/run-store.ts';
+import { runKey } from '../../table/keys.ts';
+import { write } from '../../table/write.ts';
+import { endWaiting } from './end-waiting.ts';
+
+/** Registers the run as open, then returns any newer run that supersedes it. In this order, at least one of two concurrent runs sees the other. */
+export async function registerOpenRun(ports: Ports, run: Run): Promise<Run | undefined> {
+  await ensureHead(ports, runAddress(run), { fence: 0, deadline: 0 });
+  await addOpenRun(ports, runScope(run), run.id);
+  return newerOpenRun(ports, run);
+}
+
+/** Ends the older paused runs that this run supersedes. */
+export async function supersedeOlderRuns(ports: Ports, by: Run): Promise<void> {
+  const openRuns = (await readHead(ports.table, runScope(by)))?.openRuns ?? [];
+  const staying = new Set((await otherOpenRuns(ports, by, openRuns)).filter((other) => isNewer(other, by) || !canSupersede(by, other)).map(({ id }) => id));
+  await endOpenRuns(
+    ports,
+    by,
+    openRuns.filter((id) => !staying.has(id)),
+  );
+}
+
+/** Ends all other paused runs of a scope. Call under that scope's lease. */
+export async function supersedeOpenRuns(ports: Ports, by: Run, openRuns: readonly string[], scope: string = runScope(by)): Promise<void> {
+  await endOpenRuns(ports, by, openRuns, scope);
+  if (openRuns.includes(by.id)) await dropOpenRuns(ports, scope, [by.id]);
+}
+
+async function endOpenRuns(ports: Ports, by: Run, ids: readonly string[], scope: string = runScope(by)): Promise<void> {
+  const ended: string[] = [];
+  for (const id of ids) if (id !== by.id && (await supersede(ports, id, by))) ended.push(id);
+  await dropOpenRuns(ports, scope, ended);
+}
+
+/** Returns whether the run has ended. A run awaiting approval ends in its own next step; an active run is left to finish. */
+async function supersede(ports: Ports, id: string, by: Run): Promise<boolean> {
+  const run = await readRun(ports.table, id);
+  if (!run || run.phase === 'done') return true;
+  if (run.phase === 'awaiting') await stopAwaitingRun(ports, run, by);
+  if (run.phase !== 'waiting') return false;
+  return endWaiting(ports, run, 'superseded', supersededProblem(by, run));
+}
+
+/** Sets `stopping` and wakes the run, whose own step closes the request and completes the token (P6). */
+async function stopAwaitingRun(ports: Ports, run: Run, by: Run): Promise<void> {
+  const stopping = { cause: 'superseded', round: run.round, problem: supersededProblem(by, run) };
+  // The new version makes a concurrent step's save fail. A run already in its approval check is not stopped.
+  const stillAwaiting = all(present, lacks('stopping'), equal('phase', 'awaiting'));
+  await write(ports, runKey(run.id), (writeId) => ({ set: { stopping, version: writeId } }), stillAwaiting);
+  await queueStep(ports, run);
+}
+
+export const supersededProblem = (by: Pick<Run, 'id' | 'commit'>, of?: Pick<Run, 'commit'>) => ({
+  code: 'SUPERSEDED' as const,
+  message: `Superseded by run ${by.id}${of?.commit === by.commit ? ' of the same commit' : ''}.`,
+});

@@ -1,0 +1,89 @@
+import { isRemoval } from '../../model/run/report.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import type { Head } from '../../store/ledger/head.ts';
+
+/** What a run should do, given the current state of its branch or pull request (P6). */
+export type CommitVerdict = { readonly is: 'apply' | 'destroy' } | OutdatedVerdict;
+
+/** Why a run can no longer be applied. */
+export interface OutdatedVerdict {
+  readonly is: 'superseded' | 'stale';
+  readonly why: string;
+  /** A newer commit exists, though its run may not have been planned yet. */
+  readonly newer?: true;
+}
+
+/** Decides from the current branch or pull request, because events arrive late, twice and out of order. The verdict is authoritative only under the lease. */
+export async function checkBranchState(ports: Ports, run: Run): Promise<CommitVerdict> {
+  if (run.intent === 'destroy') return { is: 'destroy' };
+  if (run.intent !== 'follow') return { is: 'apply' };
+  if (run.options.cleanUp) return checkAbandoned(ports, run);
+  if (run.pullRequest === undefined) return checkTip(ports, run);
+  // mutation-point: pull-request.read-live-state
+  const pullRequest = await ports.codeHost.pullRequest(run.repository, run.pullRequest);
+  if (!pullRequest?.open) return { is: 'destroy' };
+  // Check again here, because anyone with the webhook secret can forge the payload.
+  if (pullRequest.head.fork) return { is: 'superseded', why: `Pull request #${run.pullRequest} comes from a fork, so it gets no secrets and is not applied.` };
+  // mutation-point: pull-request.check-head
+  if (pullRequest.head.sha === run.commit) return { is: 'apply' };
+  return { is: 'superseded', newer: true, why: `Commit ${pullRequest.head.sha.slice(0, 7)} is the head of pull request #${run.pullRequest} now.` };
+}
+
+/** The clean-up destroys only if the code host confirms that the pull request is closed or the branch deleted. */
+async function checkAbandoned(ports: Ports, run: Run): Promise<CommitVerdict> {
+  const { repository, pullRequest, branch } = run;
+  if (pullRequest === undefined) {
+    if (branch === repository.defaultBranch) return { is: 'superseded', why: `${branch} is the default branch.` };
+    return (await ports.codeHost.branchTip(repository, branch)) === undefined ? { is: 'destroy' } : { is: 'superseded', why: `Branch ${branch} exists again.` };
+  }
+  const pull = await ports.codeHost.pullRequest(repository, pullRequest);
+  if (pull && !pull.open) return { is: 'destroy' };
+  return { is: 'superseded', why: pull ? `Pull request #${pullRequest} is open.` : `Pull request #${pullRequest} was not found.` };
+}
+
+/** A push is applied only while its commit is the branch tip. */
+async function checkTip(ports: Ports, run: Run): Promise<CommitVerdict> {
+  const tip = await ports.codeHost.branchTip(run.repository, run.branch);
+  if (tip === run.commit) return { is: 'apply' };
+  if (tip === undefined) return { is: 'superseded', why: `Branch ${run.branch} was deleted.` };
+  return { is: 'superseded', newer: true, why: `Commit ${tip.slice(0, 7)} is the tip of ${run.branch} now.` };
+}
+
+/** Returns why a run that requires approval is outdated, if it is. Such a run never changes kind; another run takes over. */
+export async function checkStillCurrent(ports: Ports, run: Run, head: Head | undefined): Promise<OutdatedVerdict | undefined> {
+  const verdict = await checkBranchState(ports, run);
+  if (verdict.is === 'superseded' || verdict.is === 'stale') return verdict;
+  // Commit age does not matter for a removal. The approval check detects ledger changes.
+  if (isRemoval(run.kind)) return verdict.is === 'apply' && run.intent === 'follow' ? { is: 'superseded', why: 'The pull request was reopened.' } : undefined;
+  if (verdict.is === 'destroy') return { is: 'superseded', why: 'The pull request is closed.' };
+  return checkScopeHistory(ports, run, head);
+}
+
+/** Checks the commit against what was applied or destroyed in the scope. Authoritative only under the lease. */
+export async function checkScopeHistory(ports: Ports, run: Run, head: Head | undefined): Promise<OutdatedVerdict | undefined> {
+  if (!head) return undefined;
+  for (const check of [checkCommitAge, checkTombstone]) {
+    const verdict = await check(ports, run, head);
+    if (verdict.is === 'superseded' || verdict.is === 'stale') return verdict;
+  }
+  return undefined;
+}
+
+/** A manual run is stale if its commit is older than the last applied one. Event-driven runs never are, since resetting a branch is deliberate. */
+export async function checkCommitAge(ports: Ports, run: Run, head: Head): Promise<CommitVerdict> {
+  if (run.intent === 'follow') return { is: 'apply' };
+  const last = head.history.at(-1)?.sha;
+  if (last === undefined || last === run.commit) return { is: 'apply' };
+  const why = `Commit ${run.commit.slice(0, 7)} is older than ${last.slice(0, 7)}, which is already applied in this scope.`;
+  if (head.history.some((applied) => applied.sha === run.commit)) return { is: 'stale', why };
+  return (await ports.codeHost.ancestry(run.repository, run.commit, last)) === 'behind' ? { is: 'stale', why } : { is: 'apply' };
+}
+
+/** Only a pull request's head or a branch tip may recreate a destroyed scope (P5). A branch unknown to the code host is allowed. */
+export async function checkTombstone(ports: Ports, run: Run, head: Head): Promise<CommitVerdict> {
+  if (!head.tombstone || run.intent === 'follow') return { is: 'apply' };
+  const tip = await ports.codeHost.branchTip(run.repository, run.branch);
+  if (tip === undefined || tip === run.commit) return { is: 'apply' };
+  return { is: 'superseded', why: `This scope was destroyed at ${head.tombstone.at}, and ${run.commit.slice(0, 7)} is not the tip of ${run.branch}.` };
+}

@@ -1,0 +1,51 @@
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import type { LineSpec } from '../../model/run/run.ts';
+import type { PhaseLine } from '../../store/runs/phase.ts';
+
+/**
+ * Orders ledger lines for a destroy or rollback, dependants first. Uses only the ledger, since the plan file may be gone. Dependencies
+ * recorded by different plan versions can form a cycle; the closing edge is dropped.
+ */
+export function destroyLines(ledger: readonly LedgerLine[], holds: (line: LedgerLine) => boolean = (line) => line.entries.length > 0): PhaseLine[] {
+  const held = ledger.filter(holds);
+  const dependants = dependantsByLine(held);
+  return held.map((line, order) => {
+    const after = dependants.get(line.line) ?? [];
+    return { spec: specOf(line, order, after), after };
+  });
+}
+
+function dependantsByLine(held: readonly LedgerLine[]): ReadonlyMap<string, readonly string[]> {
+  const needs = withoutCycles(new Map(held.map((line) => [line.line, line.needs])));
+  const dependants = new Map<string, string[]>(held.map((line) => [line.line, []]));
+  for (const [line, needed] of needs) for (const one of needed) dependants.get(one)?.push(line);
+  return dependants;
+}
+
+/** Iterative depth-first search that drops back edges. */
+function withoutCycles(needs: ReadonlyMap<string, readonly string[]>): ReadonlyMap<string, readonly string[]> {
+  const kept = new Map<string, string[]>([...needs.keys()].map((line) => [line, []]));
+  const state = new Map<string, 'open' | 'closed'>();
+  for (const root of needs.keys()) {
+    const path = state.has(root) ? [] : [{ line: root, next: 0 }];
+    while (path.length > 0) {
+      const at = path[path.length - 1] as { line: string; next: number };
+      state.set(at.line, 'open');
+      const needed = needs.get(at.line)?.[at.next];
+      at.next += 1;
+      if (needed === undefined) {
+        state.set(at.line, 'closed');
+        path.pop();
+      } else if (needs.has(needed) && state.get(needed) !== 'open') {
+        kept.get(at.line)?.push(needed);
+        if (!state.has(needed)) path.push({ line: needed, next: 0 });
+      }
+    }
+  }
+  return kept;
+}
+
+function specOf(line: LedgerLine, order: number, needs: readonly string[]): LineSpec {
+  const [first] = line.entries;
+  return { id: line.line, order, adapter: line.adapter, op: line.op, params: {}, provider: first?.provider ?? {}, needs, dependants: [] };
+}

@@ -1,0 +1,120 @@
+import { LockkeeperError, type Problem, problemOf } from '../../errors/error.ts';
+import type { ActiveLine } from '../../model/config/plan.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import type { Run } from '../../model/run/run.ts';
+import { activateLines } from '../../plan/activate.ts';
+import { planFileAt } from '../../plan/plan-path.ts';
+import { readPlan } from '../../plan/read.ts';
+import { hostNameWarnings } from '../../plan/url-warnings.ts';
+import { authorizeLines } from '../../policy/authorize-lines.ts';
+import { unknownLineWarnings } from '../../policy/drift-rules.ts';
+import { isProtected } from '../../policy/policy.ts';
+import { contextOf, isStack, maskProblem } from '../../runtime/line-call.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { fetchPolicyText, parsePolicyText } from '../../store/repositories/load-policy.ts';
+import { closeEarly } from '../finish/close-early.ts';
+import { policyChangeWarnings } from './policy-changed.ts';
+import { credentialVariables } from './store-secrets.ts';
+
+export interface LoadedPlan {
+  readonly hash: string;
+  readonly rollback?: 'restore' | undefined;
+  readonly lines: readonly ActiveLine[];
+  readonly warnings: readonly Problem[];
+  /** The current policy of the default branch. */
+  readonly policy: Policy;
+  /** The text of both files. */
+  readonly source: { readonly plan: string; readonly policy?: string };
+}
+
+export type PlanLocation = Pick<Run, 'repository' | 'plan' | 'environment' | 'scope' | 'commit' | 'branch' | 'pullRequest'>;
+
+/**
+ * Reads the plan file at the run's commit, validates it against policy and returns its active lines.
+ * @throws LockkeeperError with the first error; `details.problems` lists all.
+ */
+export async function loadPlan(ports: Ports, run: PlanLocation): Promise<LoadedPlan> {
+  const { bytes, hash, rollback, lines, warnings } = await readPlanLines(ports, run);
+  const text = await fetchPolicyText(ports, run.repository);
+  const policy = parsePolicyText(ports, text);
+  const denied = authorizeLines(
+    policy,
+    run.environment,
+    lines,
+    (line) => credentialVariables(ports, [line]),
+    (line) => isStack(ports, line),
+  );
+  if (denied.length > 0) throw combineProblems(denied);
+  const policyWarnings = unknownLineWarnings(
+    policy,
+    run.environment,
+    lines.map(({ id }) => id),
+  );
+  const source = { plan: Buffer.from(bytes).toString('utf8'), ...(text === undefined ? {} : { policy: text }) };
+  return { hash, rollback, lines, warnings: [...warnings, ...(await policyChangeWarnings(ports, run)), ...policyWarnings], policy, source };
+}
+
+/** Like {@link loadPlan}, without the policy checks. */
+export async function readPlanLines(
+  ports: Ports,
+  run: PlanLocation,
+): Promise<Pick<LoadedPlan, 'hash' | 'rollback' | 'lines' | 'warnings'> & { bytes: Uint8Array | string }> {
+  const bytes = await planBytes(ports, run);
+  const { plan, problems, warnings } = readPlan(bytes, run.plan.path, ports.registry);
+  if (!plan) throw combineProblems(problems);
+  const lines = activateLines(plan, contextOf(run), ports.registry, ports.variable);
+  refuseLargeLines(lines);
+  return { bytes, hash: plan.hash, rollback: plan.rollback, lines, warnings: [...warnings, ...hostNameWarnings(plan, contextOf(run))] };
+}
+
+/** Leaves room for the result in the line's table item. */
+const maxParamsBytes = 200 * 1024;
+
+function refuseLargeLines(lines: readonly ActiveLine[]): void {
+  const large = lines.find((line) => Buffer.byteLength(JSON.stringify(line.params)) > maxParamsBytes);
+  if (!large) return;
+  throw new LockkeeperError({ code: 'LINE_TOO_LARGE', message: `The parameters of line ${large.id} take more than ${maxParamsBytes / 1024} KB.` });
+}
+
+async function planBytes(ports: Ports, run: PlanLocation): Promise<Uint8Array | string> {
+  if (run.plan.object !== undefined) {
+    const object = await ports.objects.get(run.plan.object);
+    if (object) return object.body;
+  } else {
+    const bytes = await planFileAt(ports.codeHost, run.repository, run.plan.path, run.commit);
+    if (bytes === 'not-a-file')
+      throw new LockkeeperError({ code: 'PLAN_MISSING', message: `${run.plan.path} at commit ${run.commit.slice(0, 7)} is not a regular file.` });
+    if (bytes) return bytes;
+  }
+  throw new LockkeeperError({ code: 'PLAN_MISSING', message: `Commit ${run.commit.slice(0, 7)} has no ${run.plan.path}.` });
+}
+
+function combineProblems(problems: readonly Problem[]): LockkeeperError {
+  const [first, ...more] = problems as [Problem, ...Problem[]];
+  return new LockkeeperError(more.length === 0 ? first : { ...first, details: { ...first.details, problems } });
+}
+
+/** The protected environments that the run or any of its lines writes to. If there are any, the run requires approval. */
+export function protectedEnvironments(ports: Ports, run: PlanLocation, { policy, lines }: LoadedPlan): string[] {
+  const writes = (line: ActiveLine) => ports.registry.find(line.adapter, line.op)?.writesEnvironment(line.params, line.provider, contextOf(run));
+  const written = new Set([run.environment, ...lines.map((line) => writes(line) ?? run.environment)]);
+  return [...written].filter((environment) => isProtected(policy, environment)).sort();
+}
+
+/** Loads the plan. If it is invalid or denied by policy, fails the run and returns undefined. */
+export async function loadPlanOrEndRun(ports: Ports, run: Run, beforeEnd?: (problem: Problem) => Promise<void>): Promise<LoadedPlan | undefined> {
+  try {
+    return await loadPlan(ports, run);
+  } catch (error) {
+    const problem = problemOf(error);
+    if (!endsTheRun(problem)) throw error;
+    const masked = maskProblem(ports, problem);
+    await beforeEnd?.(masked);
+    await closeEarly(ports, run, 'failed', problem.message, masked);
+    return undefined;
+  }
+}
+
+/** Plan and policy errors end the run. Infrastructure errors are retried. */
+const endsTheRun = (problem: Problem): boolean =>
+  !['INTERNAL', 'CODE_HOST', 'STORE_UNREACHABLE'].includes(problem.code) && !problem.code.startsWith('PROVIDER_');

@@ -1,0 +1,47 @@
+import { sameProvider } from '../../engine/redeploy/with-redeploys.ts';
+import { LockkeeperError } from '../../errors/error.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import type { PreflightFinding } from '../../model/op/op.ts';
+import type { LineSpec, Run } from '../../model/run/run.ts';
+import { isProtected } from '../../policy/policy.ts';
+import { bindLineOp, maskProblem, opOf } from '../../runtime/line-call.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import type { SecretSet } from '../../secrets/secret-set.ts';
+import type { PhaseLine } from '../../store/runs/phase.ts';
+import { readOnlyGuard } from '../control/poll-deployment.ts';
+
+/** Adds to each line what its op's preflight finds. If a provider cannot be reached, the line's own job reports that. */
+export async function withPreflight(ports: Ports, run: Run, lines: readonly PhaseLine[], policy: Policy, secrets: SecretSet): Promise<readonly PhaseLine[]> {
+  if (run.intent === 'drift') return lines;
+  const specs = lines.map(({ spec }) => spec);
+  const checked = specs.filter((spec) => spec.account && opOf(ports, spec).preflight);
+  const check = async (group: readonly LineSpec[]): Promise<readonly PreflightFinding[]> => {
+    const spec = group[0] as LineSpec;
+    const promoted = specs.some((other) => opOf(ports, other).promotes !== undefined && sameProvider(spec, other));
+    const preflight = { lines: group, promoted, isProtected: (name: string) => isProtected(policy, name), isUnpushed: () => isUnpushed(ports, run) };
+    try {
+      const { op, call } = await bindLineOp(ports, run, { spec }, secrets, readOnlyGuard);
+      return (await op.preflight?.(preflight, call)) ?? [];
+    } catch (error) {
+      if (!(error instanceof LockkeeperError)) throw error;
+      if (error.code !== 'PROVIDER_AGAIN') return [];
+      // The line's job will wait for a busy provider and succeed, so nothing else would mention the skipped check.
+      const message = `${spec.adapter} was busy, so the project settings of line ${spec.id} were not checked.`;
+      return [{ line: spec.id, warning: { code: error.code, message, hint: 'Run `lockkeeper plan` to check them.' } }];
+    }
+  };
+  const groups = Map.groupBy(checked, ({ adapter, op, provider }) => JSON.stringify([adapter, op, provider]));
+  const found = (await Promise.all([...groups.values()].map(check))).flat();
+  const distinct = found.filter((one) => !one.warning || one === found.find(({ warning }) => warning?.message === one.warning?.message));
+  return lines.map((line) => {
+    const own = distinct.filter((one) => one.line === line.spec.id);
+    const [refusal] = own.flatMap((one) => (one.refusal ? [maskProblem(ports, one.refusal)] : []));
+    const warnings = own.flatMap((one) => (one.warning ? [maskProblem(ports, one.warning)] : []));
+    return { ...line, spec: { ...line.spec, ...(refusal ? { refusal } : {}), ...(warnings.length > 0 ? { warnings } : {}) } };
+  });
+}
+
+/** Only a local run can be unpushed: an installation refuses such a command when it arrives. */
+async function isUnpushed({ codeHost }: Ports, { branch, pullRequest }: Run): Promise<boolean> {
+  return pullRequest === undefined && (await codeHost.isUnpushed?.(branch)) === true;
+}

@@ -1,0 +1,156 @@
+import { listCacheKey } from '../../engine/inspect/unmanaged.ts';
+import { orderPromotions } from '../../engine/redeploy/promotions.ts';
+import { withRedeploys } from '../../engine/redeploy/with-redeploys.ts';
+import type { Problem } from '../../errors/error.ts';
+import type { Effect } from '../../model/approval/effect.ts';
+import type { ActiveLine } from '../../model/config/plan.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import { type Entry, type LedgerLine, writtenEnvironments } from '../../model/ledger/entry.ts';
+import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { RunKind } from '../../model/run/report.ts';
+import type { LineSpec, Run } from '../../model/run/run.ts';
+import { environmentsOf, runScope } from '../../model/run/run-scope.ts';
+import { ignoreRulesForLine } from '../../model/scan/ignored.ts';
+import { mainScope } from '../../plan/scope.ts';
+import { deferralReason } from '../../policy/after-merge.ts';
+import { environmentPolicy, hasDashboard, isProtected } from '../../policy/policy.ts';
+import { recordOpenRun } from '../../reporting/dashboard/record-run.ts';
+import { contextOf, isStack, opOf } from '../../runtime/line-call.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import type { SecretSet } from '../../secrets/secret-set.ts';
+import { createLedgerLine, readLedger, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { enterPhase } from '../../store/runs/enter-phase.ts';
+import type { PhaseLine } from '../../store/runs/phase.ts';
+import { logEvent } from '../../store/runs/run-log.ts';
+import { closeEarly } from '../finish/close-early.ts';
+import { resolveAccounts } from './accounts.ts';
+import type { LoadedPlan } from './load-plan.ts';
+import { withPreflight } from './preflight.ts';
+import { stackSecrets, storeSources, withStacks } from './prepare-stacks.ts';
+import { shownPaths } from './shown-paths.ts';
+import { stackLinks } from './stack-links.ts';
+import { credentialVariables, storeReadCredentials, storeRunSecrets, storeScanSecrets } from './store-secrets.ts';
+
+/**
+ * Resolves secrets and accounts, builds the line specs, and enters `applying` (with `tenure`) or `planning` (without). Returns false if a
+ * preflight check ended the run, or if time ran out and another step continues.
+ */
+export async function prepareLines(
+  ports: Ports,
+  run: Run,
+  loaded: LoadedPlan,
+  {
+    approved,
+    ...settings
+  }: Pick<Run, 'gated' | 'protects' | 'expiresMs' | 'approvers' | 'required' | 'allowSelf' | 'channels' | 'slack' | 'leaseTtlMs' | 'predecessor' | 'seen'> & {
+    kind: RunKind;
+    warnings: readonly Problem[];
+    asOf?: NonNullable<Run['asOf']>;
+    silent?: true;
+    approved?: ReadonlyMap<string, readonly Effect[]>;
+  },
+  tenure?: Tenure,
+): Promise<boolean> {
+  const ledger = tenure ? await readLedger(ports.table, runScope(run)) : [];
+  const entries = ledger.flatMap((line) => line.entries);
+  const deferred = deferredLines(ports, run, loaded);
+  const inspected = loaded.lines.filter(({ id }) => !deferred.has(id));
+  const secrets = await secretsFor(ports, run, inspected, loaded.policy, entries);
+  const accounts = await resolveAccounts(ports, run, inspected, secrets);
+  const links = stackLinks(ports, loaded.lines);
+  const places = new Set<string>();
+  const lines = loaded.lines.map((line, order): PhaseLine => {
+    const why = deferred.get(line.id);
+    const shows = shownPaths(environmentPolicy(loaded.policy, run.environment).drift, line);
+    const ignores = ignoreRulesForLine(line.id, environmentPolicy(loaded.policy, run.environment).drift.ignore);
+    const spec = {
+      ...specOf(ports, run, line, order, accounts.get(line.id)),
+      ...links.get(line.id),
+      ...(why === undefined ? {} : { deferred: why }),
+      ...(ignores.length > 0 ? { ignores } : {}),
+      ...(shows.length > 0 ? { shows } : {}),
+    };
+    const place = why === undefined ? listCacheKey(opOf(ports, line), spec) : undefined;
+    const lists = place !== undefined && places.size < places.add(place).size;
+    return { spec: { ...spec, ...(lists ? { lists } : {}), ...(approved ? { approved: approved.get(line.id) ?? [] } : {}) }, after: line.needs };
+  });
+  const checked = await withPreflight(ports, run, orderPromotions(ports, run, lines), loaded.policy, secrets);
+  const refusal = checked.find(({ spec }) => spec.refusal)?.spec.refusal;
+  if (refusal && tenure && run.round === 1) {
+    await closeEarly(ports, run, 'failed', refusal.message, refusal);
+    return false;
+  }
+  const all = await withStacks(ports, run, tenure ? withRedeploys(ports, run, checked) : checked, loaded.policy);
+  const sources = await storeSources(ports, run, inspected.some((line) => isStack(ports, line)) ? [run.commit] : []);
+  const flags = { ...dashboardFlag(ports, run, loaded.policy), ...scannedFlag(run, loaded.policy), ...(loaded.rollback && { rollback: loaded.rollback }) };
+  const change = {
+    ...settings,
+    ...flags,
+    ...sources,
+    warnings: [...settings.warnings, ...shortSecretWarnings(ports)],
+    plan: { ...run.plan, hash: loaded.hash },
+  };
+  const phase = tenure ? 'applying' : 'planning';
+  const ledgers = tenure ? { alsoPut: ledgerLineWriter(ports, run, tenure, ledger, loaded.policy) } : {};
+  const entered = await enterPhase(ports, run, { phase, lines: all, change, fence: tenure?.fence ?? 0, ...ledgers });
+  if (entered) await recordOpenRun(ports, entered);
+  if (entered) await logEvent(ports, entered, entered.tookOver ? 'took over' : 'prepared', { detail: `${lines.length} lines` });
+  return entered !== undefined;
+}
+
+/** Only runs of the default branch appear on the dashboard. */
+const dashboardFlag = ({ codeHost }: Pick<Ports, 'codeHost'>, run: Run, policy: Policy): Pick<Run, 'board'> =>
+  run.scope === mainScope && codeHost.issues !== undefined && hasDashboard(policy) ? { board: true } : {};
+
+function secretsFor(ports: Ports, run: Run, lines: readonly ActiveLine[], policy: Policy, entries: readonly Entry[]): Promise<SecretSet> {
+  if (run.options.afterMerge) return storeReadCredentials(ports, run, lines, policy);
+  const tools = lines.some((line) => isStack(ports, line)) ? stackSecrets(policy, run) : [];
+  return run.intent === 'drift' ? storeScanSecrets(ports, run, lines, policy, tools) : storeRunSecrets(ports, run, lines, entries, tools);
+}
+
+/** Runs in a scanned scope update the scan results themselves, which saves a scan. */
+const scannedFlag = (run: Run, policy: Policy): Pick<Run, 'watched'> =>
+  run.scope === mainScope && environmentPolicy(policy, run.environment).drift.enabled ? { watched: true } : {};
+
+/** The lines that a merge preview skips, with reasons. */
+function deferredLines(ports: Ports, run: Run, { policy, lines }: LoadedPlan): ReadonlyMap<string, string> {
+  if (!run.options.afterMerge) return new Map();
+  return new Map(
+    lines.flatMap((line): [string, string][] => {
+      const why = deferralReason(policy, run.environment, line, credentialVariables(ports, [line]), isStack(ports, line));
+      return why === undefined ? [] : [[line.id, why]];
+    }),
+  );
+}
+
+const shortSecretWarnings = (ports: Ports): Problem[] =>
+  ports.redactor.shortNames().map((name) => ({ code: 'SECRET_SHORT', message: `${name} is shorter than four characters: it cannot be masked.` }));
+
+/**
+ * Creates or updates each line's ledger item before the line starts, so fencing covers it (P4). `wrote` keeps the environments that the line
+ * targeted earlier, so removing those resources still requires approval.
+ */
+function ledgerLineWriter(ports: Ports, run: Run, tenure: Tenure, ledger: readonly LedgerLine[], policy: Policy): (spec: LineSpec) => Promise<void> {
+  const known = new Map(ledger.map((line) => [line.line, line]));
+  return async ({ id, adapter, op, needs, writes, redeploy }) => {
+    if (redeploy) return;
+    const scope = runScope(run);
+    const found = known.get(id);
+    const written = writes === undefined ? {} : { writes };
+    const wrote = found && found.entries.length > 0 ? writtenEnvironments(found).filter((environment) => environment !== writes) : [];
+    const guarded = environmentsOf(run, { ...written, wrote }).some((environment) => isProtected(policy, environment));
+    const facts = { adapter, op, needs, ...written, ...(wrote.length > 0 || found?.wrote ? { wrote } : {}) };
+    const all = { ...facts, ...(guarded || found?.protected ? { protected: guarded } : {}) };
+    if (!found) return createLedgerLine(ports, scope, tenure, run.id, { line: id, ...all });
+    const before = [found.needs, found.writes, found.wrote ?? [], found.protected === true];
+    const same = JSON.stringify(before) === JSON.stringify([needs, writes ?? found.writes, wrote, guarded]);
+    if (!same) await saveLedgerLine(ports, scope, tenure, run.id, found, all);
+  };
+}
+
+function specOf(ports: Ports, run: Run, line: ActiveLine, order: number, account: Readonly<Record<string, string>> | undefined): LineSpec {
+  const { id, adapter, op, params, provider, needs } = line;
+  const writes = opOf(ports, line).writesEnvironment(params, provider, contextOf(run));
+  const spec = { id, order, adapter, op, params, provider: provider as LineSpec['provider'], needs, dependants: [] };
+  return { ...spec, ...(account === undefined ? {} : { account }), ...(writes === undefined ? {} : { writes }) };
+}

@@ -1,0 +1,110 @@
+import { savedPlanOf } from '../../engine/stacks/effects.ts';
+import { LockkeeperError } from '../../errors/error.ts';
+import { sourcesPrefix, storeEncryptedObject } from '../../iac/jobs/stored-object.ts';
+import { backendId, splitInitArgs } from '../../iac/terraform/backend.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import type { CommitSource, EncryptedArtifact, LineSpec, Run, StackSpec } from '../../model/run/run.ts';
+import { environmentPolicy, policyOf } from '../../policy/policy.ts';
+import { isStack } from '../../runtime/line-call.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { loadPolicy } from '../../store/repositories/load-policy.ts';
+import type { PhaseLine } from '../../store/runs/phase.ts';
+import { readRunLines } from '../../store/runs/run-store.ts';
+
+/** The environment's tool settings from policy. Empty if policy has no `stacks` section, so older stacks can still be destroyed. */
+export function stackSpec(policy: Policy, run: Pick<Run, 'environment' | 'options'>): StackSpec {
+  const { stacks, drift } = environmentPolicy(policy, run.environment);
+  const { env = {}, secrets = {}, planRole, applyRole, timeLimitMs = defaultTimeLimitMs } = stacks ?? {};
+  return {
+    env,
+    ...policyBackends(policy),
+    // Unmerged code is planned without secrets.
+    secrets: run.options.afterMerge ? {} : secrets,
+    ...(planRole === undefined ? {} : { planRole }),
+    ...(applyRole === undefined ? {} : { applyRole }),
+    timeLimitMs,
+    show: drift.show ?? [],
+  };
+}
+
+function policyBackends({ environments }: Policy): Pick<StackSpec, 'backends'> {
+  const ids = Object.entries(environments).map(([name, { stacks }]) => [name, backendId(splitInitArgs(stacks?.env['TF_CLI_ARGS_init'] ?? '').config)] as const);
+  return ids.some(([, id]) => id !== undefined) ? { backends: Object.fromEntries(ids.map(([name, id]) => [name, id ?? 'default'])) } : {};
+}
+
+const defaultTimeLimitMs = 3_600_000;
+
+/** Addresses of the secrets that an environment's tools are given. */
+export const stackSecrets = (policy: Policy, run: Pick<Run, 'environment' | 'options'>): readonly string[] => Object.values(stackSpec(policy, run).secrets);
+
+export const holdsStack = ({ entries }: Pick<LedgerLine, 'entries'>): boolean => entries.some(({ stack }) => stack !== undefined);
+
+/**
+ * Adds tool settings and the approved saved plan to stack lines. Each phase carries the saved plan over from the previous one, so a recheck's
+ * plan replaces it only if that plan is approved.
+ */
+export async function withStacks(
+  ports: Ports,
+  run: Run,
+  lines: readonly PhaseLine[],
+  policy: Policy,
+  isStackLine: (spec: LineSpec) => boolean = (spec) => isStack(ports, spec),
+): Promise<PhaseLine[]> {
+  if (!lines.some(({ spec }) => isStackLine(spec))) return [...lines];
+  const settings = stackSpec(policy, run);
+  const known = new Map((await readRunLines(ports.table, run.id)).map(({ spec, result }) => [spec.id, [result?.stack?.saved, spec.stack?.saved]]));
+  return lines.map(({ spec, after }) => {
+    if (!isStackLine(spec)) return { spec, after };
+    const wanted = spec.approved && savedPlanOf(spec.approved)?.sha256;
+    const saved = (known.get(spec.id) ?? []).find((one): one is EncryptedArtifact => one !== undefined && (wanted === undefined || one.sha256 === wanted));
+    return { spec: { ...spec, stack: { ...settings, ...(saved ? { saved } : {}) } }, after };
+  });
+}
+
+/**
+ * Stores encrypted source archives, so tool jobs need no repository access. A missing or oversized commit fails only the lines that need it;
+ * other code host errors are thrown.
+ */
+export async function storeSources(ports: Ports, run: Run, commits: readonly string[]): Promise<Pick<Run, 'sources'>> {
+  const wanted = [...new Set(commits)];
+  if (wanted.length === 0) return {};
+  const stored: [string, CommitSource][] = [];
+  for (const commit of wanted) stored.push([commit, await storeSource(ports, run, commit)]);
+  return { sources: { ...run.sources, ...Object.fromEntries(stored) } };
+}
+
+const lineErrorCodes: ReadonlySet<string> = new Set(['SOURCE_TOO_LARGE', 'PROVIDER_NOT_FOUND', 'PLAN_MISSING']);
+
+async function storeSource(ports: Ports, run: Run, commit: string): Promise<CommitSource> {
+  try {
+    const bytes = await ports.codeHost.archive(run.repository, commit);
+    return await storeEncryptedObject(ports, `${sourcesPrefix}${run.id}/`, ports.ids.fresh(), bytes);
+  } catch (error) {
+    if (!(error instanceof LockkeeperError) || !lineErrorCodes.has(error.code)) throw error;
+    return { problem: error.problem };
+  }
+}
+
+/** Collects the sources, secret addresses and tool settings for the stacks of a removal, from the ledger and policy. */
+export async function stacksOfRemoval(
+  ports: Ports,
+  run: Run,
+  taken: readonly LedgerLine[],
+  policy?: Policy,
+): Promise<{ readonly sources: Pick<Run, 'sources'>; readonly tools: readonly string[]; give(lines: readonly PhaseLine[]): Promise<PhaseLine[]> }> {
+  const holding = new Set(taken.filter(holdsStack).map(({ line }) => line));
+  if (holding.size === 0) return { sources: {}, tools: [], give: async (lines) => [...lines] };
+  // An invalid policy must not keep previews alive, so fall back to the defaults.
+  const known = policy ?? (await loadPolicy(ports, run.repository).catch(() => policyOf()));
+  const entries = taken.flatMap((line) => line.entries).filter(({ createdBy }) => createdBy !== 'adopted');
+  return {
+    sources: await storeSources(
+      ports,
+      run,
+      entries.flatMap(({ stack }) => stack?.commit ?? []),
+    ),
+    tools: stackSecrets(known, run),
+    give: (lines) => withStacks(ports, run, lines, known, ({ id }) => holding.has(id)),
+  };
+}

@@ -1,0 +1,20 @@
+import type { ActiveLine } from '../../model/config/plan.ts';
+import type { LineSpec } from '../../model/run/run.ts';
+import { outputsIn } from '../../plan/references.ts';
+import { isStack } from '../../runtime/line-call.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+
+/** The links of each stack, by line id. */
+export function stackLinks(ports: WorkerPorts, lines: readonly ActiveLine[]): ReadonlyMap<string, Pick<LineSpec, 'links'>> {
+  const stacks = lines.filter((line) => isStack(ports, line));
+  const needs = new Map(lines.map((line) => [line.id, line.needs]));
+  const references = lines.flatMap(({ params }) => outputsIn(params));
+  const linked = stacks.map(({ id, dependsOn }) => {
+    const reached = new Set(dependsOn);
+    for (const one of reached) for (const next of needs.get(one) ?? []) reached.add(next);
+    return { id, upstream: stacks.map((stack) => stack.id).filter((other) => reached.has(other)) };
+  });
+  const awaited = new Set(linked.flatMap(({ upstream }) => upstream));
+  const usedOf = (id: string): string[] => [...new Set(references.filter(({ line }) => line === id).map(({ output }) => output))];
+  return new Map(linked.map(({ id, upstream }) => [id, { links: { upstream, hasDownstream: awaited.has(id), usedOutputs: usedOf(id) } }]));
+}

@@ -1,0 +1,130 @@
+import { RetryLater } from '../../errors/retry-later.ts';
+import type { ActiveLine, ProviderBlock } from '../../model/config/plan.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import type { Run } from '../../model/run/run.ts';
+import { isSecretAllowed } from '../../policy/authorize-lines.ts';
+import { environmentPolicy, policyOf } from '../../policy/policy.ts';
+import { absent, equal } from '../../ports/condition.ts';
+import { credentialsOf, opOf } from '../../runtime/line-call.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { freshSalt } from '../../secrets/keys.ts';
+import { encryptSecretSet, resolveSecretSet, type SecretSet } from '../../secrets/secret-set.ts';
+import { loadPolicy } from '../../store/repositories/load-policy.ts';
+import { deleteRunSecrets } from '../../store/runs/delete-secrets.ts';
+import { runLifetime } from '../../store/runs/run-log.ts';
+import { readRun } from '../../store/runs/run-store.ts';
+import { runSecretsKey } from '../../table/keys.ts';
+import { write } from '../../table/write.ts';
+
+/**
+ * Resolves the secrets of the active lines and the credentials for them and the ledger entries, and stores them encrypted with the run.
+ * @param tools addresses of the secrets that policy gives to stack tools.
+ */
+export async function storeRunSecrets(
+  ports: Ports,
+  run: Run,
+  lines: readonly ActiveLine[],
+  entries: readonly Entry[],
+  tools: readonly string[] = [],
+): Promise<SecretSet> {
+  const references = [...lines.flatMap((line) => line.secrets), ...tools];
+  return resolveAndStore(ports, run, references, [...lines, ...entries]);
+}
+
+/**
+ * For a removal, resolves the secrets that entries were last written with, only to mask them in provider responses. Missing values are
+ * ignored, and an unreadable policy falls back to the defaults.
+ */
+export async function storeRemovalSecrets(
+  ports: Ports,
+  run: Run,
+  ledger: readonly LedgerLine[],
+  entries: readonly Entry[],
+  tools: readonly string[] = [],
+): Promise<SecretSet> {
+  // A provider's error can quote any value of the scope, not only those that this run removes or restores.
+  const references = [...new Set(ledger.flatMap((line) => line.entries).flatMap((entry) => Object.keys(entry.secretFingerprints ?? {})))];
+  const policy = references.length === 0 ? policyOf() : await loadPolicy(ports, run.repository).catch(() => policyOf());
+  const allowed = references.filter((reference) => isSecretAllowed(policy, run.environment, reference));
+  return resolveAndStore(ports, run, [...allowed, ...tools], entries);
+}
+
+/** For a merge preview: no secrets, and only the read-only credentials that policy names. */
+export async function storeReadCredentials(ports: Ports, run: Run, lines: readonly ActiveLine[], policy: Policy): Promise<SecretSet> {
+  const { readCredentials } = environmentPolicy(policy, run.environment);
+  const used = credentialVariables(ports, lines).flatMap((variable) => {
+    const name = Object.hasOwn(readCredentials, variable) ? readCredentials[variable] : undefined;
+    return name === undefined ? [] : [{ variable, name }];
+  });
+  const names = used.map(({ name }) => name);
+  const { credentials } = await resolveSecretSet(ports.secrets, run.environment, [], names, ports.redactor);
+  const given = used.flatMap(({ variable, name }) => (credentials[name] === undefined ? [] : [[variable, credentials[name]]]));
+  const set: SecretSet = { references: {}, failures: {}, credentials: Object.fromEntries(given) };
+  await store(ports, run, set);
+  return set;
+}
+
+/** For a scan: the lines' secrets, needed to compare live values, and read-only credentials where policy names them. */
+export async function storeScanSecrets(
+  ports: Ports,
+  run: Run,
+  lines: readonly ActiveLine[],
+  policy: Policy,
+  tools: readonly string[] = [],
+): Promise<SecretSet> {
+  const { readCredentials } = environmentPolicy(policy, run.environment);
+  const nameOf = (variable: string): string => (Object.hasOwn(readCredentials, variable) ? readCredentials[variable] : undefined) ?? variable;
+  const variables = [...new Set(credentialVariables(ports, lines))];
+  const references = [...lines.flatMap((line) => line.secrets), ...tools];
+  const { credentials, ...set } = await resolveSecretSet(ports.secrets, run.environment, references, variables.map(nameOf), ports.redactor);
+  const given = variables.flatMap((variable) => {
+    const value = credentials[nameOf(variable)];
+    return value === undefined ? [] : [[variable, value]];
+  });
+  const sealed: SecretSet = { ...set, credentials: Object.fromEntries(given) };
+  await store(ports, run, sealed);
+  return sealed;
+}
+
+export const credentialVariables = (ports: Ports, users: readonly Pick<ActiveLine | Entry, 'adapter' | 'op' | 'provider'>[]): string[] =>
+  users.flatMap((at) => credentialsOf(opOf(ports, at), at.provider as ProviderBlock).map(({ variable }) => variable));
+
+async function resolveAndStore(
+  ports: Ports,
+  run: Run,
+  references: readonly string[],
+  users: readonly Pick<ActiveLine | Entry, 'adapter' | 'op' | 'provider'>[],
+): Promise<SecretSet> {
+  const set = await resolveSecretSet(ports.secrets, run.environment, references, credentialVariables(ports, users), ports.redactor);
+  await store(ports, run, set);
+  return set;
+}
+
+/**
+ * Stores the encrypted set. Keeps an existing salt, since earlier rounds may have encrypted one-time outputs with it. The write is
+ * conditional, so a slow step cannot replace a salt in use.
+ * @throws RetryLater if another step stored a set meanwhile.
+ */
+async function store(ports: Ports, run: Run, set: SecretSet): Promise<void> {
+  const key = runSecretsKey(run.id);
+  const found = await ports.table.get(key);
+  const salt = found?.['salt'] ?? freshSalt(ports.keys.sealing);
+  const ttl = Math.floor(ports.clock.now() / 1000) + runLifetime;
+  const put = { sealed: encryptSecretSet(ports.keys.sealing, run.id, set), salt, round: run.round, sealedIn: run.phase, ttl };
+  const stored = await write(ports, key, { put }, found ? equal('writeId', found['writeId'] as string) : absent);
+  if (!stored.won) throw new RetryLater(`another step of run ${run.id} has stored its secrets`, 0);
+  if (ports.clock.now() > (run.step?.until ?? 0)) await deleteIfRunStopped(ports, run);
+}
+
+/** The `deleteRunSecrets` mode for each phase that needs no secrets. */
+const cleanUpByPhase = { awaiting: 'plan', waiting: 'wait', done: 'end' } as const;
+
+/** A step that outlived its claim may have stored secrets after the run paused or ended. Deletes them and throws RetryLater in that case. */
+async function deleteIfRunStopped(ports: Ports, { id }: Run): Promise<void> {
+  const now = await readRun(ports.table, id);
+  const after = now && cleanUpByPhase[now.phase as keyof typeof cleanUpByPhase];
+  if (!now || !after) return;
+  await deleteRunSecrets(ports, now, after);
+  throw new RetryLater(`run ${id} paused or ended during this step`, 0);
+}

@@ -1,0 +1,30 @@
+import type { Problem } from '../../errors/error.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { environmentPolicy } from '../../policy/policy.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { grantLease, type Lease } from '../../store/lease/lease.ts';
+import { awaitLease, type HeldLease, toHeldLease } from '../control/await-lease.ts';
+import { closeEarly } from '../finish/close-early.ts';
+
+/** Acquires the lease. If it is held, the run waits or fails according to its `busy` option, and the result is undefined. */
+export async function takeLease(ports: Ports, run: Run): Promise<HeldLease | undefined> {
+  if (run.options.busy === 'wait') return awaitLease(ports, run);
+  const grant = await grantLease(ports, runScope(run), run.id, { ttl: run.leaseTtlMs });
+  if (grant.granted) return toHeldLease(grant);
+  await closeEarly(ports, run, 'failed', 'Another run holds the lease.', leaseHeld(grant.lease));
+  return undefined;
+}
+
+/** Applies the lease duration from policy. */
+export function withLeaseTtl(run: Run, policy: Policy): Run {
+  const { leaseTtlMs } = environmentPolicy(policy, run.environment);
+  return leaseTtlMs === undefined ? run : { ...run, leaseTtlMs };
+}
+
+export function leaseHeld(lease: Lease): Problem {
+  const [since, until] = [lease.grantedAt, lease.expiresAt].map((at) => new Date(at).toISOString());
+  const message = `Run ${lease.holder} has held the lease since ${since}. It expires at ${until} unless renewed.`;
+  return { code: 'LOCK_HELD', message, details: { holder: lease.holder, since, until } };
+}

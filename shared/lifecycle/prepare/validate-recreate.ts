@@ -1,0 +1,38 @@
+import type { Problem } from '../../errors/error.ts';
+import type { ActiveLine } from '../../model/config/plan.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { unknownLine } from '../../store/overrides/line-command.ts';
+
+/**
+ * Only resources that Lockkeeper created in this scope can be recreated. An empty line is allowed, since an earlier attempt may have stopped
+ * after the delete.
+ */
+export async function validateRecreate(ports: Pick<Ports, 'table'>, run: Run, lines: readonly Pick<ActiveLine, 'id'>[]): Promise<Problem | undefined> {
+  const { recreate = [] } = run.options;
+  if (recreate.length === 0) return undefined;
+  const unknown = recreate.flatMap(
+    (line) =>
+      unknownLine(
+        line,
+        lines.map(({ id }) => id),
+      ) ?? [],
+  )[0];
+  if (unknown) return unknown;
+  const ledger = new Map((await readLedger(ports.table, runScope(run))).map((line) => [line.line, line]));
+  const stack = recreate.find((id) => ledger.get(id)?.entries.some((entry) => entry.stack !== undefined));
+  if (stack !== undefined) {
+    const why = `Line ${stack} is a stack and cannot be recreated by Lockkeeper.`;
+    return { code: 'USAGE', message: why, hint: 'Change the stack’s code so that its tool replaces the resource, then run `lockkeeper apply`.' };
+  }
+  const line = recreate.find((id) => (ledger.get(id)?.entries.length ?? 0) > 0 && !hasCreatedResource(ledger.get(id)));
+  if (line === undefined) return undefined;
+  const message = `Line ${line} cannot be recreated: Lockkeeper created none of its resources in ${run.environment}, scope ${run.scope}.`;
+  return { code: 'USAGE', message, hint: 'Run `lockkeeper show` to list managed resources.' };
+}
+
+const hasCreatedResource = (line: LedgerLine | undefined): boolean =>
+  line?.entries.some(({ createdBy, manual, action }) => createdBy !== 'adopted' && manual === undefined && action === undefined) === true;

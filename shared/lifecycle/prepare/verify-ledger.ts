@@ -1,0 +1,47 @@
+import { LockkeeperError } from '../../errors/error.ts';
+import { listed } from '../../errors/quoted.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { scopeFlagsOf } from '../../model/run/suggested-commands.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { readHead } from '../../store/ledger/head.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { latestKey, parseReceipt } from '../../store/receipts/chain.ts';
+import type { LatestReceipt } from '../../store/receipts/receipt.ts';
+import { scopePath } from '../../table/keys.ts';
+
+async function newestReceipt(ports: Ports, run: Run): Promise<LatestReceipt | undefined> {
+  const stored = await ports.objects.get(latestKey(scopePath(runAddress(run))));
+  return stored && parseReceipt(stored.body);
+}
+
+/**
+ * Checks that the scope's latest receipt, head and ledger are readable, so damaged or missing state is never mistaken for an empty scope.
+ * @throws LockkeeperError RECEIPT_CORRUPT, RECEIPT_VERSION, LEDGER_LOST.
+ */
+export async function verifyScopeReadable(ports: Ports, run: Run): Promise<void> {
+  const receipt = await newestReceipt(ports, run);
+  await readLedger(ports.table, runScope(run));
+  if (!(await readHead(ports.table, runScope(run))) && receipt) throw ledgerLost(run, receipt, []);
+}
+
+/**
+ * Checks that every non-empty line of the latest receipt is still in the ledger. Call under the lease.
+ * @throws LockkeeperError RECEIPT_CORRUPT, RECEIPT_VERSION, LEDGER_LOST.
+ */
+export async function verifyLedgerComplete(ports: Ports, run: Run): Promise<void> {
+  const receipt = await newestReceipt(ports, run);
+  if (!receipt) return;
+  const stored = new Set((await readLedger(ports.table, runScope(run))).map(({ line }) => line));
+  const missing = receipt.ledger.filter(({ line, entries }) => entries.length > 0 && !stored.has(line)).map(({ line }) => line);
+  if (missing.length > 0) throw ledgerLost(run, receipt, missing);
+}
+
+function ledgerLost(at: Run, { run, ledger }: LatestReceipt, missing: readonly string[]): LockkeeperError {
+  const resources = ledger.filter(({ line }) => missing.length === 0 || missing.includes(line)).reduce((sum, { entries }) => sum + entries.length, 0);
+  const what = missing.length === 0 ? 'of this scope' : `of ${missing.length === 1 ? 'line' : 'lines'} ${listed(missing)}`;
+  const subject = resources === 1 ? `1 resource ${what} is` : `${resources} resources ${what} are`;
+  const message = `The receipt of run ${run} says that ${subject} managed, but the ledger has no record of ${resources === 1 ? 'it' : 'them'}.`;
+  const hint = `Run \`lockkeeper recover${scopeFlagsOf(at)}\` to preview restoring the ledger from the latest receipt.`;
+  return new LockkeeperError({ code: 'LEDGER_LOST', message, hint });
+}

@@ -1,0 +1,104 @@
+import { mergeWrittenEnvironments } from '../../engine/apply/inherit.ts';
+import { RetryLater } from '../../errors/retry-later.ts';
+import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
+import { identityHash } from '../../model/ledger/identity.ts';
+import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { Deadline } from '../../runtime/deadline.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { type Claim, moveClaim, readClaim } from '../../store/lease/claim.ts';
+import { createLedgerLine, LedgerConflict, maxLineBytes, readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { consumeOverride, copyOverride, readOverrides } from '../../store/overrides/override.ts';
+
+export interface LeasedScope {
+  readonly scope: string;
+  readonly tenure: Tenure;
+}
+
+/** An ownership transfer under both scopes' leases. `guard` enforces the earlier deadline. */
+export interface Transfer {
+  readonly world: Ports;
+  readonly run: string;
+  readonly from: LeasedScope;
+  readonly to: LeasedScope;
+  readonly guard: Deadline;
+}
+
+/** One-time actions have no claim and move with their line. */
+interface TransferItem {
+  readonly entry: Entry;
+  readonly claim?: Claim;
+}
+
+/**
+ * Moves a ledger line's entries to the same line of another scope (P4): copies overrides, copies entries, moves claims, then deletes the
+ * originals. In this order, the line that a claim names always holds the entry; the other entry is a copy that is never written or destroyed.
+ * Safe to repeat after a crash.
+ * @returns the number of entries moved.
+ * @throws RetryLater near the deadline, or a conflict error after a concurrent write.
+ */
+export async function transferLine(job: Transfer, old: LedgerLine): Promise<number> {
+  const items = await transferableEntries(job, old);
+  if (items.length === 0) return 0;
+  const overrides = await readOverrides(job.world.table, job.from.scope, old.line);
+  for (const override of overrides) await copyOverride(job.world, override, job.to.scope);
+  // mutation-point: transfer.copy-entries
+  if (!(await copyInto(job, old, items))) return 0;
+  // mutation-point: transfer.swap-claims
+  for (const one of items) await transferClaim(job, one, old.line);
+  await removeOriginals(job, old, items);
+  for (const override of overrides) await consumeOverride(job.world, job.from.scope, job.run, override);
+  return items.length;
+}
+
+/** Includes entries whose claim an interrupted attempt has already moved. */
+async function transferableEntries({ world: ports, from, to }: Transfer, { line, entries }: LedgerLine): Promise<TransferItem[]> {
+  const deeds = entries.filter(isOneTimeEntry).map((entry) => ({ entry }));
+  const resources = entries.filter((entry) => !isOneTimeEntry(entry));
+  const claimed = await Promise.all(resources.map(async (entry) => ({ entry, claim: await readClaim(ports, entry) })));
+  const items = claimed.flatMap(({ entry, claim }) => (claim && claim.line === line && [from.scope, to.scope].includes(claim.scope) ? [{ entry, claim }] : []));
+  return [...items, ...deeds];
+}
+
+/** Returns false if the entries do not fit in the target item. A copy whose claim has already moved is newer than its original and is kept. */
+async function copyInto(job: Transfer, old: LedgerLine, items: readonly TransferItem[]): Promise<boolean> {
+  const { world: ports, to, run, guard } = job;
+  const line = await ensureTargetLine(job, old);
+  const held = new Map(line.entries.map((entry) => [identityHash(entry), entry]));
+  for (const { entry, claim } of items) {
+    const { takenFrom: _half, ...copy } = entry;
+    const isNewer = (claim === undefined || claim.scope === to.scope) && held.has(identityHash(entry));
+    if (!isNewer) held.set(identityHash(entry), copy);
+  }
+  const entries = [...held.values()];
+  if (Buffer.byteLength(JSON.stringify(entries)) > maxLineBytes) return false;
+  const places = mergeWrittenEnvironments(line, old);
+  guard.beforeWrite(ports.timing.storeTimeout);
+  await saveLedgerLine(ports, to.scope, to.tenure, run, line, { entries, ...places });
+  return true;
+}
+
+/** Checks the deadline just before the insert, because fencing cannot reject the creation of an item (P4). */
+async function ensureTargetLine({ world: ports, to, run, guard }: Transfer, old: LedgerLine): Promise<LedgerLine> {
+  const found = await readLedgerLine(ports.table, to.scope, old.line);
+  if (found) return found;
+  guard.beforeWrite(ports.timing.storeTimeout);
+  const { entries: _entries, version: _version, fence: _fence, lastRun: _lastRun, ...facts } = old;
+  await createLedgerLine(ports, to.scope, to.tenure, run, facts);
+  const created = await readLedgerLine(ports.table, to.scope, old.line);
+  // Another run took the lease and destroyed the scope.
+  if (!created) throw new RetryLater(`line ${old.line} was deleted during the ownership transfer`, 0);
+  return created;
+}
+
+async function transferClaim({ world: ports, to, guard }: Transfer, { entry, claim }: TransferItem, line: string): Promise<void> {
+  if (claim === undefined || claim.scope === to.scope) return;
+  guard.beforeWrite(ports.timing.storeTimeout);
+  if (!(await moveClaim(ports, entry, claim, line, to.scope))) throw new LedgerConflict(`the claim on ${entry.key} was changed by another run`);
+}
+
+async function removeOriginals({ world: ports, from, run, guard }: Transfer, old: LedgerLine, items: readonly TransferItem[]): Promise<void> {
+  guard.beforeWrite(ports.timing.storeTimeout);
+  const gone = new Set(items.map(({ entry }) => identityHash(entry)));
+  const entries = old.entries.filter((entry) => !gone.has(identityHash(entry)));
+  await saveLedgerLine(ports, from.scope, from.tenure, run, old, { entries });
+}

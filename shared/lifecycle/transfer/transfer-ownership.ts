@@ -1,0 +1,79 @@
+import { RetryLater } from '../../errors/retry-later.ts';
+import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { buildReport } from '../../reporting/report/build-report.ts';
+import { deadline } from '../../runtime/deadline.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { grantLease } from '../../store/lease/lease.ts';
+import { finalizedBy, type Head, readHead, saveHead } from '../../store/ledger/head.ts';
+import { readLedger, removeLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { receiptKey, storeReceipt } from '../../store/receipts/chain.ts';
+import { logEvent } from '../../store/runs/run-log.ts';
+import { inBatches } from '../../table/in-batches.ts';
+import { type ScopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
+import { releaseAndWake } from '../control/release.ts';
+import { supersedeOpenRuns } from '../finish/supersede.ts';
+import { predecessorOf } from './predecessor.ts';
+import { type LeasedScope, transferLine } from './transfer-line.ts';
+
+/**
+ * Moves the resources of a pull request's branch scope into its own scope, under both leases, its own first (P4). Then ends the old scope's
+ * paused runs and writes a receipt there. If the old scope is busy, the next run tries again. Idempotent.
+ */
+export async function transferOwnership(ports: Ports, run: Run, tenure: Tenure): Promise<void> {
+  const from = await predecessorOf(ports, run);
+  if (!from || !(await isDue(ports, run, from))) return;
+  const scope = scopeKey(from);
+  const grant = await grantLease(ports, scope, run.id);
+  if (!grant.granted) return logEvent(ports, run, 'inherited', { detail: `transfer from ${from.scope} postponed: run ${grant.lease.holder} holds its lease` });
+  const moved = await transferLines(ports, run, { scope: runScope(run), tenure }, { scope, tenure: grant.tenure });
+  await supersedeOpenRuns(ports, run, ((await readHead(ports.table, scope)) as Head).openRuns, scope);
+  await recordTransfer(ports, run, from, grant.tenure);
+  await releaseAndWake(ports, run, scope);
+  await logEvent(ports, run, 'inherited', { detail: `${moved} resources of ${from.scope}` });
+}
+
+/**
+ * Whether the old scope has entries or still lacks its transfer receipt. A round transfers only once, since its receipt is create-only; a
+ * repeat just releases the lease.
+ */
+async function isDue(ports: Ports, run: Run, from: ScopeAddress): Promise<boolean> {
+  const scope = scopeKey(from);
+  const { supersededBy } = (await readHead(ports.table, scope)) as Head;
+  const needsReceipt = supersededBy?.scope === run.scope && !supersededBy.told;
+  if (needsReceipt) return true;
+  if (supersededBy?.run !== run.id || supersededBy.round !== run.round) return (await readLedger(ports.table, scope)).some((line) => line.entries.length > 0);
+  await releaseAndWake(ports, run, scope);
+  return false;
+}
+
+async function transferLines(ports: Ports, run: Run, to: LeasedScope, from: LeasedScope): Promise<number> {
+  // mutation-point: transfer.deadline
+  const guard = deadline(ports.clock, run.step?.until ?? 0, to.tenure.deadline, from.tenure.deadline);
+  const head = (await readHead(ports.table, from.scope)) as Head;
+  guard.beforeWrite(ports.timing.storeTimeout);
+  const supersededBy = { scope: run.scope, run: run.id, round: run.round, at: new Date(ports.clock.now()).toISOString() };
+  await saveHead(ports, from.scope, from.tenure, head, { supersededBy });
+  let moved = 0;
+  for (const line of await readLedger(ports.table, from.scope)) moved += await transferLine({ world: ports, run: run.id, from, to, guard }, line);
+  return moved;
+}
+
+/** Writes the old scope's receipt, updates its head and deletes its empty lines. */
+async function recordTransfer(ports: Ports, run: Run, from: ScopeAddress, tenure: Tenure): Promise<void> {
+  const [scope, path] = [scopeKey(from), scopePath(from)];
+  const ledger = await readLedger(ports.table, scope);
+  const head = (await readHead(ports.table, scope)) as Head;
+  const managed = ledger.reduce((count, line) => count + line.entries.length, 0);
+  const problem = { code: 'SUPERSEDED', message: `Pull request #${run.pullRequest} took over what ${from.scope} managed.` } as const;
+  const report = buildReport(run, { status: 'superseded', lines: [], managed, finishedAt: new Date(ports.clock.now()).toISOString(), problem });
+  const receipt = { ...ports.redactor.maskJson({ ...report, scope: from.scope }), fence: tenure.fence, ledger, history: head.history, supersededBy: run.scope };
+  if ((await storeReceipt(ports, { path, scope }, receipt)) === 'lost') throw new RetryLater(`the lease of ${from.scope} expired`, 1);
+  const supersededBy = { scope: run.scope, run: run.id, round: run.round, at: receipt.finishedAt, told: true } as const;
+  await saveHead(ports, scope, tenure, head, { ...finalizedBy(head, run.id, tenure.fence), receipt: receiptKey(path, run.id, run.round), supersededBy });
+  await inBatches(
+    ledger.filter((line) => line.entries.length === 0),
+    (line) => removeLedgerLine(ports, scope, tenure, line),
+  );
+}

@@ -1,0 +1,34 @@
+import { z } from 'zod';
+
+const person = z.object({
+  /** GitHub login, or the local user name. */
+  name: z.string().min(1),
+  /**
+   * How the user was identified. `machine`: the unverified local user. `aws`, `slack`: an identity that policy maps to a GitHub user.
+   * `github`: a check button or comment, from a signed webhook. `tick`: a dashboard checkbox, from the issue's edit history.
+   */
+  through: z.enum(['machine', 'aws', 'github', 'slack', 'tick']),
+  /** The ARN from `sts:GetCallerIdentity` for `aws`; the member id for `slack`. */
+  principal: z.string().min(1).optional(),
+  /** For `github`: a comment, which GitHub confirmed, or a check button, which it cannot. Absent in older decisions. */
+  via: z.enum(['check', 'comment']).optional(),
+});
+
+export const verdicts = ['approve', 'reject'] as const;
+
+export const decision = z.object({
+  verdict: z.enum(verdicts),
+  person,
+  at: z.iso.datetime(),
+  /** Why the decision does not count. The controller writes this for the waiting client to display. */
+  ignored: z.string().optional(),
+  /** When the user withdrew the decision. A withdrawn decision does not count. */
+  withdrawn: z.iso.datetime().optional(),
+  /** Id of the inbound event that carried the decision, used to detect redelivery. */
+  told: z.string().optional(),
+});
+
+export type Person = z.infer<typeof person>;
+
+/** One user's approval or rejection, bound to a plan digest, run and approval request number (P7). */
+export type Decision = z.infer<typeof decision>;

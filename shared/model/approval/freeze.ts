@@ -1,0 +1,11 @@
+/** An active freeze. */
+export interface Freeze {
+  readonly environment: string;
+  readonly reason: string;
+  /** ISO 8601, UTC. */
+  readonly until: string;
+  /** GitHub login, or the local user name. */
+  readonly by: string;
+  /** The stored item cannot be parsed. The freeze applies until a command replaces it. */
+  readonly unreadable?: true;
+}

@@ -1,0 +1,101 @@
+/** Types for a parsed `release.plan.yaml`, before references and secrets are resolved. */
+
+import type { Position } from '../../errors/error.ts';
+import type { Path, PositionOf } from '../../yaml/path.ts';
+
+export type Scalar = string | number | boolean;
+
+/** A parameter value. `null` is never allowed. */
+export type PlanValue = Scalar | FromForm | TextForm | SecretForm | KeepForm | readonly PlanValue[] | { readonly [key: string]: PlanValue };
+
+/** `{ from: line.output }`: another line's output. Creates a dependency on that line. */
+export interface FromForm {
+  readonly from: string;
+}
+/**
+ * A string containing `${lines.…}`, parsed when its line is activated. `from` is the template with variables substituted. Users cannot write
+ * this form, because a plan file allows no other key next to `from`.
+ */
+export interface TextForm {
+  readonly from: string;
+  readonly parts: readonly (string | FromForm)[];
+}
+/** `{ secret: env://NAME }`: resolved when the run is prepared. */
+export interface SecretForm {
+  readonly secret: string;
+}
+/** `{ keep: true }`: leaves the live value unchanged. */
+export interface KeepForm {
+  readonly keep: true;
+}
+
+/** Also matches a `TextForm`, so check {@link isText} first where one can occur. */
+export const isFrom = (value: unknown): value is FromForm => isMap(value) && typeof value['from'] === 'string';
+export const isText = (value: unknown): value is TextForm => isFrom(value) && Array.isArray((value as Partial<TextForm>).parts);
+export const isSecret = (value: unknown): value is SecretForm => isMap(value) && typeof value['secret'] === 'string';
+export const isKeep = (value: unknown): value is KeepForm => isMap(value) && value['keep'] === true;
+const isMap = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null && !Array.isArray(value);
+
+export type Params = { readonly [name: string]: PlanValue };
+
+/** Provider blocks contain only literals, never value forms. */
+export type BlockValue = Scalar | readonly BlockValue[] | { readonly [key: string]: BlockValue };
+export type ProviderBlock = { readonly [key: string]: BlockValue };
+
+/** A path into the file, such as `['changes', 3, 'values', 'DATABASE_URL']`. */
+export type PlanPath = Path;
+
+/** One entry of `changes`. */
+export interface PlanLine {
+  readonly id: string;
+  readonly adapter: string;
+  readonly op: string;
+  /** Defaults to all environments. */
+  readonly environments?: readonly string[];
+  readonly dependsOn: readonly string[];
+  readonly params: Params;
+  readonly at: Position;
+}
+
+export interface Plan {
+  readonly version: 1;
+  /** Absent for the default, `remove`. */
+  readonly rollback?: 'restore';
+  /** Declared, or derived: `preview`, `production` and every name a line uses. */
+  readonly environments: readonly string[];
+  /** Adapter → provider block. */
+  readonly providers: Readonly<Record<string, Params>>;
+  readonly lines: readonly PlanLine[];
+  /** SHA-256 of the file's bytes, hex. */
+  readonly hash: string;
+  /** Indexes under `changes` refer to positions in `lines`. */
+  readonly positionOf: PositionOf;
+}
+
+/** Values available to `${ctx.…}` and to op defaults. */
+export interface ReleaseContext {
+  readonly environment: string;
+  /** The scope's readable name: `pr-42`, `branch-x`, `main`. */
+  readonly scope: string;
+  readonly branch: string;
+  readonly sha: string;
+  readonly pullRequest: number | undefined;
+}
+
+/** A line selected for a run, with variables interpolated and op defaults applied. */
+export interface ActiveLine {
+  readonly id: string;
+  readonly adapter: string;
+  readonly op: string;
+  readonly params: Params;
+  /** The adapter's provider block, not interpolated. Some ops narrow it to the part this line uses. */
+  readonly provider: Params;
+  /** Ids of the lines this one needs: references and `depends_on`, sorted. */
+  readonly needs: readonly string[];
+  /** For Terraform and Pulumi lines only: the explicit `depends_on`, if not empty. */
+  readonly dependsOn?: readonly string[];
+  /** Secret references the line uses, sorted. */
+  readonly secrets: readonly string[];
+  /** Names of the credential variables that the provider block refers to. */
+  readonly credentials?: readonly string[];
+}

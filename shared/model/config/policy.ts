@@ -1,0 +1,127 @@
+/** The parsed `lockkeeper.yaml` with defaults applied. Query it through the functions in `policy.ts`. */
+import type { Params } from './plan.ts';
+
+/** The ways to approve or reject a plan on an installation. */
+export const approvalChannels = ['aws', 'check', 'comment', 'dashboard', 'slack'] as const;
+export type ApprovalChannel = (typeof approvalChannels)[number];
+
+export interface Policy {
+  /** Name of the CloudFormation stack that runs this repository's releases. */
+  readonly stack?: string;
+  /** At least one; names and paths are unique. */
+  readonly plans: readonly PolicyPlan[];
+  /** Publishes a check even for commits without a plan file. */
+  readonly checks?: 'always';
+  /** Authors whose pull requests start no run: every bot, or these logins. */
+  readonly excludeBots?: boolean | readonly string[];
+  readonly dashboard: DashboardPolicy;
+  /** Unlisted environments use the defaults. */
+  readonly environments: Readonly<Record<string, EnvironmentPolicy>>;
+}
+
+/** One plan file of the repository. Its name is part of the key of everything it manages. */
+export interface PolicyPlan {
+  readonly name: string;
+  readonly path: string;
+  readonly events: PlanEvents;
+}
+
+/** The environments that each event applies to. */
+export interface PlanEvents {
+  readonly pullRequest: readonly string[];
+  /** Pushes to the default branch only. */
+  readonly push: readonly string[];
+}
+
+export interface EnvironmentPolicy {
+  readonly protected: boolean;
+  /** If this and `teams` are absent, repository maintainers and admins may approve. */
+  readonly approvers?: readonly Approver[];
+  /** Teams whose active members may approve, as `organization/slug`. If only teams are listed, `approvers` is an empty array. */
+  readonly teams?: readonly string[];
+  /** Defaults to all channels. */
+  readonly approvalChannels?: readonly ApprovalChannel[];
+  /** How many people must approve. */
+  readonly required: number;
+  /** Whether the commit's author and the user who triggered the run may approve it. */
+  readonly allowSelf: boolean;
+  /** The configured value. Use `requiresRecheck` for the effective one. */
+  readonly recheck?: boolean;
+  /** Runs come from CI and are cheap to repeat. Sets the default for `recheck`. */
+  readonly ciOnly: boolean;
+  /** Lifetime of an approval request. */
+  readonly expiresMs: number;
+  /** Globs of allowed secret addresses. Defaults to everything under the environment's prefix. */
+  readonly secrets?: readonly string[];
+  /** Globs of allowed credential variables. Defaults to each adapter's own. */
+  readonly credentials?: readonly string[];
+  /** Maps a credential variable to the name of a read-only secret in this environment. */
+  readonly readCredentials: Readonly<Record<string, string>>;
+  /** Allowed provider blocks by adapter. The plan's block must match one. Unrestricted if absent. */
+  readonly providers?: Readonly<Record<string, readonly Params[]>>;
+  /** Allowed hosts, with any non-default port. */
+  readonly httpHosts: readonly string[];
+  /** If absent, approval requests are not posted to Slack. */
+  readonly slack?: SlackTarget;
+  /** Lease duration without renewal. Defaults to the installation's setting. */
+  readonly leaseTtlMs?: number;
+  readonly drift: DriftPolicy;
+  /** Whether a pull request's preview may call HTTP hosts, verify manual steps and run tools. */
+  readonly planOnPullRequest: boolean;
+  /** If absent, infrastructure tools are not allowed. */
+  readonly stacks?: StacksPolicy;
+}
+
+/** An environment's settings for Terraform, OpenTofu and Pulumi. */
+export interface StacksPolicy {
+  /** IAM role ARNs. Without a role the tool has no AWS access. */
+  readonly planRole?: string;
+  readonly applyRole?: string;
+  /** Plaintext environment variables for the tool. */
+  readonly env: Readonly<Record<string, string>>;
+  /** Maps an environment variable to a secret address. */
+  readonly secrets: Readonly<Record<string, string>>;
+  /** Time limit for one tool run. */
+  readonly timeLimitMs: number;
+}
+
+export interface Approver {
+  /** GitHub login, compared case-insensitively. */
+  readonly github: string;
+  /** ARN of the approver's IAM user, session, or role (all its sessions). */
+  readonly aws?: string;
+  /** IAM lets only this person use the session name in `aws`. */
+  readonly awsNameEnforced?: true;
+  /** Slack member id. */
+  readonly slack?: string;
+}
+
+export interface SlackTarget {
+  /** A channel's id. */
+  readonly channel: string;
+  /** A user group's id. */
+  readonly mention?: string;
+}
+
+/** Scheduled scans of an environment. */
+export interface DriftPolicy {
+  readonly enabled: boolean;
+  /** Interval between scans. */
+  readonly scheduleMs: number;
+  /** Lines to scan, along with their dependencies. Defaults to all lines. */
+  readonly lines?: readonly string[];
+  /** Whether new drift triggers a notification. */
+  readonly notify: boolean;
+  readonly ignore: readonly { readonly line?: string; readonly resource?: string; readonly path?: string; readonly reason: string }[];
+  /** Attributes whose live values may be shown: `<adapter>.<op>#<path>`, or `<type>#<path>` for other tools' resources. Defaults to none. */
+  readonly show?: readonly string[];
+}
+
+/** Use `hasDashboard` for the effective value of `enabled`. */
+export interface DashboardPolicy {
+  readonly enabled?: boolean;
+  readonly label: string;
+  readonly title: string;
+  /** Base URL of the header images, without a trailing slash. If absent, the header is text. */
+  readonly pictures?: string;
+}

@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
+import { putPolicy } from '../../../test/support/ports/people.ts';
+import { openStackBench, stackLine, stacksPolicy } from '../../../test/support/ports/stack-bench.ts';
+import { readPolicy } from '../../policy/read.ts';
+
+const role = 'arn:aws:iam::111122223333:role/lockkeeper-stack-write';
+const roles = { assume: async () => ({ AWS_ACCESS_KEY_ID: 'an-id', AWS_SECRET_ACCESS_KEY: 'a-secret', AWS_SESSION_TOKEN: 'a-session' }) };
+
+test.each([
+  [{ apply_role: role }, 50, false],
+  [{ apply_role: role, time_limit: '7h' }, 50, true],
+  [{ apply_role: role, time_limit: '20m' }, 20, false],
+  [{ plan_role: role, time_limit: '2h' }, 120, true],
+  [{ time_limit: '7h' }, 420, false],
+])('%j is valid, and gives an apply %i minutes', async (stacks, minutes, warns) => {
+  const { problems, warnings } = readPolicy(stacksPolicy(stacks), 'lockkeeper.yaml');
+  expect([problems, warnings.some(({ message }) => message.includes('50 minutes'))]).toEqual([[], warns]);
+
+  const self = openStackBench({ roles });
+  putPolicy(self.bench, stacksPolicy(stacks));
+  self.instead = () => ({ format: 1, words: '', ...toolFailed('timed-out') });
+  const run = await self.bench.release(7, 'one', [stackLine('net', { a: '1' })]);
+
+  expect(self.bench.runner.began[0]?.work.timeoutMs).toBe(minutes * 60_000);
+  expect((await self.bench.report(run.id)).lines[0]?.problem?.message).toContain(minutes === 50 ? 'credentials expire' : 'Raise `stacks.time_limit`');
+});

@@ -1,0 +1,218 @@
+import type { DriftFields } from '../../drift/format/record.ts';
+import type { Fingerprint } from '../../secrets/fingerprint.ts';
+import type { Scalar } from '../config/plan.ts';
+
+export type Tool = 'terraform' | 'tofu' | 'terragrunt' | 'pulumi';
+
+/** A stack's location, which determines its identity and ledger entry. Contains no secrets. */
+export interface StackRoot {
+  /** Folder of the root module or project, relative to the repository root (`.`). */
+  readonly path: string;
+  /** The Terraform workspace or Pulumi stack. Defaults to Terraform's `default` workspace. */
+  readonly stack?: string;
+  /** Variable files, relative to `path`. */
+  readonly varFiles: readonly string[];
+  /** Digest of the backend settings that select the state. Absent if the root's backend block alone selects it. */
+  readonly backend?: string;
+}
+
+/** Arguments of `-backend-config`, in order: files relative to the root, and maps of settings. */
+export type BackendConfig = readonly (string | Readonly<Record<string, unknown>>)[];
+
+/** Variables whose value is the JSON text of a list or map, each with the secrets inside it. */
+export type StructuredVariables = Readonly<Record<string, { readonly secrets: readonly string[] }>>;
+
+export const toolWarnings = ['STATE_NOT_LOCKED', 'WORKSPACE_KEPT', 'TOOL_WARNING'] as const;
+
+/** A non-fatal problem. The message never contains tool output. */
+export interface ToolWarning {
+  readonly code: (typeof toolWarnings)[number];
+  readonly message: string;
+}
+
+/** An encrypted bucket object and its AES-256 key in base64. Never store the key unencrypted in the bucket. */
+export interface EncryptedObjectRef {
+  readonly object: string;
+  readonly key: string;
+  /** Hex SHA-256 of the plaintext. */
+  readonly sha256: string;
+}
+
+/**
+ * A tool job's complete input, encrypted for the process that claimed the mailbox. The tool sees only `environment` plus the job's `PATH`,
+ * `HOME` and `TMPDIR`.
+ * `plan` saves a plan, `apply` applies a saved plan, and `plan-and-apply` does both in one job. `destroys` makes it a destroy of the whole
+ * stack.
+ */
+export interface ToolWork {
+  readonly format: 1;
+  readonly do: 'plan' | 'apply' | 'plan-and-apply';
+  readonly destroys?: true;
+  readonly tool: Tool;
+  /** An exact version, such as `1.11.4`. If absent, any supported version is accepted. */
+  readonly version?: string;
+  readonly root: StackRoot;
+  /** The commit's files, as a gzipped tar. */
+  readonly source: EncryptedObjectRef;
+  /** Values of the tool's variables (Terraform), or of its configuration (Pulumi). */
+  readonly variables: Readonly<Record<string, Scalar>>;
+  /** Names of the secret variables. */
+  readonly secretVariables: readonly string[];
+  readonly structured?: StructuredVariables;
+  readonly backendConfig?: BackendConfig;
+  /** Outputs that the stack must declare, and those of them that must not be null. */
+  readonly outputs?: { readonly named: readonly string[]; readonly used: readonly string[] };
+  /** No later job will apply this plan, so it need not be saved. */
+  readonly discardsPlan?: true;
+  readonly environment: Readonly<Record<string, string>>;
+  /** Secrets to mask in all output. */
+  readonly mask: readonly string[];
+  /** Whether to lock the state. Drift scans do not. */
+  readonly lock: boolean;
+  /** Whether to check for drift. Pulumi needs a separate refresh; a Terraform plan always includes it. */
+  readonly drift: boolean;
+  /** Revert drift: if the job finds any, Pulumi plans and updates with `--refresh`. Terraform always reverts drift. */
+  readonly refresh?: true;
+  /** The policy's `show` patterns (`<type>#<path>`) for attributes whose values may be published. */
+  readonly show: readonly string[];
+  /** Render the complete diff of the plan. */
+  readonly diff?: true;
+  /** Id and base64 key for this stack's fingerprints, derived from the installation's key. */
+  readonly fingerprintKey: { readonly id: string; readonly key: string };
+  /**
+   * For `apply`: the approved plan and the state it was based on. For `plan-and-apply`: the changes that the fresh plan may contain; any other
+   * fails the job with `not-approved`.
+   */
+  readonly approved?: { readonly plan?: EncryptedObjectRef; readonly state?: StateVersion; readonly changes: readonly StackChange[] };
+  /** For a destroy: the addresses it may delete. Any other fails the job with `not-approved`. */
+  readonly only?: readonly string[];
+  /** After this time the job interrupts the tool and reports its progress. */
+  readonly timeoutMs: number;
+}
+
+/** Identifies the state that a plan was based on, so that a stale plan is detected before the apply. */
+export interface StateVersion {
+  readonly lineage: string;
+  readonly serial: number;
+}
+
+/** A planned or completed action on a resource. `none` with `previousAddress` is a move. */
+export type StackAction = 'none' | 'read' | 'create' | 'update' | 'delete' | 'import' | 'forget';
+
+export interface StackChange {
+  /** The resource address or URN, including the key of a deposed object. */
+  readonly address: string;
+  readonly type: string;
+  /** In execution order, which distinguishes `['delete', 'create']` from `['create', 'delete']`. */
+  readonly actions: readonly StackAction[];
+  readonly previousAddress?: string;
+  /** Changed attribute paths, sorted. Includes `replacePaths`. */
+  readonly paths: readonly string[];
+  readonly replacePaths?: readonly string[];
+  /** Keyed fingerprints of the whole resource before and after. Values computed by the provider count as unknown. */
+  readonly before?: Fingerprint;
+  readonly after?: Fingerprint;
+  /** The change only reverts drift that the same plan detected. */
+  readonly putsBack?: true;
+  /** Attribute values that the policy allows to be published. */
+  readonly shown?: readonly { readonly path: string; readonly before?: unknown; readonly after?: unknown }[];
+  /** Changed attributes without a value to show: `sensitive`, `unknown` until the apply, or else not listed by policy. */
+  readonly withheld?: readonly { readonly path: string; readonly sensitive?: true; readonly unknown?: true }[];
+}
+
+export interface StackOutput {
+  readonly value: Scalar | null;
+  readonly sensitive: boolean;
+  /** `value` is the JSON text of a list or map. */
+  readonly structured?: true;
+}
+
+/** The publishable part of a tool diagnostic. The full text is only in the encrypted tool output. */
+export interface Diagnostic {
+  readonly severity: 'error' | 'warning';
+  /** Lockkeeper's classification of the error, or `failed` if unrecognized. */
+  readonly kind: string;
+  readonly address?: string;
+  readonly path?: string;
+  /** The tool's summary, if it is one of a fixed list that cannot hold a value. */
+  readonly title?: string;
+  /** Relative to the repository once it is in a job's outcome. */
+  readonly file?: string;
+  readonly line?: number;
+}
+
+export type ToolFailureCause =
+  | 'state-moved' // the state changed after the plan; nothing was written
+  | 'not-approved' // a fresh plan has unapproved changes or deletions; nothing was written
+  | 'plan-altered' // the saved plan is not the approved one
+  | 'busy' // another operation holds the state lock
+  | 'tool-missing'
+  | 'tool-too-old'
+  | 'wrong-version'
+  | 'source-unusable' // missing folder, no root module, or a link out of the checkout
+  | 'no-backend' // the state would be lost when the job ends
+  | 'output-missing' // the stack lacks an output that the line names
+  | 'init-failed'
+  | 'plan-failed'
+  | 'apply-failed'
+  | 'not-understood' // unsupported action or unparseable output
+  | 'output-too-large'
+  | 'timed-out'
+  | 'stopped';
+
+export interface ToolFailure {
+  readonly did: 'failed';
+  readonly cause: ToolFailureCause;
+  /** Written by Lockkeeper. Never contains attribute values. */
+  readonly message: string;
+  readonly diagnostics: readonly Diagnostic[];
+  /** For `busy`: the lock's holder, creation time (ISO 8601) and id, if the tool reports them. */
+  readonly lock?: { readonly who?: string; readonly since?: string; readonly id?: string; readonly operation?: string };
+  /** For a partial apply: addresses of completed and remaining changes, according to the state. */
+  readonly done?: readonly string[];
+  readonly notDone?: readonly string[];
+  /** The state that the tool could not save to its backend, gzipped and base64-encoded. Unmasked. */
+  readonly unsavedState?: string;
+  /** The plan, if planning finished before the failure. */
+  readonly planned?: StackPlan;
+  /** For a failed plan: the resources in the state, as drift records with `fellBackFrom`. */
+  readonly drift?: readonly DriftFields[];
+  readonly state?: StateVersion;
+}
+
+export interface StackPlan {
+  /** The complete diff as text, masked. Only for those who may read tool output. */
+  readonly diff?: string;
+  readonly changes: readonly StackChange[];
+  /** Drift records of every status. `drifted` and `missing` mean changed outside Lockkeeper. */
+  readonly drift: readonly DriftFields[];
+  readonly state?: StateVersion;
+  /** The saved plan, base64, and its SHA-256, hex. Absent where the tool saves none. */
+  readonly saved?: { readonly bytes: string; readonly sha256: string };
+  /** Outputs that are known before anything is applied. */
+  readonly outputs: Readonly<Record<string, StackOutput>>;
+  readonly version: string;
+}
+
+/** The result that a tool job writes to its mailbox, encrypted for the worker. */
+export type ToolOutcome = {
+  readonly format: 1;
+  /** Masked tool output, stored encrypted for authorized users. */
+  readonly words: string;
+  readonly warnings?: readonly ToolWarning[];
+} & (
+  | { readonly did: 'planned'; readonly plan: StackPlan }
+  | {
+      readonly did: 'applied';
+      readonly plan?: StackPlan;
+      /** The changes that were applied. */
+      readonly changes: readonly StackChange[];
+      /** Addresses where the result differs from the approved plan. */
+      readonly differs: readonly string[];
+      readonly outputs: Readonly<Record<string, StackOutput>>;
+      readonly state?: StateVersion;
+      /** Addresses of all resources now in the state. */
+      readonly resources: readonly string[];
+    }
+  | ToolFailure
+);

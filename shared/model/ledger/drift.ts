@@ -1,0 +1,15 @@
+/** How a live resource differs from the ledger. */
+export type DriftKind = 'unmanaged' | 'changed' | 'missing' | 'orphan';
+
+export interface DriftItem {
+  readonly kind: DriftKind;
+  readonly adapter: string;
+  readonly op: string;
+  readonly line?: string;
+  readonly resource: { readonly key: string; readonly id?: string; readonly label?: string };
+  /** The resource was recreated outside Lockkeeper and has a new provider id. */
+  readonly replaced?: true;
+  /** A user accepted this drift until the given time. */
+  readonly accepted?: { readonly until: string; readonly by: string; readonly reason: string };
+  readonly message: string;
+}

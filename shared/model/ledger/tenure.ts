@@ -1,0 +1,5 @@
+/** A held lease: the fence that writes carry, and the local time by which they must finish. */
+export interface Tenure {
+  readonly fence: number;
+  readonly deadline: number;
+}

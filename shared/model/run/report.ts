@@ -1,0 +1,209 @@
+import type { Problem } from '../../errors/error.ts';
+import type { ChangedValues, PlanDifference } from '../approval/differences.ts';
+import type { Freeze } from '../approval/freeze.ts';
+import type { ApprovalChannel } from '../config/policy.ts';
+import type { RequestedChanges } from '../dashboard/requested-changes.ts';
+import type { DriftItem } from '../ledger/drift.ts';
+import type { ShownChange } from '../op/op.ts';
+import type { Side } from '../op/value.ts';
+
+export type RunKind = 'plan' | 'apply' | 'destroy' | 'prune' | 'recover' | 'drift';
+
+export const isRemoval = (kind: RunKind | undefined): boolean => kind === 'destroy' || kind === 'prune';
+
+/** The outcome of a round. After `partial`, an external event starts the next round. */
+export type RunStatus = 'complete' | 'partial' | 'awaiting' | 'failed' | 'rejected' | 'expired' | 'cancelled' | 'superseded' | 'stale' | 'fenced-out';
+
+export type PlannedStatus = 'create' | 'update' | 'delete' | 'adopt' | 'unchanged' | 'pending' | 'todo' | 'run' | 'blocked' | 'error';
+
+export type AppliedStatus =
+  | 'applied'
+  | 'unchanged'
+  | 'waiting'
+  | 'failed'
+  | 'rolled_back'
+  | 'rollback_failed'
+  | 'skipped'
+  | 'blocked'
+  | 'destroyed'
+  | 'destroy_failed';
+
+export type LineStatus = PlannedStatus | AppliedStatus;
+
+/** A manual step from the plan file, masked. */
+export interface ManualTodo {
+  readonly title: string;
+  readonly action: 'do' | 'undo';
+  /** Markdown. */
+  readonly instructions: string;
+  /** Whether Lockkeeper can detect that the step is done. */
+  readonly observable: boolean;
+  /** The command that confirms the step. */
+  readonly confirm?: string;
+}
+
+/**
+ * The source of a planned input value. `ref` is an output, a template or a secret address; `dependsOn` lists the lines that provide it.
+ * Sensitive values are null. `kept` with a `ref` is a one-time output that is no longer available.
+ */
+export type InputState =
+  | { readonly state: 'literal'; readonly value: string | number | boolean }
+  | {
+      readonly state: 'resolved';
+      readonly value: string | number | boolean | null;
+      readonly ref: string;
+      readonly dependsOn: readonly string[];
+      readonly sensitive: boolean;
+    }
+  | { readonly state: 'pending'; readonly value: null; readonly ref: string; readonly dependsOn: readonly string[]; readonly sensitive: boolean }
+  | { readonly state: 'secret'; readonly value: null; readonly ref: string; readonly sensitive: true }
+  | { readonly state: 'kept'; readonly value: null; readonly ref?: string };
+
+/** One line of a report. `changes` show literals; secrets and sensitive values only by reference. */
+export interface LineReport {
+  readonly id: string;
+  readonly adapter: string;
+  readonly op: string;
+  readonly status: LineStatus;
+  /** Plans only: the source of each value, by dotted path. */
+  readonly inputs?: Readonly<Record<string, InputState>>;
+  readonly changes: readonly ShownChange[];
+  /** Public outputs; a sensitive one is null. */
+  readonly outputs: Readonly<Record<string, string | number | boolean | null>>;
+  readonly problem?: Problem;
+  /** The external event that the line waits for. */
+  readonly waitingFor?: string;
+  /** The line that this line waits for. */
+  readonly waitingOn?: string;
+  readonly manual?: ManualTodo;
+  readonly notes?: Readonly<Record<string, string>>;
+  /** Labels of resources written in an earlier round, if the line is unchanged in this round. */
+  readonly earlier?: readonly string[];
+}
+
+/** `unverified, self` marks a local user, who may approve their own run. */
+export interface ReportedDecision {
+  readonly verdict: 'approve' | 'reject';
+  readonly person: string;
+  readonly standing: 'verified' | 'unverified, self';
+  /** The approval channel: `machine` is a local run, `tick` the dashboard. Absent in older receipts. */
+  readonly through?: 'machine' | 'aws' | 'github' | 'slack' | 'tick';
+  readonly at: string;
+}
+
+/** Records that an approved plan became out of date. Written at most once per round (P7). */
+export interface PlanStale {
+  readonly round: number;
+  /** `guard` (the approval check), or the id of the line that detected the change. */
+  readonly step: string;
+  readonly cause: 'state' | 'drift';
+  /** The stop was expected: the line is a stack that could not be planned before its dependencies were applied. */
+  readonly waited?: true;
+  readonly approved: string;
+  /** Digest of the new plan. Null, never absent, until replanning succeeds. */
+  readonly replanned: string | null;
+  /** Whether the new plan differs by address or action; null until replanned. A new approval is required either way. */
+  readonly differs: boolean | null;
+  /** The first 20 resources that differ. */
+  readonly different?: readonly PlanDifference[];
+  /** The first 20 resources with the same action but different values. Lists attribute names, never values. */
+  readonly moved?: readonly ChangedValues[];
+}
+
+/** The result or preview of `lockkeeper recover`. */
+export interface Recovery {
+  /** Preview only; nothing was written. */
+  readonly dry: boolean;
+  /** The newest readable receipt and its fence. */
+  readonly from: { readonly run: string; readonly round: number; readonly at: string; readonly fence: number };
+  /** Newer receipt versions that are damaged, newest first. */
+  readonly skipped: readonly { readonly version: string; readonly at: string; readonly why: string }[];
+  /** `restore`: missing or damaged, rebuilt from the receipt. `keep`: intact. `lost`: damaged and not in any receipt. */
+  readonly lines: readonly {
+    readonly line: string;
+    readonly does: 'restore' | 'keep' | 'lost';
+    /** Labels of the restored or kept resources. */
+    readonly resources: readonly string[];
+    /** Resources that now have another owner and are not restored. */
+    readonly foreign: readonly { readonly label: string; readonly owner: string }[];
+  }[];
+  readonly head: 'restore' | 'keep';
+}
+
+export interface ReportedApprovalRequest {
+  readonly digest: string;
+  /** Sequence number within the run. Absent in older reports. */
+  readonly q?: number;
+  readonly expiresAt: string;
+  /** Logins, and teams as `team acme/releases`. */
+  readonly approvers?: readonly string[];
+  /** Number of approvals required. Defaults to one. */
+  readonly required?: number;
+  /** The commit's author and the user who started the run may also approve. */
+  readonly allowSelf?: true;
+  /** The channels that policy allowed when the plan was made, for display only. Absent: all. */
+  readonly channels?: readonly ApprovalChannel[];
+  /** Approvers so far, while the run is still waiting. */
+  readonly approvedBy?: readonly string[];
+  /** The previous request's digest and the first 20 plain-text values that changed since. */
+  readonly earlier?: { readonly digest: string; readonly literals: readonly ChangedLiteral[] };
+}
+
+/** An attribute whose value differs between two consecutive plans. At least one side is plain text. */
+export interface ChangedLiteral {
+  readonly line: string;
+  readonly label: string;
+  readonly path: string;
+  readonly before: Side;
+  readonly after: Side;
+}
+
+/** What a run did or would do. Used as the receipt body and rendered in comments, checks and the terminal. */
+export interface RunReport {
+  readonly format: 1;
+  readonly run: string;
+  readonly kind: RunKind;
+  readonly status: RunStatus;
+  readonly round: number;
+  readonly repository: { readonly id: string; readonly owner: string; readonly name: string };
+  readonly plan: { readonly name: string; readonly path: string; readonly hash?: string };
+  readonly environment: string;
+  readonly scope: string;
+  readonly commit: string;
+  readonly pullRequest?: number;
+  readonly startedAt: string;
+  readonly finishedAt: string;
+  /** The run-level error, if any. */
+  readonly problem?: Problem;
+  readonly lines: readonly LineReport[];
+  readonly drift: readonly DriftItem[];
+  readonly warnings: readonly Problem[];
+  /** Updates that a failed run did not roll back. */
+  readonly notUndone: readonly string[];
+  /** Resources that a stopped run created or changed and left in place. */
+  readonly stays?: readonly string[];
+  /** Resources that a destroy or rollback stopped managing but did not delete, with reasons. */
+  readonly kept: readonly string[];
+  /** The approval request. */
+  readonly question?: ReportedApprovalRequest;
+  /** The freeze that blocks the plan, even if approved. */
+  readonly frozen?: Freeze;
+  readonly decisions?: readonly ReportedDecision[];
+  /** One record for each time an approved plan became stale, oldest first. */
+  readonly stops?: readonly PlanStale[];
+  /** Changes already applied under an earlier approval in this run. */
+  readonly done?: readonly string[];
+  /** The run proceeded on a break-glass approval during a GitHub outage. */
+  readonly head?: 'unverified';
+  /** The run whose expired lease this run took over. */
+  readonly tookOver?: string;
+  /** Undo only: the run being undone. */
+  readonly undoes?: string;
+  /** The undo also restores that run's updates; `notUndone` names those it could not. */
+  readonly restores?: true;
+  readonly recovery?: Recovery;
+  /** The dashboard request that started the run: checkbox, digest and first requester. */
+  readonly ticked?: Pick<RequestedChanges, 'box' | 'digest' | 'by' | 'at'>;
+  /** How many resources the scope manages after the run. */
+  readonly managed: number;
+}

@@ -1,0 +1,49 @@
+import type { Run } from './run.ts';
+
+type RunLocation = Pick<Run, 'environment' | 'pullRequest' | 'branch' | 'plan'>;
+
+/** Commands that resolve a blocked line, with the flags for its run's scope. */
+export interface SuggestedCommands {
+  readonly reconcile: string;
+  readonly accept: string;
+  readonly absorb: string;
+  readonly adopt: string;
+  readonly plan: string;
+}
+
+export function suggestCommands(line: string, run: RunLocation): SuggestedCommands {
+  const where = scopeFlagsOf(run);
+  return {
+    reconcile: `lockkeeper reconcile ${shellQuote(line)}${where}`,
+    accept: `lockkeeper accept ${shellQuote(line)} --until 7d --reason "why"${where}`,
+    absorb: `lockkeeper absorb ${shellQuote(line)}${where}`,
+    adopt: `lockkeeper adopt ${shellQuote(line)}${where}`,
+    plan: `lockkeeper plan${where}`,
+  };
+}
+
+/** The command that confirms a manual step or its undo. */
+export const confirmCommand = (line: string, run: RunLocation): string => `lockkeeper confirm ${shellQuote(line)}${scopeFlagsOf(run)}`;
+
+/** Flags that select a run's scope from any checked-out branch. Defaults are omitted. */
+export function scopeFlagsOf({ environment, pullRequest, branch, plan }: RunLocation): string {
+  const flags = [
+    ...(environment === 'preview' ? [] : ['--env', shellQuote(environment)]),
+    ...(pullRequest === undefined ? ['--branch', shellQuote(branch)] : ['--pr', String(pullRequest)]),
+    ...(plan.name === 'main' ? [] : ['--plan', shellQuote(plan.path)]),
+  ];
+  return flags.map((flag) => ` ${flag}`).join('');
+}
+
+/** Lists the three ways to resolve drift. @param absorbs whether `lockkeeper absorb` can copy any of the live values. */
+export const driftHint = ({ reconcile, absorb, accept, plan }: SuggestedCommands, absorbs: boolean): string => {
+  const keepLive = absorbs ? `\`${absorb}\`` : `edit the line to match, then run \`${plan}\``;
+  return `To overwrite the change: \`${reconcile}\`. To keep it in the plan file: ${keepLive}. To allow it for now: \`${accept}\`.`;
+};
+
+/** Lists the options for an existing resource that Lockkeeper does not manage. */
+export const adoptionHint = ({ adopt }: SuggestedCommands): string =>
+  `To adopt and overwrite the resource: \`${adopt}\`. To leave it unchanged, set its value to \`{ keep: true }\`. Or point the line at a different resource.`;
+
+/** Quotes an argument for a POSIX shell if necessary. */
+export const shellQuote = (text: string): string => (/^[\w./@:-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);

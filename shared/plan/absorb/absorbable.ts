@@ -1,0 +1,98 @@
+import { LockkeeperError } from '../../errors/error.ts';
+import type { Scalar } from '../../model/config/plan.ts';
+import type { DriftItem } from '../../model/ledger/drift.ts';
+import type { LineReport } from '../../model/run/report.ts';
+
+/** An attribute changed outside Lockkeeper whose live value will be copied into the plan file. */
+export interface AbsorbedValue {
+  /** The resource's label. */
+  readonly label: string;
+  readonly path: string;
+  /** `from` is the value in the plan file; `to` is the live value. */
+  readonly from: Scalar;
+  readonly to: Scalar;
+}
+
+/** An outside change that cannot be absorbed, with the reason and an alternative. */
+export interface SkippedEdit {
+  readonly label: string;
+  readonly path?: string;
+  readonly why: string;
+  readonly hint: string;
+}
+
+export interface AbsorbSelection {
+  readonly absorbed: readonly AbsorbedValue[];
+  readonly left: readonly SkippedEdit[];
+}
+
+/**
+ * Selects the outside changes that can be copied into the plan file. Both values must be visible, and the plan must have no unapplied change
+ * to the resource, which absorbing would discard.
+ * @throws LockkeeperError NOTHING_TO_ABSORB if the line has no drift; CANNOT_ABSORB if no change qualifies.
+ */
+export function selectAbsorbable(
+  line: string,
+  found: Pick<LineReport, 'adapter' | 'op' | 'changes' | 'problem'>,
+  drift: readonly DriftItem[],
+): AbsorbSelection {
+  const drifted = drift.filter((item) => item.line === line && (item.kind === 'changed' || item.kind === 'missing'));
+  const gone = drifted.filter(({ kind }) => kind === 'missing').map((item): SkippedEdit => skipDeleted(item));
+  const edited = drifted.filter(({ kind }) => kind === 'changed').flatMap(({ resource }) => found.changes.filter(({ key }) => key === resource.key));
+  if (edited.length + gone.length === 0)
+    throw new LockkeeperError({ code: 'NOTHING_TO_ABSORB', message: `Line ${line} has not been changed outside Lockkeeper, so there is nothing to absorb.` });
+  const both = changedInPlan(found);
+  const classified = edited.flatMap((change) => change.fields.map((field) => classifyField(found, change, field, both.has(change.key))));
+  const absorbed = classified.filter((one) => 'from' in one);
+  const left = [...gone, ...classified.filter((one) => 'why' in one)].map((one) => ({ ...one, hint: one.hint.replaceAll('<line>', line) }));
+  const [first, ...others] = left;
+  if (absorbed.length > 0 || !first) return { absorbed, left };
+  throw cannotAbsorb(line, [first, ...others].map(({ why }) => why).join('; '), first.hint);
+}
+
+const skipDeleted = (item: DriftItem): SkippedEdit => ({
+  label: nameOf(item),
+  why: `${nameOf(item)} was deleted`,
+  hint: 'Remove the resource from the plan file, or run `lockkeeper apply` to create it again.',
+});
+
+/** Keys of the resources whose planned state differs from what was last applied. */
+function changedInPlan({ problem }: Pick<LineReport, 'problem'>): ReadonlySet<string> {
+  const edits = [problem?.details, ...((problem?.details?.['edits'] as readonly Readonly<Record<string, unknown>>[] | undefined) ?? [])];
+  return new Set(edits.flatMap((edit) => (edit?.['wantsOther'] === true ? [String(edit['key'])] : [])));
+}
+
+type Change = LineReport['changes'][number];
+
+function classifyField(
+  found: Pick<LineReport, 'adapter' | 'op'>,
+  { label }: Change,
+  field: Change['fields'][number],
+  planAlsoChanged: boolean,
+): AbsorbedValue | SkippedEdit {
+  const { path, before, after } = field;
+  const where = `${path} of ${label}`;
+  const left = (why: string, hint: string): SkippedEdit => ({ label, path, why, hint });
+  if (after.state === 'absent') return left(`the plan file does not set ${where}`, editByHandHint(where));
+  if (after.state !== 'literal') return left(`${where} comes from ${sourceOf(after)}, not from a literal in the plan file`, changeSourceHint);
+  if (before.state !== 'literal') return left(`the live value of ${where} is hidden`, showValueHint(found, path));
+  if (planAlsoChanged)
+    return left(`the plan file changes ${where} to ${JSON.stringify(after.value)}, and absorbing would discard that unapplied change`, conflictHint(where));
+  return { label, path, from: after.value, to: before.value };
+}
+
+const nameOf = ({ resource }: DriftItem): string => resource.label ?? resource.key;
+
+const sourceOf = (side: { readonly state: string; readonly ref?: string }): string => side.ref ?? `a ${side.state} value`;
+
+const changeSourceHint = 'Change the value at its source, or run `lockkeeper reconcile <line>` to restore the planned value.';
+const conflictHint = (where: string): string =>
+  `Revert the change to ${where} in the plan file and absorb again, or run \`lockkeeper reconcile <line>\` to overwrite the live value.`;
+const editByHandHint = (where: string): string => `Add ${where} to the plan file by hand, or run \`lockkeeper reconcile <line>\` to restore the planned state.`;
+
+/** Known secrets and attributes named like secrets stay hidden even when `drift.show` lists them. */
+const showValueHint = ({ adapter, op }: Pick<LineReport, 'adapter' | 'op'>, path: string): string =>
+  `If the value is not secret, add \`${adapter}.${op}#${path}\` to the environment's \`drift.show\` in lockkeeper.yaml. Otherwise run \`lockkeeper reconcile <line>\` to restore the planned value.`;
+
+export const cannotAbsorb = (line: string, why: string, hint: string): LockkeeperError =>
+  new LockkeeperError({ code: 'CANNOT_ABSORB', message: `Cannot absorb changes into line ${line}: ${why}.`, hint: hint.replaceAll('<line>', line) });

@@ -1,0 +1,35 @@
+import { AssumeRoleCommand, type STSClient } from '@aws-sdk/client-sts';
+import { LockkeeperError } from '../../errors/error.ts';
+import type { Roles } from '../../ports/roles.ts';
+import { awsRequestError, classifyAwsFailure, exceptionName, isThrottled } from './aws-errors.ts';
+
+/** The maximum session duration for role chaining, in seconds. */
+const HOUR = 3600;
+
+/** Assumes roles through STS. The credentials are secret and go only to the requesting job. */
+export function assumedRoles(client: STSClient): Roles {
+  return {
+    async assume(role, session) {
+      try {
+        const input = { RoleArn: role, RoleSessionName: session.replace(/[^\w=,.@-]/g, '-').slice(0, 64), DurationSeconds: HOUR };
+        const { Credentials: found } = await client.send(new AssumeRoleCommand(input));
+        if (!found?.AccessKeyId || !found.SecretAccessKey || !found.SessionToken) throw new Error('the response has no credentials');
+        return { AWS_ACCESS_KEY_ID: found.AccessKeyId, AWS_SECRET_ACCESS_KEY: found.SecretAccessKey, AWS_SESSION_TOKEN: found.SessionToken };
+      } catch (error) {
+        if (classifyAwsFailure(error) !== 'refused' || isThrottled(error)) throw awsRequestError(`assuming the role ${role}`, error);
+        throw new LockkeeperError({ code: 'ROLE_REFUSED', message: `The role ${role} cannot be assumed: ${exceptionName(error)}.` }, { cause: error });
+      }
+    },
+  };
+}
+
+/** Local runs have no line worker role for a stack role to trust. */
+export const localRoles: Roles = {
+  async assume(role) {
+    throw new LockkeeperError({
+      code: 'ROLE_REFUSED',
+      message: `The role ${role} can only be assumed by a deployed installation. Local runs use \`stacks.env\` and \`stacks.secrets\`.`,
+      hint: 'Run with `--stack <name>`, or use an environment whose `stacks` policy has no role.',
+    });
+  },
+};

@@ -1,0 +1,124 @@
+import { BatchGetBuildsCommand, type Build, type BuildPhase, type CodeBuildClient, StartBuildCommand, StopBuildCommand } from '@aws-sdk/client-codebuild';
+import { LockkeeperError } from '../../errors/error.ts';
+import { tokenVariable } from '../../iac/jobs/job-environment.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { ToolJobDetails, ToolJobState, ToolPurpose, ToolRunner } from '../../ports/tool-runner.ts';
+import { awsRequestError, classifyAwsFailure, exceptionName } from './aws-errors.ts';
+
+export interface CodebuildRunnerOptions {
+  /** Must have SDK retries disabled. The runner retries with the same idempotency token. */
+  readonly client: CodeBuildClient;
+  readonly projects: Readonly<Record<ToolPurpose, string>>;
+  readonly clock: Pick<Clock, 'now' | 'sleep'>;
+}
+
+/** CodeBuild's limits on a build timeout. */
+const [minMinutes, maxMinutes] = [5, 480];
+const attempts = 3;
+const pause = 500;
+const permanentRefusals: ReadonlySet<string> = new Set(['AccessDeniedException', 'ResourceNotFoundException', 'InvalidInputException']);
+
+/**
+ * Runs tool jobs as CodeBuild builds. The job token is also the idempotency token, so a retry within five minutes returns the same build. A
+ * later retry starts a second build, which finds the mailbox claimed and exits (P9).
+ * @throws LockkeeperError STORE_UNREACHABLE; from `start` also PROVIDER_AGAIN (quota exhausted) and TOOL_FAILED (permanent rejection).
+ */
+export function codebuildRunner({ client, projects, clock }: CodebuildRunnerOptions): ToolRunner {
+  async function start(token: string, project: string, minutes: number): Promise<string> {
+    const command = () =>
+      new StartBuildCommand({
+        projectName: project,
+        idempotencyToken: token,
+        environmentVariablesOverride: [{ name: tokenVariable, value: token, type: 'PLAINTEXT' }],
+        timeoutInMinutesOverride: minutes,
+      });
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        const { build } = await client.send(command());
+        if (build?.id) return build.id;
+        throw new Error('the response has no build id');
+      } catch (error) {
+        const refusal = refusalOf(project, error);
+        if (refusal) throw refusal;
+        if (classifyAwsFailure(error) === 'refused' || attempt === attempts) throw awsRequestError(`starting a build of ${project}`, error);
+        await clock.sleep(pause * 2 ** (attempt - 1));
+      }
+    }
+  }
+
+  async function find(job: string): Promise<Build | undefined> {
+    try {
+      const { builds = [] } = await client.send(new BatchGetBuildsCommand({ ids: [job] }));
+      return builds.find(({ id }) => id === job);
+    } catch (error) {
+      if (exceptionName(error) === 'InvalidInputException') return undefined;
+      throw awsRequestError(`reading the build ${job}`, error);
+    }
+  }
+
+  return {
+    start: ({ token, purpose, timeoutMs }) => start(token, projects[purpose], Math.min(maxMinutes, Math.max(minMinutes, Math.ceil(timeoutMs / 60_000)))),
+    state: async (job) => stateOf(await find(job)),
+    inspect: async (job) => detailsOf(await find(job)),
+    async stop(job) {
+      try {
+        await client.send(new StopBuildCommand({ id: job }));
+      } catch (error) {
+        if (['ResourceNotFoundException', 'InvalidInputException'].includes(exceptionName(error))) return;
+        throw awsRequestError(`stopping the build ${job}`, error);
+      }
+    },
+  };
+}
+
+/** Queued builds also report IN_PROGRESS. https://docs.aws.amazon.com/codebuild/latest/APIReference/API_Build.html */
+function stateOf(build: Build | undefined): ToolJobState {
+  switch (build?.buildStatus) {
+    case 'SUCCEEDED':
+      return 'succeeded';
+    case 'FAILED':
+    case 'FAULT':
+      // A build that timed out is reported as FAILED: only its phase says TIMED_OUT.
+      return failedPhase(build)?.phaseStatus === 'TIMED_OUT' ? 'timed-out' : 'failed';
+    case 'STOPPED':
+      return 'stopped';
+    case 'TIMED_OUT':
+      return 'timed-out';
+    case 'IN_PROGRESS':
+      return build.currentPhase === 'SUBMITTED' || build.currentPhase === 'QUEUED' ? 'queued' : 'running';
+    default:
+      return 'unknown';
+  }
+}
+
+const failedPhase = ({ phases = [] }: Build): BuildPhase | undefined =>
+  phases.find(({ phaseStatus }) => phaseStatus !== undefined && phaseStatus !== 'SUCCEEDED' && phaseStatus !== 'IN_PROGRESS');
+
+function detailsOf(build: Build | undefined): ToolJobDetails {
+  if (!build) return { state: 'unknown' };
+  // Time spent queued does not count toward the build timeout.
+  const began = build.phases?.find(({ phaseType }) => phaseType === 'QUEUED')?.endTime ?? build.startTime;
+  const ms = (build.timeoutInMinutes ?? 0) * 60_000;
+  return { state: stateOf(build), summary: summaryOf(build), ...(began && ms > 0 ? { timeout: { ms, at: began.getTime() + ms } } : {}) };
+}
+
+/** Build logs are off, so the failed phase is the only explanation there is. */
+function summaryOf(build: Build): string {
+  const phase = failedPhase(build);
+  const reasons = (phase?.contexts ?? []).flatMap(({ statusCode, message }) => [statusCode, message]).filter(Boolean);
+  const status = `CodeBuild build ${build.id} reports ${phase?.phaseStatus ?? build.buildStatus} in phase ${phase?.phaseType ?? build.currentPhase}`;
+  return sentence([status, ...reasons].join(': '));
+}
+
+function refusalOf(project: string, cause: unknown): LockkeeperError | undefined {
+  const exception = exceptionName(cause);
+  const overQuota = exception === 'AccountLimitExceededException';
+  if (!(cause instanceof Error) || !(overQuota || permanentRefusals.has(exception))) return undefined;
+  // A quota of zero and a quota in use raise the same exception. Only the text tells them apart.
+  const code = overQuota && !/more than 0\b/.test(cause.message) ? 'PROVIDER_AGAIN' : 'TOOL_FAILED';
+  const next = `Run \`lockkeeper doctor\` to check the ${overQuota ? 'CodeBuild quota' : 'installation'}.`;
+  const message = `CodeBuild refused to start a build of ${project} (${exception}): ${sentence(cause.message)} ${next}`;
+  return new LockkeeperError({ code, message, details: { provider: 'codebuild' } }, { cause });
+}
+
+const sentence = (text: string): string => text.trim().replace(/\.?$/, '.');

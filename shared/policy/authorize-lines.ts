@@ -1,0 +1,126 @@
+/**
+ * Checks a run's lines against the environment's allow-lists before any secret is read. Anything that cannot be checked in advance, such as a
+ * host taken from a variable, is denied.
+ */
+import type { Problem } from '../errors/error.ts';
+import { listed, quoted } from '../errors/quoted.ts';
+import type { ActiveLine } from '../model/config/plan.ts';
+import type { EnvironmentPolicy, Policy } from '../model/config/policy.ts';
+import { secretOwnership } from '../secrets/ownership.ts';
+import { describeInvalidReference, parseReference, type SecretReference } from '../secrets/reference.ts';
+import { blockMatches } from './block-matches.ts';
+import { apiNameOf, blockedHostKind, hostOf } from './http-host.ts';
+import { matchesGlob } from './name-glob.ts';
+import { environmentPolicy } from './policy.ts';
+import { policyPath } from './policy-file.ts';
+
+/** `called` formats a list's location in the policy file for error messages. */
+interface AllowLists extends EnvironmentPolicy {
+  readonly environment: string;
+  readonly called: (list: 'secrets' | 'credentials' | 'providers' | 'http_hosts' | 'stacks') => string;
+}
+
+/**
+ * Returns a `POLICY_DENIED` problem for each violation.
+ * @param variablesOf the credential variables that a line's op uses.
+ * @param isStack whether a line's op runs an infrastructure tool.
+ */
+export function authorizeLines(
+  policy: Policy,
+  environment: string,
+  lines: readonly ActiveLine[],
+  variablesOf: (line: ActiveLine) => readonly string[] = () => [],
+  isStack: (line: ActiveLine) => boolean = () => false,
+): Problem[] {
+  const called: AllowLists['called'] = (list) => `${quoted(`environments.${environment}.${list}`)} in ${policyPath}`;
+  const lists = { ...environmentPolicy(policy, environment), environment, called };
+  return lines.flatMap((line) =>
+    [
+      ...deniedSecrets(line, lists),
+      ...deniedCredentials(variablesOf(line), line, lists),
+      ...deniedBlock(line, lists),
+      ...deniedHost(line, lists),
+      ...(isStack(line) ? deniedTool(lists) : []),
+    ].map((why): Problem => {
+      return { code: 'POLICY_DENIED', message: `line ${quoted(line.id)}: ${why}`, details: { line: line.id, environment } };
+    }),
+  );
+}
+
+export const isSecretAllowed = (policy: Policy, environment: string, reference: string): boolean =>
+  deniedSecrets({ secrets: [reference] }, { ...environmentPolicy(policy, environment), environment, called: () => '' }).length === 0;
+
+/** The default secret name prefix. Secret sources enforce the installation's actual prefix. */
+const prefix = 'lockkeeper';
+
+/**
+ * `env://NAME` always resolves under the environment's prefix. Other addresses must be on the allow-list or, if there is none, under that
+ * prefix. Lockkeeper's internal secrets and other environments' secrets are always denied.
+ */
+function deniedSecrets(
+  { secrets, credentials = [] }: Pick<ActiveLine, 'secrets' | 'credentials'>,
+  { environment, called, ...lists }: AllowLists,
+): readonly string[] {
+  // A credential named in the provider block counts as a secret, unless `credentials` allows it.
+  const named = credentials.filter((variable) => !lists.credentials?.some((glob) => matchesGlob(glob, variable)));
+  return [...secrets, ...named.map((variable) => `env://${variable}`)].flatMap((text) => {
+    const reference = parseReference(text);
+    if (reference === undefined) return [describeInvalidReference(text)];
+    const ownership = ownershipIn(reference, environment);
+    if (ownership === 'forbidden')
+      return [
+        `${quoted(text)} is under the reserved prefix ${quoted(`${prefix}/`)} but outside ${quoted(`${prefix}/${environment}/`)}: no policy can allow it`,
+      ];
+    const allowList = lists.secrets ?? ['env://*'];
+    if (allowList.some((glob) => matchesGlob(glob, text)) || (lists.secrets === undefined && ownership === 'own')) return [];
+    const allowed = allowList.length === 0 ? 'allowed: none' : `allowed: ${listed(allowList)}`;
+    return [`the secret ${quoted(text)} may not be used in ${quoted(environment)} (${allowed}); add it to ${called('secrets')}`];
+  });
+}
+
+/** A `credentials` list also restricts an adapter's default credentials. `deniedSecrets` checks those named in the provider block. */
+function deniedCredentials(
+  variables: readonly string[],
+  { credentials = [] }: Pick<ActiveLine, 'credentials'>,
+  { environment, called, ...lists }: AllowLists,
+): readonly string[] {
+  const { credentials: allowList } = lists;
+  if (allowList === undefined) return [];
+  const denied = [...new Set(variables)].filter((name) => !credentials.includes(name) && !allowList.some((glob) => matchesGlob(glob, name)));
+  const allowed = allowList.length === 0 ? 'allowed: none' : `allowed: ${listed(allowList)}`;
+  return denied.map((name) => `the credential ${quoted(name)} may not be used in ${quoted(environment)} (${allowed}); add it to ${called('credentials')}`);
+}
+
+function ownershipIn(reference: SecretReference, environment: string): ReturnType<typeof secretOwnership> {
+  if (reference.scheme === 'aws-sm') return secretOwnership(reference.id, prefix, environment);
+  return reference.scheme === 'ssm' ? secretOwnership(reference.name, prefix, environment) : 'outside';
+}
+
+/** Infrastructure tools execute code from the commit, so the policy must opt in. */
+const deniedTool = ({ environment, called, stacks }: AllowLists): readonly string[] =>
+  stacks === undefined ? [`infrastructure tools may not be run in ${quoted(environment)}; set ${called('stacks')} (\`{}\` enables them with defaults)`] : [];
+
+function deniedBlock({ adapter, provider }: ActiveLine, { environment, called, providers }: AllowLists): readonly string[] {
+  if (providers === undefined) return [];
+  const allowed = Object.hasOwn(providers, adapter) ? (providers[adapter] ?? []) : [];
+  if (allowed.some((block) => blockMatches(provider, block))) return [];
+  if (allowed.length === 0) return [`the adapter ${quoted(adapter)} may not be used in ${quoted(environment)}; add it to ${called('providers')}`];
+  const blocks = listed(
+    allowed.map((block) => JSON.stringify(block)),
+    'or',
+    5,
+  );
+  return [`the provider block of ${quoted(adapter)} may not be used in ${quoted(environment)}: it must match ${blocks}; see ${called('providers')}`];
+}
+
+function deniedHost(line: ActiveLine, { environment, called, httpHosts }: AllowLists): readonly string[] {
+  const callsHttp = line.adapter === 'http' || (line.adapter === 'manual' && apiNameOf(line.params) !== undefined);
+  if (!callsHttp) return [];
+  const host = hostOf(line);
+  if (host === undefined) return ['the host cannot be checked before the run: set a literal `base_url` in the provider block and remove `base_url_env`'];
+  const kind = blockedHostKind(host);
+  if (kind !== undefined) return [`the host ${quoted(host)} is not a public address (${kind}): no policy can allow it`];
+  if (httpHosts.includes(host)) return [];
+  const allowed = httpHosts.length === 0 ? 'allowed: none' : `allowed: ${listed(httpHosts)}`;
+  return [`the host ${quoted(host)} may not be reached from ${quoted(environment)} (${allowed}); add it to ${called('http_hosts')}`];
+}

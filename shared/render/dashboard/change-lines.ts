@@ -1,0 +1,66 @@
+import type { Side } from '../../model/op/value.ts';
+import { type DriftedResource, isDestructiveChange, type PendingChange, type Row } from '../../store/dashboard/row.ts';
+import { code, prose } from '../text/escape.ts';
+import { byRelevance, changeLabel, forcesText, formatUtc, replaceSymbol } from '../text/labels.ts';
+import { sideMarkup } from '../text/side.ts';
+import { driftedLabels, runName } from './row-text.ts';
+
+/** Renders a deletion or replacement. A row shows either all of these or none. */
+export const destructiveLine = (one: PendingChange): string =>
+  `* ⚠️ **${one.change.replaces ? 'REPLACE' : 'DELETE'}** ${code(one.change.label)}, line ${code(one.line)}${one.change.replaces ? ` (${replaceSymbol(one.change)}): ${fields(one).join(', ')}` : ''}\n`;
+
+export const changeLine = (one: PendingChange): string => {
+  const since = one.firstSeen === undefined ? '' : ` (first detected ${formatUtc(one.firstSeen)})`;
+  const also = one.drifted === undefined ? '' : `, also ${driftedLabels[one.drifted]}${since}`;
+  const listed = fields(one);
+  return `- ${changeLabel(one.change)} ${code(one.change.label)}, line ${code(one.line)}${also}${listed.length === 0 ? '' : `: ${listed.join(', ')}`}\n`;
+};
+
+const maxAttributes = 10;
+const capped = (texts: readonly string[]): string[] =>
+  texts.length <= maxAttributes ? [...texts] : [...texts.slice(0, maxAttributes), `and ${texts.length - maxAttributes} more`];
+
+const fields = ({ change }: PendingChange): string[] =>
+  capped(
+    byRelevance(change.fields).map(
+      (field) =>
+        `${code(field.path, 80)}${change.kind === 'create' ? '' : ` ${side(field.before, field.after)} → ${side(field.after, field.before)}`}${forcesText(field)}`,
+    ),
+  );
+
+/** Shows literal values, and a placeholder for all others. */
+function side(one: Side, other: Side): string {
+  return sideMarkup(one, other, { code, mark: (text) => `*${prose(text, 80)}*`, longest: 40 });
+}
+
+export function driftLine({ line, label, kind, fields: paths, firstSeen, lastClean, lastRun }: DriftedResource): string {
+  const listed = capped(
+    paths.map(({ path, before, after }) =>
+      before === undefined && after === undefined ? code(path, 80) : `${code(path, 80)} ${value(before)} → ${kind === 'gone' ? '*(none)*' : value(after)}`,
+    ),
+  );
+  const history = [
+    firstSeen === undefined ? '' : `first detected ${formatUtc(firstSeen)}`,
+    lastClean === undefined ? '' : `last in sync ${formatUtc(lastClean)}`,
+    lastRun === undefined ? '' : `last applied by run ${runName(lastRun)}`,
+  ].filter((text) => text !== '');
+  return `- ${driftedLabels[kind]}: ${code(label)}, line ${code(line)}${listed.length === 0 ? '' : `: ${listed.join(', ')}`}${history.length === 0 ? '' : ` (${history.join('; ')})`}\n`;
+}
+
+const value = (text: string | undefined): string => (text === undefined ? '*(not shown)*' : code(text, 40));
+
+/**
+ * Renders a row's pending changes. Destructive changes are stored first, so a truncated list with nothing else may be missing some. It is then
+ * replaced by a warning.
+ */
+export const pendingLines = ({ pending }: Row): { readonly destructive: string; readonly others: readonly string[] } => {
+  const changes = pending?.changes ?? [];
+  const removals = changes.filter(isDestructiveChange);
+  const isCut = pending?.more === true && removals.length > 0 && removals.length === changes.length;
+  return {
+    destructive: isCut ? omittedDeletionsNote : removals.map(destructiveLine).join(''),
+    others: changes.filter((one) => !isDestructiveChange(one)).map(changeLine),
+  };
+};
+
+export const omittedDeletionsNote = '* ⚠️ The deletions and replacements were omitted for length.\n';

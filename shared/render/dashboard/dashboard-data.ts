@@ -1,0 +1,31 @@
+import type { Freeze } from '../../model/approval/freeze.ts';
+import type { CheckboxMarker } from '../../model/dashboard/checkbox.ts';
+import type { Row } from '../../store/dashboard/row.ts';
+
+/** The input for rendering the dashboard. */
+export interface DashboardData {
+  /** In any order. */
+  readonly rows: readonly Row[];
+  /** The requesters of active requests, keyed by checkbox marker. */
+  readonly ticked: ReadonlyMap<string, { readonly by?: string }>;
+  /** Each checkbox's sequence number, by {@link checkboxKey}. */
+  readonly answered: ReadonlyMap<string, number>;
+  /** Number of pull requests with an active preview. */
+  readonly previews: number;
+  /** Rows that are being scanned, in any order. */
+  readonly looking: readonly Pick<Row, 'plan' | 'environment'>[];
+  /** Active freezes. */
+  readonly freezes: readonly Freeze[];
+  /** Identifies the rescan checkbox. */
+  readonly rescan: Pick<CheckboxMarker, 'run' | 'digest'>;
+  /** The time (ISO 8601) and requester of the last rescan. */
+  readonly lookedFor?: { readonly at: string; readonly by?: string };
+  readonly pictures?: string;
+  /** The `--branch` and `--stack` values for suggested commands. Local runs have no `stack`. */
+  readonly at: CommandTarget;
+}
+
+export interface CommandTarget {
+  readonly branch: string;
+  readonly stack?: string;
+}

@@ -1,0 +1,59 @@
+import { type CheckboxMarker, checkboxKey } from '../../model/dashboard/checkbox.ts';
+import { formatCheckboxMarker } from '../../model/dashboard/marker.ts';
+import { type Row, rowState } from '../../store/dashboard/row.ts';
+import { code } from '../text/escape.ts';
+import { count } from '../text/labels.ts';
+import type { DashboardData } from './dashboard-data.ts';
+
+/** A row has no checkboxes while it is deploying, because its changes are about to become stale. */
+export function renderRowCheckboxes(row: Row, facts: DashboardData): string[] {
+  if (rowState(row) === 'deploying') return [];
+  const { plan, environment, line, pending, drift } = row;
+  const names = { plan, environment, ...(line === undefined ? {} : { line }) };
+  const isStack = line !== undefined;
+  return [
+    ...(pending?.digest === undefined
+      ? []
+      : [
+          renderCheckbox(
+            { box: 'apply', ...names, run: pending.run, digest: pending.digest },
+            `${applyText(pending)}${isStack ? stackSuffix(drift) : ''}`,
+            facts,
+          ),
+        ]),
+    ...(drift?.digest === undefined
+      ? []
+      : [renderCheckbox({ box: 'repair', ...names, run: drift.run, digest: drift.digest }, repairText(drift.counts, isStack), facts)]),
+  ];
+}
+
+/** Only the marker is parsed back, so the visible text can change freely. */
+export function renderCheckbox(box: Omit<CheckboxMarker, 'no'>, text: string, { answered, ticked }: Pick<DashboardData, 'answered' | 'ticked'>): string {
+  const marker = formatCheckboxMarker({ ...box, no: answered.get(checkboxKey(box)) ?? 0 });
+  const request = ticked.get(marker);
+  const by = request?.by === undefined ? '' : ` · requested by ${code(request.by)}`;
+  return `- [${request ? 'x' : ' '}] ${text}${by} ${marker}\n`;
+}
+
+const sum = (counts: Readonly<Record<string, number | undefined>>): number => Object.values(counts).reduce<number>((all, one) => all + (one ?? 0), 0);
+
+/** Puts destructive changes in the label, because the list below may be collapsed or omitted. */
+function applyText({ counts, changes }: NonNullable<Row['pending']>): string {
+  const { delete: deleted = 0, replace: replaced = 0 } = counts;
+  const over = changes.filter(({ drifted }) => drifted !== undefined && drifted !== 'gone').length;
+  const warnings = [
+    ...(deleted === 0 ? [] : [`deletes ${deleted}`]),
+    ...(replaced === 0 ? [] : [`replaces ${replaced}`]),
+    ...(over === 0 ? [] : [`overwrites ${count(over, 'outside change')}`]),
+  ];
+  return `**Apply** ${count(sum(counts), 'pending change')}${warnings.length === 0 ? '' : `: ${warnings.join(', ')}`}`;
+}
+
+/** Calls out missing resources, because they are recreated without their data. */
+function repairText(counts: NonNullable<Row['drift']>['counts'], isStack: boolean): string {
+  const recreated = counts.gone === undefined || counts.gone === 0 ? '' : `: recreates ${count(counts.gone, 'missing resource')}`;
+  return `**Repair** ${count(sum(counts), 'drifted resource')}${isStack ? ' in the stack' : ' only'}${recreated}`;
+}
+
+/** A tool applies its whole plan, so applying a stack also repairs its drift. */
+const stackSuffix = (drift: Row['drift']): string => ` · applies the whole stack${drift ? ` and repairs ${count(sum(drift.counts), 'drifted resource')}` : ''}`;

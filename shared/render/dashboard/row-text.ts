@@ -1,0 +1,75 @@
+import { shellQuote } from '../../model/run/suggested-commands.ts';
+import { type DriftedResource, type Row, rowState } from '../../store/dashboard/row.ts';
+import { code } from '../text/escape.ts';
+import { count, formatUtc } from '../text/labels.ts';
+import type { CommandTarget } from './dashboard-data.ts';
+
+export const rowName = ({ plan, environment, line }: Pick<Row, 'plan' | 'environment' | 'line'>): string =>
+  `${line === undefined ? '' : `stack ${code(line)} of `}${code(plan)} in ${code(environment)}`;
+
+/** A short commit hash, linked relative to the issue. */
+export const commitLink = (commit: string): string =>
+  /^[0-9a-f]{40,64}$/.test(commit) ? `[${code(commit.slice(0, 7))}](../commit/${commit})` : code(commit.slice(0, 12));
+
+export const runName = (run: string): string => code(run.slice(0, 12));
+
+export const driftedLabels: Readonly<Record<DriftedResource['kind'], string>> = {
+  changed: 'changed outside Lockkeeper',
+  gone: 'missing',
+  replaced: 'replaced outside Lockkeeper',
+};
+
+const pendingLabels = [
+  ['create', (n: number) => `${n} to create`],
+  ['update', (n: number) => `${n} to update`],
+  ['adopt', (n: number) => `${n} to adopt`],
+  ['replace', (n: number) => `**${n} to replace**`],
+  ['delete', (n: number) => `**${n} to delete**`],
+  ['run', (n: number) => `${count(n, 'request')} to send`],
+  ['todo', (n: number) => count(n, 'manual step')],
+] as const;
+
+export const pendingText = (counts: NonNullable<Row['pending']>['counts']): string =>
+  pendingLabels.flatMap(([kind, words]) => (counts[kind] ? [words(counts[kind])] : [])).join(', ') || 'changes pending';
+
+export const driftText = ({ changed = 0, gone = 0, replaced = 0 }: NonNullable<Row['drift']>['counts']): string =>
+  [changed > 0 && `${changed} changed`, gone > 0 && `${gone} missing`, replaced > 0 && `${replaced} replaced`].filter((text) => text !== false).join(', ');
+
+/** Summarizes the drift of a row that also has pending changes. */
+export function driftSuffix({ pending, drift }: Pick<Row, 'pending' | 'drift'>): string {
+  const both = (pending?.changes ?? []).filter(({ drifted }) => drifted !== undefined).length;
+  return `${both === 0 ? '' : ` (${both} also drifted)`}${drift ? `; drift: ${driftText(drift.counts)}` : ''}`;
+}
+
+/** The `--stack` flag for a suggested command, if there is an installation. */
+export const stackFlag = ({ stack }: CommandTarget): string => (stack === undefined ? '' : ` --stack ${shellQuote(stack)}`);
+
+/** Notes shown under a row's name, such as a failed run or orphans. */
+export function notesOf(row: Row, at: CommandTarget): string[] {
+  const { environment, lastFailed, check, drift, pending, orphans, repaired, applied } = row;
+  const state = rowState(row);
+  const notes: string[] = [];
+  if (row.unsure && (state === 'pending' || state === 'drift'))
+    notes.push('❔ Not fully scanned since the last run, so this list may be incomplete. Select **Rescan all** to update it.');
+  if (repaired && !(applied && applied.at > repaired.at))
+    notes.push(`🔧 Drift repaired${byText(repaired.by)} in run ${runName(repaired.run)} on ${formatUtc(repaired.at)}.`);
+  if (lastFailed) {
+    const why = lastFailed.code === undefined ? '' : ` (${code(lastFailed.code)})`;
+    notes.push(
+      `❌ The last run, ${runName(lastFailed.run)}, ended with status ${code(lastFailed.status)}${why} on ${formatUtc(lastFailed.at)}. Details: ${code(`lockkeeper receipt ${lastFailed.run.slice(0, 12)}${stackFlag(at)}`)}`,
+    );
+  }
+  if (check) {
+    const times = check.times === 1 ? 'The last drift check failed' : `The last ${check.times} drift checks (since ${formatUtc(check.since)}) failed`;
+    notes.push(`⚠️ ${times} with ${code(check.code)}. ${drift || pending ? 'This row may be out of date' : 'There may be undetected drift'}.`);
+  }
+  if (orphans !== undefined) {
+    const are = orphans === 1 ? 'is' : 'are';
+    notes.push(
+      `🧹 ${count(orphans, 'resource')} ${are} no longer in the plan. Run ${code(`lockkeeper prune --env ${shellQuote(environment)} --branch ${shellQuote(at.branch)}${stackFlag(at)}`)} to list ${orphans === 1 ? 'it' : 'them'}.`,
+    );
+  }
+  return notes;
+}
+
+export const byText = (by: string | undefined): string => (by === undefined ? '' : ` by ${code(by)}`);

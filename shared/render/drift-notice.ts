@@ -1,0 +1,80 @@
+import { shellQuote } from '../model/run/suggested-commands.ts';
+import type { ChatMessage } from '../ports/chat.ts';
+import type { Findings, LineFinding } from '../store/scans/findings.ts';
+import { driftedLabels, stackFlag } from './dashboard/row-text.ts';
+import { context, section } from './slack/block-kit.ts';
+import { code as slackCode } from './slack/mrkdwn.ts';
+import { code } from './text/escape.ts';
+import { count } from './text/labels.ts';
+
+const maxResources = 10;
+
+const maxPaths = 5;
+
+interface NewDrift {
+  readonly line: string;
+  readonly label: string;
+  readonly what: string;
+  readonly paths: readonly string[];
+}
+
+/** Drift that has not been reported yet. Omits values, because a notice reaches users who may not be allowed to see them. */
+function findNewDrift(lines: readonly LineFinding[]): NewDrift[] {
+  return lines.flatMap(({ id, resources, news = [] }) =>
+    resources.flatMap(({ label, drifted, fingerprint, change }) => {
+      if (!drifted || fingerprint === undefined || !news.includes(fingerprint)) return [];
+      const paths = drifted === 'changed' ? (change?.fields ?? []).map(({ path }) => path) : [];
+      return [{ line: id, label, what: driftedLabels[drifted === 'missing' ? 'gone' : drifted], paths }];
+    }),
+  );
+}
+
+type Code = (text: string, longest?: number) => string;
+
+const listed = (news: readonly NewDrift[], as: Code): string[] => [
+  ...news.slice(0, maxResources).map(({ line, label, what, paths }) => {
+    const named = paths.slice(0, maxPaths).map((path) => as(path, 60));
+    const more = paths.length > maxPaths ? ` and ${paths.length - maxPaths} more` : '';
+    return `${as(label, 100)} (line ${as(line)}): ${what}${named.length === 0 ? '' : `: ${named.join(', ')}${more}`}`;
+  }),
+  ...(news.length > maxResources ? [`and ${count(news.length - maxResources, 'more resource')}`] : []),
+];
+
+/** Also counts earlier drift, so that readers do not assume it was resolved. */
+function headline({ plan, environment, lines }: Findings, news: readonly NewDrift[], as: Code): string {
+  const known = lines.flatMap(({ resources }) => resources).filter(({ drifted }) => drifted !== undefined).length - news.length;
+  const beside = known <= 0 ? '' : `, plus ${known} reported earlier`;
+  return `New drift in ${as(environment)}${plan === 'main' ? '' : ` (plan ${as(plan)})`}: ${count(news.length, 'resource')}${beside}`;
+}
+
+/** Suggests repair, absorb or accept. A stack's drift has to be absorbed in its own source files. */
+function nextStepsText({ environment, repository }: Findings, news: readonly LineFinding[], stack: string | undefined, as: Code): string {
+  if (news.every((line) => line.stack)) return 'To revert the drift, select **Repair** on the dashboard. To keep it, update the stack’s source files.';
+  const where = `--env ${shellQuote(environment)} --branch ${shellQuote(repository.defaultBranch)}${stackFlag({ branch: repository.defaultBranch, ...(stack === undefined ? {} : { stack }) })}`;
+  const typed = (words: string) => as(`lockkeeper ${words} ${where}`, 300);
+  return `To revert the drift, select **Repair** on the dashboard. To copy it into the plan file, run ${typed('absorb <line>')}. To allow it temporarily, run ${typed('accept <line> --until 7d --reason "why"')}.`;
+}
+
+/** Lets a retried step find its comment instead of posting a duplicate. */
+export const driftNoticeMarker = (run: string): string => `<!-- lockkeeper drift: ${run} -->`;
+
+/** Renders one comment for all new drift in a scan. */
+export function renderDriftNotice(findings: Findings, lines: readonly LineFinding[], stack?: string): { readonly marker: string; readonly body: string } {
+  const news = findNewDrift(lines);
+  const marker = driftNoticeMarker(findings.run);
+  const rows = listed(news, code).map((row) => `- ${row}`);
+  const foot = `<sub>Commit ${code(findings.commit.slice(0, 7))} · scan ${code(findings.run, 40)}</sub>`;
+  return {
+    marker,
+    body: `${marker}\n🔀 ${headline(findings, news, code)}.\n\n${rows.join('\n')}\n\n${nextStepsText(findings, lines, stack, code)}\n\n${foot}\n`,
+  };
+}
+
+/** Renders the drift notice for Slack. @param id the block id used to find the message again. */
+export function slackDriftNotice(id: string, findings: Findings, lines: readonly LineFinding[], stack?: string): ChatMessage {
+  const news = findNewDrift(lines);
+  const { owner, name } = findings.repository;
+  const head = `🔀 ${headline(findings, news, slackCode)} of ${slackCode(`${owner}/${name}`, 140)}`;
+  const text = [head, ...listed(news, slackCode).map((row) => `• ${row}`)].join('\n');
+  return { text: head, blocks: [section(text, id), context(nextStepsText(findings, lines, stack, slackCode).replaceAll('**', '*'))] };
+}

@@ -1,0 +1,52 @@
+import { asciiJson, code, jsonBlock, prose } from '../text/escape.ts';
+import { count } from '../text/labels.ts';
+import { shorten } from '../text/shorten.ts';
+import type { ShownReport } from '../text/shown-report.ts';
+import { type Check, checkName, MAX_CHECK_TEXT_BYTES, renderCheck } from './check.ts';
+
+const intro = [
+  'This is a preview of the changes after the merge. It was planned with read-only credentials and the default branch’s policy.',
+  'Nothing was changed, no secrets were read and no approval was requested. Lines that can only be planned after the merge are listed with the reason.',
+].join(' ');
+
+/** Renders the after-merge preview. It is informational and has no buttons. */
+export function renderAfterMerge(report: ShownReport): Check {
+  const check = renderCheck(report, `${intro}\n`);
+  return { ...check, name: afterMergeName(report.plan.name, report.environment), actions: [] };
+}
+
+export const afterMergeName = (plan: string, environment: string): string => `${checkName(plan, environment)} after merge`;
+
+/** A line that cannot be planned before the merge. `refused`: policy would reject it. */
+export interface DeferredLine {
+  readonly id: string;
+  readonly why: string;
+  readonly refused: boolean;
+}
+
+/** Renders the after-merge check when no line can be planned in advance. */
+export function renderPlannedLater(plan: string, environment: string, commit: string, lines: readonly DeferredLine[]): Check {
+  const refused = lines.filter((line) => line.refused).length;
+  const rows = lines.map((line) => `- ${code(line.id)}: ${line.refused ? 'refused by policy' : 'planned after merge'} (${prose(line.why)})`);
+  const rest = shorten([{ head: '\n', items: rows, tail: '', left: (n) => count(n, 'line'), rank: 0 }], MAX_CHECK_TEXT_BYTES);
+  const left = rest.left.length === 0 ? '' : `\nOmitted for length: ${rest.left.join(', ')}.\n`;
+  const status = {
+    format: 1,
+    status: 'planned-after-merge',
+    plan: plan.slice(0, 200),
+    environment: environment.slice(0, 200),
+    commit,
+    lines: lines.length,
+    refused,
+  };
+  const planned = refused === lines.length ? '' : `${count(lines.length - refused, 'line')} planned after merge`;
+  const title = [planned, refused === 0 ? '' : `${refused} refused by policy`].filter((part) => part !== '').join(', ');
+  return {
+    name: afterMergeName(plan, environment),
+    title,
+    summary: `Merging this commit runs ${count(lines.length, 'line')} in ${code(environment, 100)}. Policy allows no planning before the merge, so no secrets were read and no provider was contacted. To see a plan here, add read-only credentials under ${code('read_credentials')} in lockkeeper.yaml on the default branch.`,
+    text: `${rest.text}${left}\n${jsonBlock(asciiJson(status))}\n`,
+    conclusion: 'neutral',
+    actions: [],
+  };
+}

@@ -1,0 +1,124 @@
+import type { ApprovalChannel } from '../../model/config/policy.ts';
+import type { RunReport } from '../../model/run/report.ts';
+import { freezeText } from '../../store/freezes/active-freeze.ts';
+import {
+  approvalsText,
+  approversText,
+  blockingFreeze,
+  changedValueTexts,
+  decisionTexts,
+  freezeConsequenceText,
+  orphanNames,
+  resourceLabelsOf,
+  shortDigest,
+  stopText,
+} from '../text/approval-text.ts';
+import { code, message, prose } from '../text/escape.ts';
+import { count, formatUtc } from '../text/labels.ts';
+import { removalOf } from '../text/outcome.ts';
+import { type PlannedChange, plannedChanges } from '../text/planned-changes.ts';
+import { qualifyCommands } from '../text/qualify-commands.ts';
+import type { Block } from '../text/shorten.ts';
+import type { ShownReport } from '../text/shown-report.ts';
+
+/** Where the approval request is displayed. That channel's instructions come first. */
+export type GitHubChannel = 'check' | 'comment';
+
+/** Renders an open approval request: destructive changes, instructions, expiry, approvers and digest. */
+export function approvalSection(report: ShownReport, on: GitHubChannel): Block {
+  const request = report.status === 'awaiting' ? report.question : undefined;
+  const approved = request && approvalsText(request);
+  const items = request
+    ? [
+        ...destructiveChanges(report),
+        ...(report.frozen
+          ? [`- 🧊 ${message(qualifyCommands(`${freezeText(report.frozen)} ${freezeConsequenceText(report)}`, on === 'comment', report.stack))}`]
+          : []),
+        ...alreadyApplied(report),
+        ...orphanNote(report),
+        ...(approved === undefined ? [] : [`- Approved so far: ${prose(approved)}`]),
+        ...changedValueTexts(request).map((text) => `- Changed since plan ${code(shortDigest(request.earlier?.digest ?? ''))}: ${prose(text)}`),
+        `- ${request.channels ? channelInstructions(request.channels, shortDigest(request.digest), report.stack) : approvalInstructions(shortDigest(request.digest), on, report.stack)}`,
+        `- Expires ${formatUtc(request.expiresAt)}. Without approval, the run ends and nothing more is ${removalOf(report) ? 'deleted' : 'applied'}`,
+        `- Approvers: ${prose(approversText(request))}`,
+        `- Plan ${code(shortDigest(request.digest))}, full digest ${code(request.digest)}`,
+      ]
+    : [];
+  const head = `\n${approvalHeading(report)} If the plan becomes out of date, the run stops and requests a new approval. Resources outside the plan are not checked.\n\n`;
+  return { head, items, tail: '', left: (n) => count(n, 'line of the approval request', 'lines of the approval request'), rank: 0 };
+}
+
+function approvalHeading(report: RunReport): string {
+  if (blockingFreeze(report)) return '**Approved, but blocked by a freeze.**';
+  const removal = removalOf(report);
+  if (report.undoes !== undefined)
+    return `**Approval required to undo** what run ${code(report.undoes.slice(0, 12))} created${report.restores ? ' and updated' : ''}, as listed below.`;
+  return removal === undefined ? '**Approval required** for the changes below.' : `**Approval required to ${removal.toLowerCase()}** the resources below.`;
+}
+
+const maxNames = 5;
+const maxDeletedNames = 25;
+
+/** Lists deletions and replacements, which are shown first because they cannot be undone. */
+function destructiveChanges(report: RunReport): string[] {
+  const planned = plannedChanges(report);
+  const of = (type: PlannedChange['type']) => planned.filter((one) => one.type === type).map(({ label }) => label);
+  return [...namesBelow('🗑️ **Deletes', of('delete')), ...namesBelow('♻️ **Replaces', of('replace'))];
+}
+
+function namesBelow(title: string, labels: readonly string[]): string[] {
+  if (labels.length === 0) return [];
+  const shown = labels.slice(0, maxDeletedNames).map((label) => `\n  - ${code(label)}`);
+  const more = labels.length > maxDeletedNames ? `\n  - and ${labels.length - maxDeletedNames} more in the table below` : '';
+  return [`- ${title} ${count(labels.length, 'resource')}:**${shown.join('')}${more}`];
+}
+
+/** Names the orphans, so that approvers do not assume the apply deletes them. */
+function orphanNote(report: RunReport): string[] {
+  const labels = orphanNames(report);
+  const more = labels.length > maxNames ? ` and ${labels.length - maxNames} more` : '';
+  const names = labels.slice(0, maxNames).map((label) => code(label));
+  return labels.length === 0 ? [] : [`- No longer in the plan, kept until pruned: ${names.join(', ')}${more}`];
+}
+
+/** Changes made under an earlier approval remain even if this request is rejected. */
+function alreadyApplied({ done = [] }: RunReport): string[] {
+  if (done.length === 0) return [];
+  const more = done.length > maxNames ? ` and ${done.length - maxNames} more` : '';
+  return [
+    `- Already applied under an earlier approval: ${done
+      .slice(0, maxNames)
+      .map((label) => code(label))
+      .join(', ')}${more}. This request covers the remaining changes`,
+  ];
+}
+
+function approvalInstructions(digest: string, on: GitHubChannel, stack = '<stack>'): string {
+  const typed = `run ${code(`lockkeeper approve ${digest} --stack ${stack}`)} or ${code(`lockkeeper reject ${digest} --stack ${stack}`)}`;
+  if (on === 'check') return `Press **Approve** or **Reject** above, or ${typed}`;
+  return `Comment ${code(`/lockkeeper approve ${digest}`)} or ${code(`/lockkeeper reject ${digest}`)} here, use the buttons on the check, or ${typed}`;
+}
+
+function channelInstructions(channels: readonly ApprovalChannel[], digest: string, stack = '<stack>'): string {
+  if (channels.length === 0) return `The environments of this run have no approval channel in common: change ${code('approval_channels')} in the policy`;
+  const ways: Record<ApprovalChannel, string> = {
+    aws: `run ${code(`lockkeeper approve ${digest} --stack ${stack}`)} or ${code(`lockkeeper reject ${digest} --stack ${stack}`)}`,
+    check: 'press **Approve** or **Reject** on the check',
+    comment: `comment ${code(`/lockkeeper approve ${digest}`)} or ${code(`/lockkeeper reject ${digest}`)} on the pull request`,
+    dashboard: 'select the checkbox in the dashboard issue',
+    slack: 'use the buttons in Slack',
+  };
+  return `To decide, ${channels.map((channel) => ways[channel]).join('; or ')}`;
+}
+
+/** Lists each time the run stopped to plan again. */
+export const replanSection = (report: RunReport): Block => {
+  const items = (report.stops ?? []).map((stop) => `- ${prose(stopText(stop, report.round, resourceLabelsOf(report)))}`);
+  const head = report.stops?.every(({ waited }) => waited) ? '**Planned in stages**' : '**Stopped** because the approved plan was out of date';
+  return { head: `\n${head}:\n\n`, items, tail: '', left: (n) => count(n, 'stop'), rank: 1 };
+};
+
+export const decisionsSection = (report: RunReport): Block => {
+  const items = decisionTexts(report).map((text) => `- ${prose(text)}`);
+  return { head: '\n**Decisions**\n\n', items, tail: '', left: (n) => count(n, 'decision'), rank: 1 };
+};

@@ -1,0 +1,25 @@
+import { formatButtonId } from '../../../events/check-button.ts';
+import type { RunReport } from '../../model/run/report.ts';
+import type { CheckAction } from '../../ports/code-host.ts';
+import { approvalRequestTag } from '../../store/approvals/approval-request.ts';
+import { offersChannel, shortDigest } from '../text/approval-text.ts';
+
+/**
+ * The buttons of a check run. GitHub allows three, with 20 characters for labels and identifiers and 40 for descriptions. Approval buttons
+ * carry the request tag and digest, so a click applies only to the displayed plan.
+ */
+export function checkActions(report: RunReport): readonly CheckAction[] {
+  if (report.status === 'awaiting' && report.question) {
+    if (!offersChannel(report, 'check')) return [];
+    const names = { digest: shortDigest(report.question.digest), question: approvalRequestTag({ run: report.run, q: report.question.q ?? 1 }) };
+    return [
+      { label: 'Approve', description: 'Approve the changes in this plan', identifier: formatButtonId({ verb: 'approve', ...names }) },
+      { label: 'Reject', description: 'End the run; nothing more is applied', identifier: formatButtonId({ verb: 'reject', ...names }) },
+    ];
+  }
+  if (linesBlockedByDrift(report).length === 0) return [];
+  return [{ label: 'Reconcile', description: 'Revert changes made outside Lockkeeper', identifier: formatButtonId({ verb: 'reconcile' }) }];
+}
+
+export const linesBlockedByDrift = ({ kind, lines }: RunReport): string[] =>
+  kind === 'apply' ? lines.filter(({ problem }) => problem?.code === 'DRIFT_CHANGED').map(({ id }) => id) : [];

@@ -1,0 +1,152 @@
+import type { RunKind, RunReport } from '../../model/run/report.ts';
+import type { CheckAction, CheckConclusion } from '../../ports/code-host.ts';
+import { asciiJson, code, jsonBlock, plain, prose } from '../text/escape.ts';
+import { count } from '../text/labels.ts';
+import { manualStepsSection } from '../text/manual-steps.ts';
+import { isUnapproved, outcomeOf, waitsForManualStep } from '../text/outcome.ts';
+import { shorten } from '../text/shorten.ts';
+import type { ShownReport } from '../text/shown-report.ts';
+import { approvalSection, decisionsSection, replanSection } from './approval-sections.ts';
+import { checkActions } from './check-actions.ts';
+import { omissionNote } from './comment.ts';
+import {
+  alreadyAppliedSection,
+  detailsSection,
+  driftSection,
+  keptSection,
+  linesTable,
+  notUndoneSection,
+  problemsSection,
+  valuesNote,
+  warningsSection,
+} from './sections.ts';
+import { statusBlock } from './status-block.ts';
+
+/** GitHub allows 65,535 bytes each for a check's summary and text. These limits leave a margin. */
+const MAX_SUMMARY_BYTES = 30_000;
+export const MAX_CHECK_TEXT_BYTES = 40_000;
+
+/** A rendered check run. `title` is short plain text; `summary` and `text` are Markdown. */
+export interface Check {
+  readonly name: string;
+  readonly title: string;
+  readonly summary: string;
+  readonly text: string;
+  readonly conclusion: CheckConclusion;
+  readonly actions?: readonly CheckAction[];
+}
+
+/** A check run that is still in progress. */
+export type OpenCheck = Pick<Check, 'name' | 'title' | 'summary'>;
+
+/**
+ * Renders the check for a paused or finished run: problems in the summary, then the lines and machine-readable JSON in the text.
+ * @param note Markdown placed first, such as the response to a button click.
+ */
+export function renderCheck(report: ShownReport, note = ''): Check {
+  const { glyph, title } = outcomeOf(report);
+  const top = shorten(
+    [approval, manualStepsSection, problemsSection, replanSection, notUndoneSection, alreadyAppliedSection, decisionsSection, keptSection].map((section) =>
+      section(report),
+    ),
+    MAX_SUMMARY_BYTES,
+  );
+  // Approvers need the attribute diff next to the buttons.
+  const each = report.status === 'awaiting' || report.kind === 'plan' ? [detailsSection(report)] : [];
+  const rest = shorten([linesTable(report), valuesNote(report), driftSection(report), warningsSection(report), ...each], MAX_CHECK_TEXT_BYTES);
+  const summary = `${note}${note === '' ? '' : '\n'}${glyph} ${prose(title)}. ${count(report.managed, 'resource')} managed in ${code(report.scope, 100)}; run ${code(report.run, 40)}.\n${top.text}`;
+  const left = [...top.left, ...rest.left];
+  return {
+    name: checkName(report.plan.name, report.environment, report.kind),
+    title: plain(title, 200),
+    summary,
+    text: `${rest.text}${omissionNote(left, report)}\n${statusBlock(report)}\n`,
+    conclusion: conclusionOf(report),
+    actions: checkActions(report),
+  };
+}
+
+const approval = (report: ShownReport) => approvalSection(report, 'check');
+
+/** The check run at the start of a run. */
+export function renderInProgress(run: {
+  readonly plan: string;
+  readonly environment: string;
+  readonly kind: RunKind;
+  readonly run: string;
+  readonly commit: string;
+}): OpenCheck {
+  const doing = { plan: 'Planning', apply: 'Applying', destroy: 'Removing', prune: 'Pruning', recover: 'Recovering', drift: 'Scanning' }[run.kind];
+  return { name: checkName(run.plan, run.environment), title: `${doing}…`, summary: `${doing} ${code(run.commit.slice(0, 7))}; run ${code(run.run, 40)}.` };
+}
+
+export interface StillManaged {
+  readonly plan: { readonly name: string; readonly path: string };
+  readonly environment: string;
+  readonly scope: string;
+  readonly commit: string;
+  readonly ofPullRequest: boolean;
+  /** The resource keys in the ledger, by line. */
+  readonly lines: readonly { readonly id: string; readonly keys: readonly string[] }[];
+}
+
+/** Renders the check for a commit that has no plan file while its scope still has a ledger. */
+export function renderStillManaged({ plan, environment, scope, commit, ofPullRequest, lines: managed }: StillManaged): Check {
+  const resources = managed.reduce((sum, line) => sum + line.keys.length, 0);
+  const rows = managed.flatMap((line) => line.keys.map((key) => `- ${code(key)} (line ${code(line.id)})`));
+  const rest = shorten([{ head: '\n', items: rows, tail: '', left: (n) => count(n, 'resource'), rank: 0 }], MAX_CHECK_TEXT_BYTES);
+  const status = {
+    format: 1,
+    status: 'no-plan',
+    plan: plan.name.slice(0, 200),
+    environment: environment.slice(0, 200),
+    scope: scope.slice(0, 200),
+    commit,
+    managed: resources,
+  };
+  const left = rest.left.length === 0 ? '' : `\nOmitted for length: ${rest.left.join(', ')}. Run \`lockkeeper show\` for the full list.\n`;
+  return {
+    name: checkName(plan.name, environment),
+    title: resources === 0 ? 'No plan file' : `No plan file; ${count(resources, 'resource')} still managed`,
+    summary: `${code(plan.path)} is not in this commit, so nothing was done. ${stillManagedText(resources, scope, ofPullRequest)}`,
+    text: `${rest.text}${left}\n${jsonBlock(asciiJson(status))}\n`,
+    conclusion: 'neutral',
+  };
+}
+
+function stillManagedText(resources: number, scope: string, ofPullRequest: boolean): string {
+  if (resources === 0) return `Nothing is managed in ${code(scope, 100)}.`;
+  const stays = `${count(resources, 'resource')} in ${code(scope, 100)} ${resources === 1 ? 'is' : 'are'} still managed`;
+  return `${stays}. Restore the file${ofPullRequest ? ', or close the pull request to remove the resources that Lockkeeper created' : ''}.`;
+}
+
+/** One check per plan and environment. The default plan name, `main`, is omitted. */
+export function checkName(plan: string, environment: string, kind?: RunKind): string {
+  const parts = plan === 'main' ? ['lockkeeper', environment] : ['lockkeeper', plan, environment];
+  if (kind === 'prune') parts.push('prune');
+  return parts.map((part) => plain(part, 60)).join(' / ');
+}
+
+export function conclusionOf(report: RunReport): CheckConclusion {
+  if (isUnapproved(report)) return 'action_required';
+  switch (report.status) {
+    case 'complete':
+      return 'success';
+    case 'awaiting':
+      return 'action_required';
+    case 'expired':
+      return 'timed_out';
+    case 'rejected':
+      return 'failure';
+    case 'partial':
+      return waitsForManualStep(report) ? 'action_required' : 'neutral';
+    case 'cancelled':
+      return 'cancelled';
+    case 'superseded':
+    case 'stale':
+      return 'neutral';
+    case 'failed':
+    case 'fenced-out':
+      return 'failure';
+  }
+}

@@ -1,0 +1,92 @@
+import type { RunReport } from '../../model/run/report.ts';
+import { code, message, prose } from '../text/escape.ts';
+import { count } from '../text/labels.ts';
+import { manualStepsSection } from '../text/manual-steps.ts';
+import { outcomeOf } from '../text/outcome.ts';
+import { qualifyCommands } from '../text/qualify-commands.ts';
+import { shorten } from '../text/shorten.ts';
+import type { ShownReport } from '../text/shown-report.ts';
+import { approvalSection, decisionsSection, replanSection } from './approval-sections.ts';
+import {
+  alreadyAppliedSection,
+  detailsSection,
+  driftSection,
+  keptSection,
+  linesTable,
+  notUndoneSection,
+  problemsSection,
+  valuesNote,
+  warningsSection,
+} from './sections.ts';
+
+/** GitHub rejects bodies over 65,536 characters and can truncate those near the limit. */
+export const MAX_COMMENT_LENGTH = 60_000;
+
+/** Space reserved for {@link omissionNote}. */
+const OMISSION_NOTE_LENGTH = 600;
+
+export interface Comment {
+  /** Hidden text, unique per plan and environment, that later runs use to find the comment. */
+  readonly marker: string;
+  readonly body: string;
+}
+
+/**
+ * Renders the pull request comment for a plan and environment. Deterministic. If it is too long, drops details, warnings, drift and table rows
+ * in that order, and notes the omission.
+ */
+export function renderComment(report: ShownReport, options: { readonly longest?: number; readonly marker?: string } = {}): Comment {
+  const marker = options.marker ?? commentMarker(report.plan.name, report.environment);
+  const blocks = [
+    approval,
+    manualStepsSection,
+    problemsSection,
+    replanSection,
+    notUndoneSection,
+    alreadyAppliedSection,
+    linesTable,
+    valuesNote,
+    decisionsSection,
+    driftSection,
+    keptSection,
+    warningsSection,
+    detailsSection,
+  ].map((section) => section(report));
+  const [head, foot] = [`${marker}\n${headline(report)}\n`, `\n${footer(report)}\n`];
+  const { text, left } = shorten(blocks, (options.longest ?? MAX_COMMENT_LENGTH) - head.length - foot.length - OMISSION_NOTE_LENGTH, (part) => part.length);
+  return { marker, body: head + text + omissionNote(left, report) + foot };
+}
+
+const approval = (report: ShownReport) => approvalSection(report, 'comment');
+
+export const commentMarker = (plan: string, environment: string): string => `<!-- lockkeeper: ${pair(plan, environment)} -->`;
+
+/** Prunes get their own comment, so that they do not overwrite the apply result. */
+export const pruneCommentMarker = (plan: string, environment: string): string => `<!-- lockkeeper pruned: ${pair(plan, environment)} -->`;
+
+/** Marks the comment that reports the merge commit's run on a merged pull request. */
+export const mergeCommentMarker = (plan: string, environment: string): string => `<!-- lockkeeper after the merge: ${pair(plan, environment)} -->`;
+
+/** Names are percent-encoded, so that none can end the comment or look like another pair of names. */
+function pair(plan: string, environment: string): string {
+  const part = (name: string) => encodeURIComponent(name.toWellFormed()).replaceAll('-', '%2D');
+  return `${part(plan)}/${part(environment)}`;
+}
+
+/** Says what was omitted and where to find it. Empty if everything fits. */
+export function omissionNote(left: readonly string[], { run, stack }: Pick<ShownReport, 'run' | 'stack'>): string {
+  if (left.length === 0) return '';
+  const commands = qualifyCommands(`\`lockkeeper receipt ${run.slice(0, 12)}\` and \`lockkeeper log ${run.slice(0, 12)}\``, false, stack);
+  return `\nOmitted for length: ${left.join(', ')}. For the full output, run ${message(commands)}.\n`;
+}
+
+function headline(report: RunReport): string {
+  const { glyph, title } = outcomeOf(report);
+  const plan = report.plan.name === 'main' ? '' : ` (plan ${code(report.plan.name, 60)})`;
+  return `### ${glyph} Lockkeeper, ${code(report.environment, 60)}${plan}: ${prose(title)}.`;
+}
+
+function footer(report: RunReport): string {
+  const took = report.tookOver === undefined ? '' : ` It took over the lease of run ${code(report.tookOver, 40)}, which had stopped.`;
+  return `<sub>Commit ${code(report.commit.slice(0, 7))} · run ${code(report.run, 40)} · ${count(report.managed, 'resource')} managed in ${code(report.scope, 100)}.${took}</sub>`;
+}

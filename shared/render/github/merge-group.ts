@@ -1,0 +1,35 @@
+import type { Problem } from '../../errors/error.ts';
+import { code } from '../text/escape.ts';
+import { count } from '../text/labels.ts';
+import { everyProblem } from '../text/outcome.ts';
+import { shorten } from '../text/shorten.ts';
+import { type Check, MAX_CHECK_TEXT_BYTES } from './check.ts';
+import { problemText } from './sections.ts';
+
+/** The result of validating one plan file on a merge queue's commit. */
+export type QueueCheck = Pick<Check, 'title' | 'summary' | 'conclusion'>;
+
+export const renderValidInQueue = (path: string): QueueCheck => ({
+  title: 'The merged plan file is valid',
+  summary: `${code(path)} is valid in this merge group. Nothing is applied in a merge queue; the pull request’s own checks show its results.`,
+  conclusion: 'success',
+});
+
+export const renderMissingInQueue = (path: string): QueueCheck => ({
+  title: 'No plan file',
+  summary: `${code(path)} is not in this merge group, so there is nothing to validate.`,
+  conclusion: 'neutral',
+});
+
+export function renderInvalidInQueue(path: string, problem: Problem): QueueCheck {
+  const items = everyProblem(problem).map((each) => `- ${problemText(each)}`);
+  const { text, left } = shorten(
+    [{ head: '\n', items, tail: '', left: (n) => `\nOmitted for length: ${count(n, 'error')}.\n`, rank: 0 }],
+    MAX_CHECK_TEXT_BYTES,
+  );
+  return {
+    title: 'The merged plan file is invalid',
+    summary: `${code(path)} is invalid in this merge group. Update the branch, run \`lockkeeper validate\`, and queue the pull request again.\n${text}${left.join('')}`,
+    conclusion: 'failure',
+  };
+}

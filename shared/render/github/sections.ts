@@ -1,0 +1,199 @@
+import { codes } from '../../errors/codes.ts';
+import type { Problem } from '../../errors/error.ts';
+import type { DriftItem } from '../../model/ledger/drift.ts';
+import type { Side } from '../../model/op/value.ts';
+import { isRemoval, type LineReport, type RunReport } from '../../model/run/report.ts';
+import { code, htmlCode, message, prose } from '../text/escape.ts';
+import {
+  changeLabel,
+  count,
+  driftLabels,
+  forcesText,
+  isReplaced,
+  lineStyle,
+  replaceSymbol,
+  type StatusStyle,
+  sentence,
+  standaloneDriftMessage,
+  statusStyles,
+  undoCommand,
+} from '../text/labels.ts';
+import { everyProblem, failedLines, isProblemOf } from '../text/outcome.ts';
+import { countByChangeType, lineChanges } from '../text/planned-changes.ts';
+import { qualifyCommands } from '../text/qualify-commands.ts';
+import type { Block } from '../text/shorten.ts';
+import type { ShownReport } from '../text/shown-report.ts';
+import { sideMarkup } from '../text/side.ts';
+import { valuesHintSentences } from '../text/values-hint.ts';
+
+/** Lists errors with their hints, run-level errors first. */
+export function problemsSection(report: ShownReport): Block {
+  const bad = failedLines(report);
+  const ofRun = report.problem ? everyProblem(report.problem).filter((problem) => !bad.some((line) => isProblemOf(line, problem))) : [];
+  const format = (problem: Problem) => problemText(problem, report.pullRequest !== undefined, report.stack);
+  const ofLines = bad.map((line) => `- ${code(line.id)} ${statusStyles[line.status].word}${line.problem ? `: ${format(line.problem)}` : '.'}`);
+  return {
+    head: '\n',
+    items: [...ofRun.map((problem) => `- ${format(problem)}`), ...ofLines],
+    tail: '',
+    left: (n) => count(n, 'error', 'errors'),
+    rank: 0,
+    share: 2 / 3,
+  };
+}
+
+/** Lists the updates that a failed run did not roll back. */
+export const notUndoneSection = (report: RunReport): Block =>
+  list('**Not undone.** These updates remain in effect:', report.notUndone, (n) => `${count(n, 'update')} not undone`, 1);
+
+/** Lists the changes that a run applied before it ended early. */
+export const alreadyAppliedSection = (report: ShownReport): Block =>
+  list(
+    `**Already applied.** To remove the resources that this run created, run ${message(qualifyCommands(`\`${undoCommand(report)}\``, report.pullRequest !== undefined, report.stack))}:`,
+    report.stays ?? [],
+    (n) => count(n, 'applied resource'),
+    1,
+  );
+
+/** Lists the resources that a destroy or rollback did not delete, with the reasons. */
+export const keptSection = (report: RunReport): Block =>
+  list(isRemoval(report.kind) ? '**Kept**, but no longer managed:' : '**Kept**:', report.kept, (n) => count(n, 'kept resource'), 3);
+
+export function linesTable(report: RunReport): Block {
+  const row = (line: LineReport) => {
+    const { glyph, word } = plannedStyle(line, report);
+    const summary = isNamedAbove(line, report) ? named(line) : detailsCell(line);
+    return `| ${glyph} | ${code(line.id)} | ${code(`${line.adapter}.${line.op}`)} | ${word} | ${summary} |`;
+  };
+  return {
+    head: '\n| | Line | Op | Status | Details |\n|---|---|---|---|---|\n',
+    // Unchanged lines go last.
+    items: report.lines.toSorted((one, other) => Number(isIdle(one)) - Number(isIdle(other))).map(row),
+    tail: '',
+    left: (n) => `${count(n, 'row')} of the table`,
+    rank: 2,
+  };
+}
+
+/** Shows counts for a line with several change types, because its status names only one. */
+function plannedStyle(line: LineReport, report: RunReport): Pick<StatusStyle, 'glyph' | 'word'> {
+  const words = lineStyle(line, report);
+  if (words !== statusStyles[line.status] || !planned.has(line.status)) return words;
+  const counts = countByChangeType(lineChanges(line));
+  const { glyph } = isReplaced(line) ? { glyph: '♻️' } : words;
+  if (counts.length > 1) return { glyph, word: counts.map(([type, n]) => `${type} ${n}`).join(', ') };
+  return { glyph, word: isReplaced(line) ? 'replace' : words.word };
+}
+
+const planned: ReadonlySet<LineReport['status']> = new Set(['create', 'update', 'delete', 'adopt']);
+
+/** Lists the resources that differ from the ledger. */
+export function driftSection(report: RunReport): Block {
+  const row = (item: DriftItem) => {
+    const [whole, where] = [standaloneDriftMessage(item), item.line === undefined ? '' : ` (line ${code(item.line)})`];
+    if (whole !== undefined) return `- ${message(whole)}${where}.`;
+    return `- ${code(item.resource.label ?? item.resource.key)} ${driftLabels[item.kind]}${where}: ${message(item.message)}`;
+  };
+  return { head: '\n**Drift**\n', items: report.drift.map(row), tail: '', left: (n) => `${count(n, 'drift finding')}`, rank: 3 };
+}
+
+export function warningsSection(report: ShownReport): Block {
+  return {
+    head: '\n**Warnings**\n',
+    items: report.warnings.map((warning) => `- ${problemText(warning, false, report.stack)}`),
+    tail: '',
+    left: (n) => count(n, 'warning'),
+    rank: 4,
+  };
+}
+
+/** Renders a collapsible attribute diff for each changed line. */
+export function detailsSection(report: RunReport): Block {
+  const items = report.lines.filter((line) => !isNamedAbove(line, report) && (changesOf(line).length > 0 || hasNotes(line))).map(lineDetails);
+  return { head: '', items, tail: '', left: (n) => `the details of ${count(n, 'line')}`, rank: 5 };
+}
+
+/** Where to read the values that the details leave out. */
+export const valuesNote = (report: ShownReport): Block => ({
+  head: '\n',
+  items: valuesHintSentences(report).map((text) => message(text)),
+  tail: '',
+  left: (n) => count(n, 'hint'),
+  rank: 1,
+});
+
+const hasNotes = ({ notes = {} }: LineReport): boolean => Object.keys(notes).length > 0;
+
+/** Whether the approval section's list of deletions already covers this line. */
+const isNamedAbove = (line: LineReport, { status, question }: RunReport): boolean =>
+  status === 'awaiting' && question !== undefined && !hasNotes(line) && line.status === 'delete' && line.changes.every(isBareDeletion);
+
+const isBareDeletion = ({ kind, fields }: LineReport['changes'][number]): boolean => kind === 'delete' && fields.length === 0;
+
+const named = ({ changes }: LineReport): string => `${count(changes.length, 'resource')}, listed above`;
+
+export function problemText(problem: Problem, onPullRequest = false, stack?: string): string {
+  const { file, line, column } = problem.at ?? {};
+  const at = file === undefined ? '' : ` at ${code(`${file}:${line}:${column}`)}`;
+  return `**${problem.code}**${at}: ${message(sentence(problem.message))} **Next:** ${message(qualifyCommands(problem.hint ?? codes[problem.code].hint, onPullRequest, stack))}`;
+}
+
+function list(title: string, entries: readonly string[], left: Block['left'], rank: number): Block {
+  return { head: `\n${title}\n`, items: entries.map((entry) => `- ${message(entry)}`), tail: '', left, rank };
+}
+
+const changesOf = (line: LineReport): LineReport['changes'] => line.changes.filter((change) => change.kind !== 'unchanged');
+
+/** The last table cell: the line's wait reason, error code or changes. Adoptions are always named. */
+function detailsCell(line: LineReport): string {
+  const changes = changesOf(line);
+  const adopted = changes.filter(({ adopts }) => adopts).map(({ label }) => code(label));
+  const taken = adopted.length === 0 ? '' : `, adopt ${adopted.join(', ')}`;
+  if (line.waitingFor !== undefined) return `waiting for ${prose(line.waitingFor)}${taken}`;
+  if (line.waitingOn !== undefined) return `waiting for line ${code(line.waitingOn)}${taken}`;
+  if (line.problem) return line.problem.code;
+  if (line.notes?.['accepted'] !== undefined) return message(line.notes['accepted']);
+  if (line.earlier && changes.length === 0) return line.earlier.map((label) => code(label)).join(', ');
+  if (line.notes?.['ignored'] !== undefined && changes.length === 0) return message(`ignored: ${line.notes['ignored']}`);
+  const named = changes.toSorted((one, other) => weightOf(one) - weightOf(other)).filter((change, at) => at < maxNamesPerRow || change.adopts);
+  const more = changes.length > named.length ? ` and ${changes.length - named.length} more` : '';
+  return `${named.map((change) => `${changeText(change)} ${code(change.label)}`).join(', ')}${more}`;
+}
+
+const maxNamesPerRow = 3;
+
+/** Sorts destructive changes first, then adoptions. */
+const weightOf = ({ kind, replaces, adopts }: LineReport['changes'][number]): number => (kind === 'delete' || replaces ? 0 : adopts ? 1 : 2);
+
+const isIdle = ({ status, earlier }: LineReport): boolean => status === 'unchanged' && earlier === undefined;
+
+const changeText = (change: LineReport['changes'][number]): string =>
+  change.replaces ? `${code(replaceSymbol(change))} **${change.createsFirst ? 'create and delete' : 'delete and create'}**` : changeLabel(change);
+
+function lineDetails(line: LineReport): string {
+  const changes = changesOf(line);
+  // Use a list instead of a table when there are no attributes, as with deletions.
+  const isBare = changes.every(({ fields }) => fields.length === 0);
+  const rows = changes.flatMap((change) => {
+    const resource = `${changeText(change)} ${code(change.label)}`;
+    if (isBare) return [`- ${resource}`];
+    if (change.fields.length === 0) return [`| ${resource} | | | |`];
+    return change.fields.map(
+      (field, at) =>
+        `| ${at === 0 ? resource : ''} | ${code(field.path)} | ${sideCell(field.before, field.after)} | ${sideCell(field.after, field.before)}${forcesText(field)} |`,
+    );
+  });
+  const summary = `<summary>${htmlCode(line.id)}: ${changes.length === 0 ? 'notes' : count(changes.length, 'resource')}</summary>`;
+  const table = isBare ? ['', ...rows] : ['', '| Resource | Attribute | Before | After |', '|---|---|---|---|', ...rows];
+  return ['', '<details>', summary, ...table, ...notes(line), '', '</details>'].join('\n');
+}
+
+function notes(line: LineReport): string[] {
+  const entries = Object.entries(line.notes ?? {});
+  return entries.length === 0 ? [] : ['', ...entries.map(([name, text]) => `- ${prose(name)}: ${message(text)}`)];
+}
+
+/** Literals are code and placeholders are italic, so a value cannot imitate a placeholder. */
+function sideCell(one: Side, other: Side): string {
+  return sideMarkup(one, other, { code, mark: (text) => `*${prose(text)}*`, longest: 200 });
+}

@@ -1,0 +1,139 @@
+import type { PlanStale, RunReport } from '../../model/run/report.ts';
+import type { ChatBlock, ChatMessage } from '../../ports/chat.ts';
+import { freezeText } from '../../store/freezes/active-freeze.ts';
+import {
+  approversText,
+  blockingFreeze,
+  changedValueTexts,
+  freezeConsequenceText,
+  offersChannel,
+  orphanNames,
+  resourceLabelsOf,
+  stopText,
+} from '../text/approval-text.ts';
+import { removalOf } from '../text/outcome.ts';
+import { type PlannedChange, plannedChanges } from '../text/planned-changes.ts';
+import { qualifyCommands } from '../text/qualify-commands.ts';
+import type { ShownReport } from '../text/shown-report.ts';
+import { valuesHintSentences } from '../text/values-hint.ts';
+import { actions, button, context, section, sections } from './block-kit.ts';
+import { confirmationDialog } from './confirm.ts';
+import { fallback, footer, nameOf, sourceLine } from './frame.ts';
+import { code, link, mentionGroup, message, mrkdwn, slackDate } from './mrkdwn.ts';
+import { stalePlanText } from './replies.ts';
+import { countsOf, maxCardRows, rowsOf } from './rows.ts';
+
+/** Binds a button to one approval request and plan digest. */
+export interface ButtonValue {
+  readonly repository: string;
+  readonly run: string;
+  readonly q: number;
+  readonly digest: string;
+}
+
+/** Card data that is not in the report. */
+export interface CardContext {
+  /** The block id used to find the message again. */
+  readonly id: string;
+  /** GitHub login of the user who started the run. */
+  readonly asker?: string;
+  readonly checkUrl?: string;
+  /** Base URL for commit and pull request links. */
+  readonly repositoryUrl?: string;
+}
+
+export interface OpenCard extends CardContext {
+  readonly asked: ButtonValue;
+  /** Slack id of the group or user to notify. */
+  readonly mention?: string;
+}
+
+export const buttonIds = { approve: 'lockkeeper-approve', reject: 'lockkeeper-reject' } as const;
+
+/** Renders an open approval request: the changes, expiry, approvers and buttons. Deterministic. */
+export function openCard(report: ShownReport, card: OpenCard): ChatMessage {
+  const planned = plannedChanges(report);
+  const shown = rowsOf(planned).slice(0, maxCardRows);
+  const left = planned.length - shown.length;
+  const more = left > 0 ? [`…and ${left} more. See ${link(card.checkUrl ?? '', 'the check run')}.`] : [];
+  const counts = countsOf(planned);
+  const stop = report.stops?.at(-1);
+  return {
+    text: fallback(`${cardTitle(report, report.environment)} (${nameOf(report)}): ${counts.replaceAll('*', '')}.`),
+    blocks: [
+      section(
+        `${blockingFreeze(report) ? '🧊' : removalOf(report) ? '🗑️' : '⏳'} *${cardTitle(report, mrkdwn(report.environment, 60))}*${card.mention === undefined ? '' : ` ${mentionGroup(card.mention)}`}\n${sourceLine(report, card)}\n${counts}`,
+        card.id,
+      ),
+      ...sections([...shown, ...more]),
+      ...valuesHintSentences(report).map((text) => context(message(text, 600))),
+      ...changedValueBlocks(report),
+      ...orphanBlocks(report),
+      ...(stop ? [context(`⚠️ ${stopped(stop, report)}`)] : []),
+      ...(report.frozen
+        ? [
+            context(
+              `🧊 ${message(freezeText(report.frozen), 400)} ${message(qualifyCommands(freezeConsequenceText(report), report.pullRequest !== undefined, report.stack), 600)}`,
+            ),
+          ]
+        : []),
+      context(approvalStatus(report)),
+      context(footer(report, card)),
+      ...(offersChannel(report, 'slack') ? [buttons(planned, card)] : []),
+    ],
+  };
+}
+
+const maxListed = 5;
+
+/** Shows the visible values that changed since the previous approval request. */
+function changedValueBlocks({ question }: RunReport): ChatBlock[] {
+  const moved = question ? changedValueTexts(question) : [];
+  const listed = moved.slice(0, maxListed).map((text) => `Changed since the previous plan: ${mrkdwn(text, 400)}`);
+  const more = moved.length > maxListed ? [`…and ${moved.length - maxListed} more changed.`] : [];
+  return listed.length === 0 ? [] : [context(...listed, ...more)];
+}
+
+/** The approval count, expiry and approvers. */
+function approvalStatus(report: RunReport): string {
+  const { question } = report;
+  if (!question) return 'The approval request is no longer available. See the check run.';
+  const { required = 1, approvedBy = [], expiresAt } = question;
+  const by = approvedBy.length === 0 ? '' : ` (${mrkdwn(approvedBy.join(', '), 200)})`;
+  const done = removalOf(report) ? 'deleted' : 'applied';
+  const stays = (report.stops?.length ?? 0) === 0 ? `nothing is ${done}` : removalOf(report) ? 'nothing more is deleted' : 'applied changes remain';
+  const until = `Expires ${slackDate(Date.parse(expiresAt))}. Without approval, the run ends and ${stays}.`;
+  return `*${approvedBy.length} of ${required}* approved${by}. ${until} Approvers: ${mrkdwn(approversText(question), 300)}.`;
+}
+
+function buttons(planned: readonly PlannedChange[], { asked }: OpenCard): ChatBlock {
+  const value = JSON.stringify({ repository: asked.repository, run: asked.run, q: asked.q, digest: asked.digest });
+  const confirm = confirmationDialog(planned);
+  return actions(
+    `${asked.run}:${asked.q}`,
+    button({ id: buttonIds.approve, words: 'Approve', value, style: 'primary', ...(confirm ? { confirm } : {}) }),
+    button({ id: buttonIds.reject, words: 'Reject', value, style: 'danger' }),
+  );
+}
+
+/** The caller must escape `environment`. */
+function cardTitle(report: RunReport, environment: string): string {
+  const removal = removalOf(report);
+  if (blockingFreeze(report)) return `${removal ?? 'Release'} approved, but ${environment} is frozen`;
+  if (report.undoes !== undefined) return `Approval required to undo run ${mrkdwn(report.undoes.slice(0, 12))} in ${environment}`;
+  return removal === undefined ? `Approval required in ${environment}` : `Approval required to ${removal.toLowerCase()} in ${environment}`;
+}
+
+/** Explains why the previously approved plan stopped. */
+const stopped = (stop: PlanStale, report: RunReport): string =>
+  stop.replanned === report.question?.digest
+    ? `${stalePlanText(stop, report)}. A new approval is required.`
+    : message(stopText(stop, report.round, resourceLabelsOf(report)), 600);
+
+/** Names the orphans, so that approvers do not assume the apply deletes them. */
+function orphanBlocks(report: RunReport): ChatBlock[] {
+  const names = orphanNames(report);
+  const more = names.length > maxListed ? ` and ${names.length - maxListed} more` : '';
+  const listed = names.slice(0, maxListed).map((label) => code(label));
+  return names.length === 0 ? [] : [context(`No longer in the plan, kept until pruned: ${listed.join(', ')}${more}.`)];
+}

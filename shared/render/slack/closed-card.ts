@@ -1,0 +1,92 @@
+/** Slack cards for closed approval requests. They keep the list of changes but have no buttons. */
+
+import { codes } from '../../errors/codes.ts';
+import type { Problem } from '../../errors/error.ts';
+import type { LineReport } from '../../model/run/report.ts';
+import type { ChatBlock, ChatMessage } from '../../ports/chat.ts';
+import { decisionTexts } from '../text/approval-text.ts';
+import { plain } from '../text/escape.ts';
+import { deletedResources, lineStyle } from '../text/labels.ts';
+import { everyProblem, failedLines, isProblemOf, outcomeOf, removalOf } from '../text/outcome.ts';
+import { lineChanges, plannedChanges } from '../text/planned-changes.ts';
+import { qualifyCommands } from '../text/qualify-commands.ts';
+import type { ShownReport } from '../text/shown-report.ts';
+import { context, rowsThatFit, section, sections } from './block-kit.ts';
+import type { CardContext } from './card.ts';
+import { fallback, footer, nameOf, sourceLine } from './frame.ts';
+import { code, link, message, mrkdwn } from './mrkdwn.ts';
+import { maxCardRows, rowsOf } from './rows.ts';
+
+/** Per-section limits. Slack accepts about 13,000 characters per message. */
+const maxItems = { decisions: 5, problems: 3 } as const;
+const maxLength = { decisions: 1500, problems: 4500, rows: 3500 } as const;
+
+/** The card shown while an approved plan is applied. */
+export function approvedCard(report: ShownReport, card: CardContext & { readonly approvedBy: readonly string[] }): ChatMessage {
+  const by = plain(card.approvedBy.join(', '), 200);
+  const removal = removalOf(report);
+  const what = `${removal === undefined ? 'Approved' : `${removal} approved`}${by === '' ? '' : ` by ${by}`}, ${removal === undefined ? 'applying' : 'in progress'}`;
+  return closed(report, card, { glyph: '✅', title: what }, rowsOf(plannedChanges(report)));
+}
+
+/** The card for a finished or stopped run, with its errors and each resource's result. */
+export function endedCard(report: ShownReport, card: CardContext): ChatMessage {
+  return closed(
+    report,
+    card,
+    outcomeOf(report),
+    report.lines.flatMap((line) => resultRows(line, report)),
+  );
+}
+
+/** Replaces a duplicate card that was posted when Slack's response was lost. */
+export const duplicateCard = (id: string): ChatMessage => ({
+  text: 'This message is no longer updated.',
+  blocks: [section('This message is no longer updated. See the run’s other message in this channel, or its check run.', id)],
+});
+
+function closed(
+  report: ShownReport,
+  card: CardContext,
+  { glyph, title }: { readonly glyph: string; readonly title: string },
+  rows: readonly string[],
+): ChatMessage {
+  const shown = rowsThatFit(rows, maxCardRows, maxLength.rows);
+  const left = rows.length - shown.length;
+  const more = left > 0 ? [`…and ${left} more. See ${link(card.checkUrl ?? '', 'the check run')}.`] : [];
+  const decided = decisionTexts(report).map((text) => mrkdwn(text, 200));
+  return {
+    text: fallback(`${report.environment} of ${nameOf(report)}: ${title}.`),
+    blocks: [
+      section(`${glyph} *${mrkdwn(report.environment, 60)}: ${mrkdwn(title)}*\n${sourceLine(report, card)}`, card.id),
+      ...problems(report),
+      ...sections([...shown, ...more]),
+      ...sections(rowsThatFit(decided, maxItems.decisions, maxLength.decisions)),
+      context(footer(report, card)),
+    ],
+  };
+}
+
+/** One row per resource: the result, then the planned change. */
+function resultRows(line: LineReport, report: ShownReport): string[] {
+  const { glyph, word } = lineStyle(line, report);
+  const status = word.replace(/ \(.*/, '');
+  if (deletedResources(line) && lineChanges(line).length === 0) return [`${glyph} ${status}: ${code(line.notes?.['destroyed'] ?? '', 200)}`];
+  const earlier = (line.earlier ?? []).map((label) => `✅ already applied: ${code(label, 100)}`);
+  const planned = line.status === 'unchanged' ? [] : lineChanges(line);
+  return [...earlier, ...rowsOf(planned, `${glyph} ${status}:`)];
+}
+
+/** The errors of the run and its lines, with hints. */
+function problems(report: ShownReport): ChatBlock[] {
+  const bad = failedLines(report);
+  const own = report.problem ? everyProblem(report.problem).filter((problem) => !bad.some((line) => isProblemOf(line, problem))) : [];
+  const ofLines = bad.flatMap(({ id, problem }) => (problem ? [`${code(id, 60)} ${problemText(problem, report)}`] : []));
+  const all = [...own.map((problem) => problemText(problem, report)), ...ofLines];
+  const shown = rowsThatFit(all, maxItems.problems, maxLength.problems);
+  const more = all.length > shown.length ? [`…and ${all.length - shown.length} more. See the check run.`] : [];
+  return sections([...shown, ...more]);
+}
+
+const problemText = (problem: Problem, { pullRequest, stack }: ShownReport): string =>
+  `${code(problem.code)} ${message(problem.message, 300)}\n*Next:* ${message(qualifyCommands(problem.hint ?? codes[problem.code].hint, pullRequest !== undefined, stack), 500)}`;

@@ -1,0 +1,204 @@
+/** Terminal output for a stored plan and for a comparison of two plans. Shows only values that the approval request showed. */
+
+import type { PlanComparison, ResourceComparison } from '../../model/approval/compare-plans.ts';
+import { resourceOf } from '../../model/approval/differences.ts';
+import type { Action, Effect, PathEffect } from '../../model/approval/effect.ts';
+import { effectsDigest, type PlannedLine } from '../../model/approval/plan-document.ts';
+import type { ShownChange, ShownField } from '../../model/op/op.ts';
+import type { PlanWithRequests } from '../../store/approvals/find-plan.ts';
+import { shortDigest } from '../text/approval-text.ts';
+import { plain } from '../text/escape.ts';
+import { count, driftLabels, forcesText, formatUtc, type StatusStyle } from '../text/labels.ts';
+import { sideText } from '../text/side.ts';
+import { isToolLine } from '../text/values-hint.ts';
+import type { Painter } from './paint.ts';
+
+const actionStyles: Readonly<Record<Action, Pick<StatusStyle, 'tone' | 'word'> & { readonly symbol: string }>> = {
+  'no-op': { symbol: '=', tone: 'same', word: 'unchanged' },
+  read: { symbol: '=', tone: 'same', word: 'read only' },
+  create: { symbol: '+', tone: 'done', word: 'create' },
+  update: { symbol: '~', tone: 'done', word: 'update' },
+  replace: { symbol: '-/+', tone: 'bad', word: 'delete, then create' },
+  delete: { symbol: '-', tone: 'bad', word: 'delete' },
+  adopt: { symbol: '~', tone: 'done', word: 'adopt and overwrite' },
+  todo: { symbol: '?', tone: 'open', word: 'manual step' },
+  run: { symbol: '+', tone: 'done', word: 'run' },
+  import: { symbol: '~', tone: 'done', word: 'import into the state' },
+  forget: { symbol: '-', tone: 'bad', word: 'remove from the state without deleting' },
+  move: { symbol: '~', tone: 'done', word: 'move in the state' },
+};
+
+/**
+ * Renders everything that an approval of the plan covers.
+ * @param closedOutcome describes the result of a closed approval request.
+ * @param diffFollows omits stack attributes because the caller prints the complete diff.
+ */
+export function planText(plan: PlanWithRequests, paint: Painter, closedOutcome?: (run: string, q: number) => string | undefined, diffFollows = false): string {
+  const { digest, document } = plan;
+  const { state, warnings = [] } = document;
+  const lines = inPlanOrder(plan);
+  const rows = [
+    `Plan ${shortDigest(digest)} of ${document.kind ? `a ${document.kind}` : plain(document.plan.path)} in ${plain(document.environment)}, scope ${plain(document.scope)}, commit ${plain(document.commit.slice(0, 7))}`,
+    `  Digest   ${digest}`,
+    `  Effects  ${effectsDigest(document)} (digest of the changes only)`,
+    `  Ledger   ${state.length === 0 ? 'empty when planned' : `${count(state.length, 'line')} when planned: ${state.map(({ line }) => plain(line)).join(', ')}`}`,
+    ...plan.questions.map(({ run, q, expiresAt, state: is }) => {
+      const until = formatUtc(new Date(expiresAt).toISOString());
+      return `  Approval request ${q} of run ${run.slice(0, 12)}: ${is === 'open' ? `open until ${until}` : (closedOutcome?.(run, q) ?? 'closed')}`;
+    }),
+    ...lines.flatMap((line) => ['', ...lineTexts(line, plan, paint, diffFollows)]),
+    ...(warnings.length > 0 ? ['', `Warnings: ${warnings.join(', ')}`] : []),
+  ];
+  return `${rows.join('\n')}\n`;
+}
+
+const changesOf = ({ shown }: Pick<PlanWithRequests, 'shown'>, line: string): readonly ShownChange[] =>
+  shown?.lines.find(({ id }) => id === line)?.changes ?? [];
+
+/** Sorts lines as approvers saw them, which can differ from the document's order. */
+function inPlanOrder({ document: { lines }, shown }: PlanWithRequests): readonly PlannedLine[] {
+  const order = new Map((shown?.lines ?? []).map(({ id }, at) => [id, at]));
+  const last = order.size;
+  return lines.toSorted((one, other) => (order.get(one.id) ?? last) - (order.get(other.id) ?? last));
+}
+
+/** Looks up the resource labels that approvers saw, falling back to the key. */
+function labelIn({ shown }: PlanWithRequests): (key: string) => string {
+  const seen = (shown?.drift ?? []).map(({ resource: { key, label = key } }) => ({ key, label }));
+  const labels = new Map([...seen, ...(shown?.lines ?? []).flatMap(({ changes }) => changes)].map(({ key, label }) => [key, label]));
+  return (key) => labels.get(key) ?? key;
+}
+
+function lineTexts(
+  { id, adapter, op, effects, accepted = [], drift = [], ignored = [], redeploys, warnings = [] }: PlannedLine,
+  plan: PlanWithRequests,
+  paint: Painter,
+  diffFollows: boolean,
+): string[] {
+  const changes = changesOf(plan, id).map((change) => (diffFollows && isToolLine({ adapter }) ? { ...change, fields: [] } : change));
+  const label = labelIn(plan);
+  const notes = plan.shown?.lines.find((line) => line.id === id)?.notes ?? {};
+  return [
+    `${plain(id)}  ${plain(adapter)}.${plain(op)}${effects.length === 0 ? '  no changes' : ''}`,
+    ...effects.flatMap((effect) => effectTexts(effect, changes, paint, isToolLine({ adapter }))),
+    ...accepted.map((one) => `  = ${plain(label(resourceOf(one)))}: drift accepted until ${formatUtc(one.until)}${listed(one.paths)}`),
+    ...drift.map(({ kind, resource, replaced }) => {
+      const what = `${driftLabels[kind]}${replaced ? ' (replaced)' : ''}`;
+      return kind === 'unmanaged' ? `  = ${plain(label(resource))}: ${what}, left unchanged` : `  ! ${plain(label(resource))}: ${what}`;
+    }),
+    ...(ignored.length > 0 ? [`  Ignored: ${ignored.map((path) => plain(path)).join(', ')}`] : []),
+    ...(redeploys === undefined ? [] : [`  Redeploys after apply: ${plain(redeploys)}`]),
+    ...warnings.map((name) => (notes[name] === undefined ? `  Note: ${name}` : `  Note (${name}): ${plain(notes[name])}`)),
+  ];
+}
+
+function effectTexts(effect: Effect, changes: readonly ShownChange[], paint: Painter, ofStack: boolean): string[] {
+  const { symbol, tone, word } =
+    effect.order?.[0] === 'create' ? { ...actionStyles.replace, symbol: '+/-', word: 'create, then delete' } : actionStyles[effect.action];
+  const change = changes.find(({ key }) => key === resourceOf(effect));
+  const waits = effect.waitsFor.length === 0 ? '' : `, waiting for ${effect.waitsFor.map((reference) => plain(reference)).join(', ')}`;
+  return [
+    `  ${paint(tone, symbol)} ${plain(change?.label ?? resourceOf(effect))}: ${paint(tone, word)}${waits}`,
+    // A stack's rows can be finer than the paths of its effect.
+    ...(ofStack && change
+      ? change.fields.map(
+          (field) => `      ${plain(field.path)}: ${sideText(field.before, field.after)} → ${sideText(field.after, field.before)}${forcesText(field)}`,
+        )
+      : effect.paths.map((path) => `      ${plain(path.path)}: ${pathText(path, fieldOf(change, path.path))}`)),
+  ];
+}
+
+const fieldOf = (change: ShownChange | undefined, path: string): ShownField | undefined => change?.fields.find((field) => field.path === path);
+
+/** Shows the old and new values if approvers saw them. Otherwise only says that the attribute changes. */
+export function pathText({ waitsFor }: Pick<PathEffect, 'waitsFor'>, field: ShownField | undefined): string {
+  const isShown = field?.before.state === 'literal' || field?.after.state === 'literal';
+  if (field && (isShown || field.before.state === 'absent')) return `${sideText(field.before, field.after)} → ${sideText(field.after, field.before)}`;
+  return waitsFor === undefined ? 'changed' : `changed to the value of ${plain(waitsFor)}`;
+}
+
+const listed = (paths: readonly string[]): string => (paths.length === 0 ? '' : ` (${paths.map((path) => plain(path)).join(', ')})`);
+
+const headLabels: Readonly<Record<PlanComparison['head'][number], string>> = {
+  kind: 'The run kind (apply, destroy or prune) differs.',
+  repository: 'The repository differs.',
+  environment: 'The environment differs.',
+  scope: 'The scope differs.',
+  commit: 'The commit differs.',
+  plan: 'The plan file differs.',
+};
+
+const stateLabels = { new: 'was added', gone: 'was removed', changed: 'was updated' } as const;
+
+/** Renders the differences between two plans. */
+export function comparisonText(earlier: PlanWithRequests, later: PlanWithRequests, found: PlanComparison, paint: Painter): string {
+  const rows = [
+    `From plan ${shortDigest(earlier.digest)} to plan ${shortDigest(later.digest)}`,
+    ...verdictOf(found),
+    ...found.head.map((name) => `- ${headLabels[name]}`),
+    ...found.state.map(({ line, what }) => `- Ledger line ${plain(line)} ${stateLabels[what]}.`),
+    ...found.told.map(({ line, what }) => {
+      const [then, now] = [earlier, later].map((plan) => annotationText(plan, line, what)) as [string, string];
+      return `- ${line === undefined ? 'The plan' : `Line ${plain(line)}`} has different ${annotationLabels[what]}: ${then}; now ${now}.`;
+    }),
+    ...(found.resources.length > 0 ? [''] : []),
+    ...found.resources.flatMap((resource) => resourceTexts(resource, earlier, later, paint)),
+  ];
+  return `${rows.join('\n')}\n`;
+}
+
+/** Formats an informational field of a plan or line, such as its warnings. */
+function annotationText(plan: PlanWithRequests, line: string | undefined, what: keyof typeof annotationLabels): string {
+  const label = labelIn(plan);
+  const from = line === undefined ? { warnings: plan.document.warnings } : plan.document.lines.find(({ id }) => id === line);
+  const annotation = (from as Partial<PlannedLine> | undefined)?.[what];
+  if (annotation === undefined || annotation.length === 0) return 'none';
+  if (typeof annotation === 'string') return plain(annotation);
+  return annotation
+    .map((one) => {
+      if (typeof one === 'string') return plain(one);
+      return 'kind' in one ? `${plain(label(one.resource))} ${driftLabels[one.kind]}` : `${plain(label(resourceOf(one)))} until ${formatUtc(one.until)}`;
+    })
+    .join(', ');
+}
+
+const annotationLabels = {
+  accepted: 'accepted drift',
+  drift: 'drift',
+  ignored: 'ignored paths',
+  redeploys: 'redeployments',
+  warnings: 'warnings',
+} as const;
+
+function verdictOf({ same, sameEffects }: PlanComparison): string[] {
+  if (same) return ['The plans are identical.'];
+  return [sameEffects ? 'The plans make the same changes, but each needs its own approval.' : 'The plans make different changes.'];
+}
+
+function resourceTexts(
+  { line, resource, what, before, after, paths }: ResourceComparison,
+  earlier: PlanWithRequests,
+  later: PlanWithRequests,
+  paint: Painter,
+): string[] {
+  const [then, now] = [earlier, later].map((plan) => changesOf(plan, line).find(({ key }) => key === resource)) as [
+    ShownChange | undefined,
+    ShownChange | undefined,
+  ];
+  const label = plain(now?.label ?? then?.label ?? resource);
+  const [symbol, tone] = ({ new: ['+', 'done'], gone: ['-', 'open'], changed: ['~', 'open'], moved: ['~', 'same'] } as const)[what];
+  const actions = `${before.join(', then ') || 'no change'} → ${after.join(', then ') || 'no change'}`;
+  return [
+    `${paint(tone, symbol)} ${plain(line)}  ${label}: ${before.join() === after.join() ? before.join(', then ') : actions}`,
+    ...paths.map((path) => `      ${plain(path)}: ${bothTexts(fieldOf(then, path), fieldOf(now, path))}`),
+  ];
+}
+
+/** Shows an attribute's change in the earlier and in the later plan. */
+function bothTexts(then: ShownField | undefined, now: ShownField | undefined): string {
+  if (!then && !now) return 'changed';
+  const [earlier, later] = [then, now].map((field) => (field ? pathText(waitOf(field), field) : 'not in that plan')) as [string, string];
+  return earlier === later ? `${later}, with a different value` : `${earlier}; now ${later}`;
+}
+
+const waitOf = ({ after }: ShownField): Pick<PathEffect, 'waitsFor'> => (after.state === 'pending' ? { waitsFor: after.ref } : {});

@@ -1,0 +1,72 @@
+import type { RunReport } from '../../model/run/report.ts';
+import { freezeText } from '../../store/freezes/active-freeze.ts';
+import { approvalsText, blockingFreeze, changedValueTexts, expiresDuringFreeze, shortDigest } from '../text/approval-text.ts';
+import { plain } from '../text/escape.ts';
+import { formatUtc } from '../text/labels.ts';
+import { wrap } from '../text/wrap.ts';
+
+export interface ApprovalDisplayOptions {
+  readonly commands?: { readonly approve: string; readonly reject: string };
+  /** Explains how the approved run resumes after a freeze. */
+  readonly goesOn?: string;
+  /** Describes who can approve. */
+  readonly decides?: string;
+  /** Adds the flags that the user needs to the commands in a text. */
+  readonly asTyped: (text: string) => string;
+}
+
+/** A labeled row. Commands are never wrapped. */
+type Row = readonly [name: string, text: string, command?: 'command'];
+
+/** Renders an open approval request and the commands to approve or reject it. */
+export function approvalRequestRows(report: RunReport, options: ApprovalDisplayOptions, width: number): string[] {
+  const { question } = report;
+  if (report.status !== 'awaiting' || !question) return [];
+  const earlier = question.earlier === undefined ? [] : ['', `Changed since the previous plan, ${shortDigest(question.earlier.digest)}:`];
+  return [
+    ...earlier,
+    ...changedValueTexts(question).map((text) => `  ${plain(text)}`),
+    '',
+    blockingFreeze(report) ? 'Approved, but blocked by a freeze:' : 'This plan requires approval:',
+    ...rowsOf(report, question, options).flatMap(([name, text, kind]) => {
+      const start = `  ${name.padEnd(8)} `;
+      return kind === 'command' ? [start + plain(text)] : wrap(plain(text), ' '.repeat(start.length), width, start);
+    }),
+  ];
+}
+
+function rowsOf(report: RunReport, question: NonNullable<RunReport['question']>, { commands, goesOn, decides, asTyped }: ApprovalDisplayOptions): Row[] {
+  const { frozen, done = [] } = report;
+  const kept = blockingFreeze(report);
+  const approved = approvalsText(question) ?? (kept && `by ${(question.approvedBy ?? []).join(', ')}`);
+  const rows: (Row | undefined)[] = [
+    ['Plan', shortDigest(question.digest)],
+    ['Digest', question.digest],
+    ['Expires', formatUtc(question.expiresAt)],
+    done.length > 0 ? ['Applied', done.join(', ')] : undefined,
+    decides !== undefined && !kept ? ['Approver', decides] : undefined,
+    approved !== undefined ? ['Approved', approved] : undefined,
+    ...(frozen ? frozenRows(report, frozen, kept ? goesOn : undefined, (command) => asTyped(`\`${command}\``).slice(1, -1)) : []),
+    commands && !kept ? ['Approve', commands.approve, 'command'] : undefined,
+    commands && !kept ? ['Reject', commands.reject, 'command'] : undefined,
+  ];
+  return rows.filter((row) => row !== undefined);
+}
+
+/** Describes the freeze and, for an approved plan, the commands that end the wait. */
+function frozenRows(report: RunReport, frozen: NonNullable<RunReport['frozen']>, goesOn: string | undefined, typed: (command: string) => string): Row[] {
+  const { question, run } = report;
+  const then: Row[] = expiresDuringFreeze(report)
+    ? [
+        ['Next', `The approval request expires first, at ${formatUtc(question?.expiresAt ?? '')}, so the plan will not be applied. After the freeze, run:`],
+        ['', typed(`lockkeeper retry ${run.slice(0, 12)}`), 'command'],
+      ]
+    : [['Next', goesOn ?? 'Approved changes wait until the freeze ends.']];
+  const ways: Row[] = blockingFreeze(report)
+    ? [
+        ['Unfreeze', typed(`lockkeeper unfreeze ${frozen.environment}`), 'command'],
+        ['Withdraw', typed(`lockkeeper withdraw ${shortDigest(question?.digest ?? '')}`), 'command'],
+      ]
+    : [];
+  return [['Frozen', freezeText(frozen)], ...then, ...ways];
+}

@@ -1,0 +1,183 @@
+import type { Problem } from '../../errors/error.ts';
+import { isRemoval, type LineReport, type RunReport } from '../../model/run/report.ts';
+import { decisionTexts, resourceLabelsOf, shortDigest, stopText } from '../text/approval-text.ts';
+import { plain } from '../text/escape.ts';
+import {
+  changeLabel,
+  count,
+  driftLabels,
+  forcesText,
+  formatUtc,
+  lineStyle,
+  replaceSymbol,
+  standaloneDriftMessage,
+  statusStyles,
+  undoCommand,
+} from '../text/labels.ts';
+import { instructionLines } from '../text/manual-steps.ts';
+import { acceptsConfirmation, everyProblem, isProblemOf, outcomeOf } from '../text/outcome.ts';
+import { sideText } from '../text/side.ts';
+import { valuesHint } from '../text/values-hint.ts';
+import { wrap } from '../text/wrap.ts';
+import { type Painter, painter } from './paint.ts';
+import { type ApprovalDisplayOptions, approvalRequestRows } from './terminal-approval.ts';
+import { problemRows, problemText } from './terminal-problem.ts';
+
+export interface TerminalOptions extends Partial<ApprovalDisplayOptions> {
+  readonly colour: boolean;
+  /** The wrap width in columns. Values and commands are never split. */
+  readonly width: number;
+  /** The terminal's width, if the output is a TTY. Otherwise the first and last lines are not wrapped. */
+  readonly columns?: number;
+}
+
+/** Renders a run report for the terminal: each line with its changes, then the outcome. */
+export function renderTerminal(
+  report: RunReport,
+  { colour, width, columns = Number.POSITIVE_INFINITY, asTyped = (text) => text, ...approval }: TerminalOptions,
+): string {
+  const paint = painter(colour);
+  const widest = Math.min(40, Math.max(0, ...report.lines.map((line) => plain(line.id).length)));
+  const text = [
+    ...wrap(
+      `Lockkeeper ${report.undoes === undefined ? `${report.kind} of ${plain(report.plan.path)}` : `undo of run ${report.undoes.slice(0, 12)}`} in ${plain(report.environment)}, scope ${plain(report.scope)}, commit ${plain(report.commit.slice(0, 7))}`,
+      '  ',
+      columns,
+    ),
+    ...verdictTexts(report, paint, columns),
+    ...(report.lines.length > 0 ? [''] : []),
+    ...report.lines.flatMap((line) => lineText(line, report, widest, paint, width)),
+    ...hintRows(report, asTyped, width),
+    ...section(
+      stopsHeading(report),
+      (report.stops ?? []).map((stop) => stopText(stop, report.round, resourceLabelsOf(report))),
+      width,
+    ),
+    ...todoTexts(report),
+    ...section('Recovery', recoveryTexts(report).map(asTyped), width),
+    ...section('Drift', driftTexts(report), width),
+    ...section('Not undone (these updates remain in effect)', report.notUndone, width),
+    ...section(asTyped(`Already applied (run \`${undoCommand(report)}\` to remove the resources that this run created)`), report.stays ?? [], width),
+    ...section(isRemoval(report.kind) ? 'Kept, but no longer managed' : 'Kept', report.kept, width),
+    ...section('Warnings', report.warnings.map(problemText), width),
+    ...section('Decisions', decisionTexts(report), width),
+    ...ownProblems(report).flatMap((problem, at) => [...(at === 0 ? [''] : []), ...problemRows(problem, '  ', width, `${paint('bad', '!')} `)]),
+    ...approvalRequestRows(report, { ...approval, asTyped }, width),
+    '',
+    ...wrap(`${outcomeOf(report).title}. ${managedText(report)}${plain(report.run)}.`, '  ', columns),
+  ];
+  return `${text.join('\n')}\n`;
+}
+
+/** Each command has a row of its own, so that it can be copied. */
+function hintRows(report: RunReport, asTyped: ApprovalDisplayOptions['asTyped'], width: number): string[] {
+  const hint = valuesHint(report);
+  return hint ? ['', ...wrap(hint.text, '', width), ...hint.commands.map((command) => `  ${plain(asTyped(command).slice(1, -1))}`)] : [];
+}
+
+function stopsHeading(report: RunReport): string {
+  if (report.stops?.every(({ waited }) => waited)) return 'Planned in stages';
+  return isReapproval(report) ? 'Stopped because the approved plan was out of date' : 'Stopped earlier in this run because the approved plan was out of date';
+}
+
+/** Whether the open approval request resulted from the latest stop. */
+const isReapproval = ({ status, stops, question }: RunReport): boolean =>
+  status === 'awaiting' && question !== undefined && stops?.at(-1)?.replanned === question.digest;
+
+/** States an unsuccessful outcome first, so that the planned changes below are not mistaken for applied ones. */
+function verdictTexts(report: RunReport, paint: Painter, columns: number): string[] {
+  const { status, question, stops, done = [], lines } = report;
+  if (isReapproval(report)) {
+    const [before, now] = [shortDigest(stops?.at(-1)?.approved ?? ''), shortDigest(question?.digest ?? '')];
+    const stop = stops?.at(-1);
+    if (stop?.waited) return wrap(`The dependencies of line ${plain(stop.step)} are applied. Review and approve the next plan, ${now}.`, '', columns);
+    const what = done.length > 0 ? `Approved plan ${before} was only partly applied` : `Approved plan ${before} was not applied`;
+    return wrap(paint('bad', `${what} because it is out of date. Review the new plan, ${now}.`), '', columns);
+  }
+  if (lines.length === 0 || status === 'complete' || status === 'partial' || status === 'awaiting') return [];
+  return wrap(paint('bad', `${outcomeOf(report).title}.`), '', columns);
+}
+
+/** Renders manual steps. Instructions are not wrapped, because they can contain commands. */
+function todoTexts(report: RunReport): string[] {
+  return report.lines.flatMap(({ id, manual }) => {
+    if (!manual) return [];
+    const undoing = manual.action === 'undo' ? 'Undo: ' : '';
+    const seen = manual.observable ? ' (unless detected automatically)' : '';
+    const then = acceptsConfirmation(report) ? [`  When done${seen}, run: ${plain(manual.confirm ?? `lockkeeper confirm ${id}`)}`] : [];
+    return ['', `Manual step for line ${plain(id)}: ${undoing}${plain(manual.title)}`, ...instructionLines(manual).map((row) => `  │ ${row}`), ...then];
+  });
+}
+
+/** Run-level problems that no line already reports. */
+const ownProblems = ({ problem, lines }: RunReport): readonly Problem[] =>
+  problem ? everyProblem(problem).filter((one) => !lines.some((line) => isProblemOf(line, one))) : [];
+
+/** Plans and scans hold no lease, so they have no reliable resource count. */
+const managedText = ({ kind, managed }: RunReport): string => (kind === 'plan' || kind === 'drift' ? 'Run ' : `${count(managed, 'resource')} managed; run `);
+
+function lineText(line: LineReport, report: RunReport, widest: number, paint: Painter, width: number): string[] {
+  const { symbol, word, tone } = lineStyle(line, report);
+  const waits = line.waitingFor ?? (line.waitingOn === undefined ? undefined : `line ${line.waitingOn}`);
+  const state =
+    waits === undefined
+      ? paint(tone, word)
+      : line.status === 'waiting'
+        ? paint(tone, `waiting for ${plain(waits)}`)
+        : `${paint(tone, word)}, waiting for ${plain(waits)}`;
+  const first = `${paint(tone, symbol)} ${plain(line.id).padEnd(widest)}  ${plain(line.adapter)}.${plain(line.op)}  ${state}`;
+  return [
+    first,
+    ...changeTexts(line),
+    ...noteTexts(line, width),
+    ...(line.problem && !isShownAsManualStep(line, report) ? problemRows(line.problem, '    ', width) : []),
+  ];
+}
+
+/** Pending manual steps have their own section, so their problem is not repeated. */
+const isShownAsManualStep = ({ manual, problem }: LineReport, report: RunReport): boolean =>
+  problem?.code === 'MANUAL_STEP_PENDING' && manual !== undefined && acceptsConfirmation(report);
+
+const noteTexts = ({ notes }: LineReport, width: number): string[] =>
+  Object.entries(notes ?? {}).flatMap(([name, text]) => wrap(`${plain(name)}: ${plain(text)}`, '      ', width, '    '));
+
+function replacedText({ replaces, createsFirst }: LineReport['changes'][number]): string {
+  if (!replaces) return '';
+  return createsFirst ? ': create replacement, then delete' : ': delete, then create replacement';
+}
+
+function changeTexts(line: LineReport): string[] {
+  return line.changes
+    .filter((change) => change.kind !== 'unchanged')
+    .flatMap((change) => [
+      `    ${change.replaces ? replaceSymbol(change) : statusStyles[change.kind].symbol} ${change.adopts || change.as ? `${changeLabel(change)} ` : ''}${plain(change.label)}${replacedText(change)}`,
+      ...change.fields.map(
+        (field) => `        ${plain(field.path)}: ${sideText(field.before, field.after)} → ${sideText(field.after, field.before)}${forcesText(field)}`,
+      ),
+    ]);
+}
+
+/** Describes a recovery: its source receipt, each line's result and anything skipped. */
+function recoveryTexts({ recovery }: RunReport): string[] {
+  if (!recovery) return [];
+  const { from, skipped, lines, head, dry } = recovery;
+  const verbs = { restore: dry ? 'would be restored' : 'restored', keep: 'unchanged', lost: 'not restored (corrupt, and not in any receipt)' } as const;
+  return [
+    `from the receipt of run ${from.run} (${formatUtc(from.at)}); later runs use a fence above ${from.fence}`,
+    ...skipped.map(({ version, at, why }) => `skipped receipt version ${version} (${formatUtc(at)}): ${why}`),
+    ...(head === 'restore' ? [`scope head ${verbs.restore}`] : []),
+    ...lines.map(({ line, does, resources }) => `line ${line} ${verbs[does]}${resources.length > 0 ? `: ${resources.join(', ')}` : ''}`),
+    ...lines.flatMap(({ foreign }) => foreign.map(({ label, owner }) => `${label} skipped: it belongs to ${owner}`)),
+    ...(dry && (head === 'restore' || lines.some(({ does }) => does === 'restore')) ? ['no changes made; run `lockkeeper recover --yes` to restore'] : []),
+  ];
+}
+
+const driftTexts = (report: RunReport): string[] =>
+  report.drift.map((item) => {
+    const [whole, where] = [standaloneDriftMessage(item), item.line === undefined ? '' : ` (line ${item.line})`];
+    return whole === undefined ? `${item.resource.label ?? item.resource.key} ${driftLabels[item.kind]}${where}: ${item.message}` : `${whole}${where}.`;
+  });
+
+function section(title: string, entries: readonly string[], width: number): string[] {
+  return entries.length === 0 ? [] : ['', `${title}:`, ...entries.flatMap((entry) => wrap(`- ${plain(entry)}`, '    ', width, '  '))];
+}

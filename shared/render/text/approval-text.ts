@@ -1,0 +1,144 @@
+/** Approval wording shared by all renderers. These functions return plain text, which the caller must escape. */
+
+import { type ChangedValues, type PlanDifference, resourceOf } from '../../model/approval/differences.ts';
+import type { ApprovalChannel } from '../../model/config/policy.ts';
+import type { PlanStale, ReportedApprovalRequest, ReportedDecision, RunReport } from '../../model/run/report.ts';
+import { formatUtc } from './labels.ts';
+import { sideText } from './side.ts';
+
+export const shortDigest = (digest: string): string => digest.slice(0, 12);
+
+export function approversText({ approvers, allowSelf, channels }: ReportedApprovalRequest): string {
+  if (approvers?.length === 0) return 'none configured in lockkeeper.yaml';
+  const people = approvers ? approvers.join(', ') : 'repository maintainers and admins';
+  const who = allowSelf ? people : `${people}, except the commit author and the user who started the run`;
+  return channels ? `${who}; allowed channels: ${channels.join(', ') || 'none'}` : who;
+}
+
+/** Whether to offer a channel's buttons or instructions. */
+export const offersChannel = ({ question }: Pick<RunReport, 'question'>, channel: ApprovalChannel): boolean => question?.channels?.includes(channel) ?? true;
+
+/** For example `1 of 2 (ada)`. Undefined if one approval is enough. */
+export function approvalsText({ required = 1, approvedBy = [] }: ReportedApprovalRequest): string | undefined {
+  if (required <= 1) return undefined;
+  return `${approvedBy.length} of ${required}${approvedBy.length === 0 ? '' : ` (${approvedBy.join(', ')})`}`;
+}
+
+/** The freeze that blocks a fully approved plan, if any. */
+export function blockingFreeze({ status, frozen, question }: Pick<RunReport, 'status' | 'frozen' | 'question'>): RunReport['frozen'] {
+  const { required = 1, approvedBy = [] } = question ?? {};
+  return status === 'awaiting' && approvedBy.length >= required ? frozen : undefined;
+}
+
+/** Whether the approval request expires before the freeze ends. */
+export const expiresDuringFreeze = ({ frozen, question }: Pick<RunReport, 'frozen' | 'question'>): boolean =>
+  frozen !== undefined && question !== undefined && Date.parse(frozen.until) > Date.parse(question.expiresAt);
+
+/** Explains how a freeze affects the approval request. Follows {@link freezeText}. */
+export function freezeConsequenceText(report: Pick<RunReport, 'frozen' | 'question' | 'run' | 'ticked'>): string {
+  if (!expiresDuringFreeze(report)) return 'Approved changes wait until the freeze ends.';
+  const { question, frozen } = report;
+  const ends = `The approval request expires first, at ${formatUtc(question?.expiresAt ?? '')}`;
+  return `${ends}. To end the freeze early, run \`lockkeeper unfreeze ${frozen?.environment}\`. Otherwise, ${retryApprovalHint(report)}`;
+}
+
+/** How to request approval again after a freeze. Continues a sentence. */
+export const retryApprovalHint = ({ run, ticked }: Pick<RunReport, 'run' | 'ticked'>): string =>
+  ticked ? 'select the dashboard checkbox again after the freeze.' : `run \`lockkeeper retry ${run.slice(0, 12)}\` after the freeze.`;
+
+/** Lists visible values that changed since the previous approval request, such as `db, Neon branch live, parent: "main", now "base"`. */
+export const changedValueTexts = ({ earlier }: ReportedApprovalRequest): string[] =>
+  (earlier?.literals ?? []).map(
+    ({ line, label, path, before, after }) => `${line}, ${label}, ${path}: ${sideText(before, after)}, now ${sideText(after, before)}`,
+  );
+
+/** `kim (unverified, self) approved plan 3f2a9c81e4d0 at 2026-01-05 10:00 UTC`. */
+export function decisionText({ verdict, person, standing, at }: ReportedDecision, question: RunReport['question']): string {
+  const who = standing === 'verified' ? person : `${person} (${standing})`;
+  const plan = question ? `plan ${shortDigest(question.digest)}` : 'the plan';
+  return `${who} ${verdict === 'approve' ? 'approved' : 'rejected'} ${plan} at ${formatUtc(at)}`;
+}
+
+/** Maps resource keys to display names. */
+interface ResourceLabels {
+  readonly label: (key: string) => string;
+  /** Labels of the resources applied in earlier rounds. */
+  readonly done: readonly string[];
+}
+
+export function resourceLabelsOf({ lines = [], done = [], drift = [] }: Partial<Pick<RunReport, 'lines' | 'done' | 'drift'>> = {}): ResourceLabels {
+  const seen = drift.map(({ resource: { key, label = key } }) => ({ key, label }));
+  const labels = new Map([...seen, ...lines.flatMap(({ changes }) => changes)].map(({ key, label }) => [key, label]));
+  const earlier = lines.flatMap((line) => line.earlier ?? []);
+  return { label: (key) => labels.get(key) ?? key, done: [...done, ...earlier] };
+}
+
+/** Names the resources that changed since the approval, excluding those that the run itself applied. */
+export function changedResourceNames({ different = [], moved = [] }: Pick<PlanStale, 'different' | 'moved'>, { label, done }: ResourceLabels): string[] {
+  const names = [...moved.map(({ address }) => label(resourceOf({ address }))), ...different.map(({ resource }) => label(resource))];
+  return [...new Set(names)].filter((name) => !done.includes(name));
+}
+
+export const orphanNames = ({ drift }: Pick<RunReport, 'drift'>): string[] =>
+  drift.filter(({ kind }) => kind === 'orphan').map(({ resource: { key, label = key } }) => label);
+
+/** One sentence per decision, preceded by the dashboard request that started the run, if any. */
+export function decisionTexts({ decisions = [], question, ticked }: Pick<RunReport, 'decisions' | 'question' | 'ticked'>): string[] {
+  const all = decisions.map((decision) => decisionText(decision, question));
+  if (!ticked) return all;
+  const box = ticked.box === 'repair' ? 'Repair' : 'Apply';
+  return [`${ticked.by} requested ${box} (${shortDigest(ticked.digest)}) on the dashboard at ${formatUtc(ticked.at)}`, ...all];
+}
+
+const differenceLabels: Readonly<Record<PlanDifference['what'], string>> = {
+  new: 'is new',
+  // The change may have been applied, or may no longer be wanted.
+  gone: 'no longer needs a change',
+  changed: 'needs a different action',
+};
+
+const maxDifferences = 5;
+
+/** For example `: db, branch:main is new; …`. Empty if there are no differences. */
+function differencesText(different: readonly PlanDifference[] = [], { label, done }: ResourceLabels): string {
+  const parts = different.slice(0, maxDifferences).map(({ line, resource, what }) => {
+    const name = label(resource);
+    return `${line}, ${name} ${what === 'gone' && done.includes(name) ? 'was applied' : differenceLabels[what]}`;
+  });
+  return parts.length === 0 ? '' : `: ${[...parts, ...(different.length > maxDifferences ? ['…'] : [])].join('; ')}`;
+}
+
+/** Lists the changed resources and attributes, such as `: HOST, value; PORT`. */
+function changedValuesText(moved: readonly ChangedValues[], { label }: ResourceLabels): string {
+  const parts = moved.slice(0, maxDifferences).map(({ address, paths }) => {
+    const name = label(resourceOf({ address }));
+    // Omit an attribute that only repeats the resource name.
+    return [name, ...paths.filter((path) => !name.includes(path.replace(/^values\./, '')))].join(', ');
+  });
+  return `: ${[...parts, ...(moved.length > maxDifferences ? ['…'] : [])].join('; ')}`;
+}
+
+/** Describes how the new plan differs from the approved one. */
+export function replannedText({ differs, different, moved = [] }: PlanStale, known: ResourceLabels = resourceLabelsOf()): string {
+  const values = moved.length === 0 ? '' : changedValuesText(moved, known);
+  if (differs) return `the actions differ${differencesText(different, known)}${values === '' ? '' : `. Other values also changed${values}`}.`;
+  return values === '' ? 'the same changes, based on the new state.' : `the same actions, with different values${values}.`;
+}
+
+/** Explains why a run stopped and what happened next. @param round the run's latest round. A stop in an earlier round was followed by replanning. */
+export function stopText(stop: PlanStale, round: number, known: ResourceLabels = resourceLabelsOf()): string {
+  const { round: stopped, step, cause, approved, replanned } = stop;
+  if (stop.waited) {
+    const planned = replanned === null ? 'No further plan was completed.' : `It was then planned as ${shortDigest(replanned)}.`;
+    return `Line ${step} waited for its dependencies in plan ${shortDigest(approved)}. ${planned}`;
+  }
+  const line = step === 'guard' ? 'The live state' : `The resources of line ${step}`;
+  const moved = cause === 'state' ? 'The ledger' : line;
+  const next =
+    replanned === null
+      ? round > stopped
+        ? 'The new plan cannot be applied.'
+        : 'No new plan was created.'
+      : `Planned again as ${shortDigest(replanned)}: ${replannedText(stop, known)}`;
+  return `${moved} changed after plan ${shortDigest(approved)} was approved. ${next}`;
+}

@@ -1,0 +1,38 @@
+import { describe, expect, it } from 'vitest';
+import { lineOf } from '../../../test/support/reports/report.ts';
+import { count, lineStyle, statusStyles } from './labels.ts';
+
+describe('the words for a line’s status', () => {
+  it.each([
+    ['create', '+'],
+    ['update', '~'],
+    ['unchanged', '='],
+    ['pending', '?'],
+    ['blocked', '!'],
+    ['error', '!'],
+    ['applied', '+'],
+    ['waiting', '?'],
+    ['skipped', '?'],
+    ['failed', '!'],
+  ] as const)('%s shows as %s in a terminal', (status, symbol) => {
+    expect(statusStyles[status].symbol).toBe(symbol);
+  });
+
+  it('that a run only planned are no deeds once it is over, and those that an earlier round did are', () => {
+    const planned = lineOf('db', { status: 'create' });
+    expect(lineStyle(planned, { kind: 'apply', status: 'awaiting' })).toMatchObject({ symbol: '+', word: 'create', tone: 'done' });
+    expect(lineStyle(planned, { kind: 'plan', status: 'failed' })).toMatchObject({ word: 'create' });
+    expect(lineStyle(planned, { kind: 'apply', status: 'rejected' })).toMatchObject({ symbol: '=', word: 'not done (create)', tone: 'same' });
+    expect(lineStyle(lineOf('db'), { kind: 'apply', status: 'cancelled' })).toMatchObject({ word: 'applied' });
+    const unchanged = lineOf('db', { status: 'unchanged' });
+    expect(lineStyle(unchanged, { kind: 'apply', status: 'complete' }).word).toBe('unchanged');
+    expect(lineStyle({ ...unchanged, earlier: ['Neon branch live'] }, { kind: 'apply', status: 'complete' })).toMatchObject({
+      symbol: '+',
+      word: 'applied before',
+    });
+  });
+
+  it('counts in the singular and the plural', () => {
+    expect([count(0, 'line'), count(1, 'line'), count(2, 'line'), count(2, 'entry', 'entries')]).toEqual(['0 lines', '1 line', '2 lines', '2 entries']);
+  });
+});

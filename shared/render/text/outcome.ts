@@ -1,0 +1,226 @@
+import type { Problem } from '../../errors/error.ts';
+import { isRemoval, type LineReport, type RunReport } from '../../model/run/report.ts';
+import { blockingFreeze } from './approval-text.ts';
+import { plain } from './escape.ts';
+import { count, deletedResources, statusStyles } from './labels.ts';
+import { type ChangeType, countByChangeType, lineChanges, plannedChanges } from './planned-changes.ts';
+
+/** A one-line summary of a run. `title` has at most ten words and no user text except line ids. */
+export interface Outcome {
+  readonly glyph: '✅' | '⏳' | '❌' | '⛔' | '⏭️' | '🗑️' | '🔎';
+  readonly title: string;
+}
+
+/** Summarizes a run. Says that nothing changed only if no line could have made a change. */
+export function outcomeOf(report: RunReport): Outcome {
+  const { status, kind } = report;
+  if (status === 'superseded') return { glyph: '⏭️', title: `${ofKind(report, 'Superseded')}, ${appliedSummary(report)}` };
+  if (status === 'stale') return { glyph: '⏭️', title: `Newer commit already applied, ${appliedSummary(report)}` };
+  if (status === 'fenced-out') return { glyph: '❌', title: 'Lease lost, another run took over' };
+  if (status === 'awaiting')
+    return { glyph: '⏳', title: `${blockingFreeze(report) ? 'Approved, but frozen' : awaitingTitle(report)}: ${plannedText(report)}` };
+  if (status === 'rejected') return { glyph: '⛔', title: `${ofKind(report, 'Rejected')}, ${appliedSummary(report)}` };
+  if (status === 'cancelled') return { glyph: '⛔', title: `${ofKind(report, 'Cancelled')}, ${appliedSummary(report)}` };
+  if (status === 'expired') return { glyph: '⏭️', title: `${ofKind(report, expiryTitle(report))}, ${appliedSummary(report)}` };
+  if (isUnapproved(report)) return { glyph: '⛔', title: `Refused without approval, ${appliedSummary(report)}` };
+  if (kind === 'plan') return planOutcome(report);
+  if (kind === 'drift') return scanOutcome(report);
+  if (kind === 'destroy') return destroyOutcome(report);
+  if (kind === 'recover') return recoverOutcome(report);
+  return kind === 'prune' ? pruneOutcome(report) : applyOutcome(report);
+}
+
+function expiryTitle({ problem, decisions = [] }: RunReport): string {
+  if (problem?.code === 'FROZEN') return 'Expired during a freeze';
+  if (problem?.code === 'EXPIRED') return 'Expired before finishing';
+  return `Expired without ${decisions.length > 0 ? 'enough approvals' : 'approval'}`;
+}
+
+/** Whether the run failed because it lacked approval. */
+export const isUnapproved = (report: RunReport): boolean => report.status === 'failed' && report.problem?.code === 'ENV_NOT_APPROVED';
+
+export const waitsForManualStep = (report: RunReport): boolean => report.status === 'partial' && report.lines.some((line) => line.manual !== undefined);
+
+/** Manual steps can be confirmed only while the run is paused. */
+export const acceptsConfirmation = ({ kind, status }: RunReport): boolean => kind !== 'plan' && kind !== 'drift' && status === 'partial';
+
+/** Failed or blocked lines, excluding those that are only blocked by a dependency. */
+export const failedLines = (report: RunReport): readonly LineReport[] =>
+  report.lines.filter((line) => statusStyles[line.status].tone === 'bad' && line.problem?.code !== 'DEPENDENCY_BLOCKED');
+
+/** Whether the line already reports this problem. */
+export const isProblemOf = ({ problem }: LineReport, { code, message }: Problem): boolean => problem?.code === code && problem.message === message;
+
+/** The label for a run that removes resources, or undefined for other runs. */
+export function removalOf({ kind, undoes }: Pick<RunReport, 'kind' | 'undoes'>): 'Undo' | 'Destroy' | 'Prune' | undefined {
+  if (undoes !== undefined) return 'Undo';
+  if (kind === 'destroy') return 'Destroy';
+  return kind === 'prune' ? 'Prune' : undefined;
+}
+
+const awaitingTitle = (report: RunReport): string => ofKind(report, 'Waiting for approval');
+
+/** Prefixes a title with the kind of removal, as in `Destroy rejected`. */
+function ofKind(report: RunReport, words: string): string {
+  const removal = removalOf(report);
+  return removal === undefined ? words : `${removal} ${words[0]?.toLowerCase()}${words.slice(1)}`;
+}
+
+const changeCountLabels: Readonly<Record<ChangeType, (n: number) => string>> = {
+  delete: (n) => `${n} to delete`,
+  replace: (n) => `${n} to replace`,
+  forget: (n) => `${n} to forget`,
+  adopt: (n) => `${n} to adopt`,
+  import: (n) => `${n} to import`,
+  update: (n) => `${n} to update`,
+  move: (n) => `${n} to move`,
+  create: (n) => `${n} to create`,
+  run: (n) => `${n} to run`,
+  todo: (n) => count(n, 'manual step'),
+};
+
+/** Counts the planned changes by resource, since one line can change several. */
+export function plannedText(report: RunReport): string {
+  const counts = countByChangeType(plannedChanges(report)).map(([type, n]) => changeCountLabels[type](n));
+  return [...counts, ...pendingLinesText(report)].join(', ') || 'no changes';
+}
+
+/** Counts the lines whose changes are not known yet. */
+function pendingLinesText({ lines }: RunReport): string[] {
+  const n = lines.filter((line) => line.status === 'pending' && lineChanges(line).length === 0).length;
+  return n > 0 ? [`${count(n, 'line')} pending`] : [];
+}
+
+function planOutcome(report: RunReport): Outcome {
+  if (report.status === 'failed') return { glyph: '❌', title: `Plan failed${cause(report)}` };
+  const hasChanges = report.lines.some((line) => line.status !== 'unchanged');
+  if (!hasChanges) return { glyph: '🔎', title: `Nothing to change in ${count(report.lines.length, 'line')}` };
+  const left = report.lines.flatMap(({ changes }) => changes).filter(({ kind }) => kind === 'unchanged').length;
+  const would = [...countByChangeType(plannedChanges(report)).map(([type, n]) => changeCountLabels[type](n)), ...(left > 0 ? [`${left} unchanged`] : [])];
+  const open = pendingLinesText(report);
+  return { glyph: '🔎', title: would.length === 0 ? open.join('') || 'Nothing to change' : [`Plan: ${would.join(', ')}`, ...open].join(', ') };
+}
+
+/** An incomplete scan is reported as failed, regardless of what it found. */
+function scanOutcome(report: RunReport): Outcome {
+  if (report.status === 'failed') return { glyph: '❌', title: `Drift scan failed${cause(report)}` };
+  const drifted = report.drift.filter(({ kind, accepted }) => (kind === 'changed' || kind === 'missing') && !accepted).length;
+  return { glyph: '🔎', title: drifted === 0 ? `No drift in ${count(report.lines.length, 'line')}` : `${count(drifted, 'resource')} drifted` };
+}
+
+function applyOutcome(report: RunReport): Outcome {
+  const applied = tally(report, 'applied');
+  if (report.status === 'failed') return { glyph: '❌', title: `Apply failed${cause(report)}, ${failureSummary(report)}` };
+  if (report.status === 'partial') return { glyph: '⏳', title: `${applied === 0 ? 'Nothing new' : count(applied, 'line')} applied, ${awaited(report)}` };
+  const before = report.lines.filter(({ status, earlier }) => status === 'unchanged' && earlier).length;
+  const unchanged = tally(report, 'unchanged') - before;
+  if (applied + before === 0) return { glyph: '✅', title: `Nothing to change in ${count(report.lines.length, 'line')}` };
+  return { glyph: '✅', title: `${count(applied + before, 'line')} applied${unchanged > 0 ? `, ${unchanged} unchanged` : ''}` };
+}
+
+function destroyOutcome(report: RunReport): Outcome {
+  const left = `${count(report.managed, 'resource')} still managed`;
+  if (report.status === 'failed') return { glyph: '❌', title: `Removal failed${cause(report)}, ${left}` };
+  if (report.status === 'partial') return { glyph: '⏳', title: `Removal not finished, ${left}` };
+  const removed = report.lines.filter(deletedResources).length;
+  if (removed === 0 && report.warnings.some(({ code }) => code === 'STATE_MISSING')) return { glyph: '⏭️', title: 'No state found' };
+  if (removed === 0 && report.kept.length === 0) return { glyph: '🗑️', title: 'Nothing to remove' };
+  const alone = report.kept.length > 0 ? `, ${keptText(report)}` : '';
+  return { glyph: '🗑️', title: `${removed === 0 ? 'Nothing' : count(removed, 'line')} removed${alone}` };
+}
+
+const keptText = (report: RunReport): string => `${count(report.kept.length, 'resource')} kept`;
+
+function undoOutcome(report: RunReport): Outcome {
+  if (report.status === 'failed') return { glyph: '❌', title: `Undo failed${cause(report)}` };
+  if (report.restores) return restoreOutcome(report);
+  const undone = report.lines.filter(deletedResources).length;
+  return { glyph: '🗑️', title: undone === 0 ? 'Nothing to undo' : `Undo removed resources in ${count(undone, 'line')}` };
+}
+
+function restoreOutcome({ lines, notUndone }: RunReport): Outcome {
+  const restored = lines.filter(({ notes }) => notes?.['restored'] !== undefined).length;
+  const removed = lines.filter(deletedResources).length;
+  const parts = [
+    restored === 0 ? 'Nothing restored' : `Restored values in ${count(restored, 'line')}`,
+    ...(removed > 0 ? [`removed resources in ${count(removed, 'line')}`] : []),
+    ...(notUndone.length > 0 ? [`${count(notUndone.length, 'update')} not undone`] : []),
+  ];
+  return { glyph: '✅', title: parts.join(', ') };
+}
+
+function pruneOutcome(report: RunReport): Outcome {
+  if (report.undoes !== undefined) return undoOutcome(report);
+  if (report.status === 'failed') return { glyph: '❌', title: `Prune failed${cause(report)}` };
+  const pruned = report.lines.filter(deletedResources).length;
+  if (report.lines.length === 0 && report.drift.length > 0) return { glyph: '🔎', title: `Would remove ${count(report.drift.length, 'orphan')}` };
+  return { glyph: '🗑️', title: pruned === 0 ? 'No orphans to remove' : `Orphans of ${count(pruned, 'line')} removed` };
+}
+
+function recoverOutcome(report: RunReport): Outcome {
+  if (report.status === 'failed' || !report.recovery) return { glyph: '❌', title: `Recovery failed${cause(report)}, ledger may be incomplete` };
+  const { dry, lines } = report.recovery;
+  const restored = lines.filter(({ does }) => does === 'restore').length;
+  if (restored === 0 && report.recovery.head === 'keep') return { glyph: '✅', title: 'Nothing to recover' };
+  return {
+    glyph: dry ? '🔎' : '✅',
+    title: `${dry ? 'Would restore' : 'Restored'} ${count(restored, 'line')}, ${dry ? 'keep' : 'kept'} ${lines.length - restored}`,
+  };
+}
+
+/** Names the failed line, the number of failed lines, or the run's error code. */
+function cause(report: RunReport): string {
+  const bad = failedLines(report);
+  const [first] = bad;
+  if (bad.length > 1) return ` in ${bad.length} lines`;
+  if (first) return ` at ${plain(first.id, 60)}${first.problem ? ` (${first.problem.code})` : ''}`;
+  return report.problem ? `: ${report.problem.code}` : '';
+}
+
+/** What a failed apply left behind. */
+function failureSummary(report: RunReport): string {
+  if (report.lines.some(isHalfReplaced)) return 'deleted but not recreated';
+  if (tally(report, 'rollback_failed') > 0) return 'rollback incomplete';
+  if (report.notUndone.length > 0) return `${count(report.notUndone.length, 'update')} not undone`;
+  const applied = tally(report, 'applied');
+  if (applied > 0) return `${count(applied, 'line')} still applied`;
+  if (report.kept.length > 0) return keptText(report);
+  const undone = tally(report, 'rolled_back');
+  if (undone > 0) return `${count(undone, 'line')} rolled back`;
+  return tally(report, 'failed') > 0 ? 'nothing else applied' : 'no changes made';
+}
+
+/** Whether a replacement deleted the old resource but failed to create the new one. */
+const isHalfReplaced = ({ status, notes }: LineReport): boolean => (status === 'failed' || status === 'rollback_failed') && notes?.['deleted'] !== undefined;
+
+/** Summarizes what a run had applied before it ended early. */
+function appliedSummary(report: RunReport): string {
+  const { stays = [] } = report;
+  // An earlier round may have removed resources that this report does not list.
+  if (isRemoval(report.kind) && report.stops !== undefined) return `${count(report.managed, 'resource')} still managed`;
+  if (stays.length > 0) return `${count(stays.length, 'resource')} already applied`;
+  const written = report.lines.filter((line) =>
+    ['applied', 'failed', 'rolled_back', 'rollback_failed', 'destroyed', 'destroy_failed', 'waiting'].includes(line.status),
+  );
+  if (written.length === 0) return 'no changes made';
+  const applied = tally(report, 'applied');
+  return applied > 0 ? `${count(applied, 'line')} already applied` : 'see line results';
+}
+
+/** Counts the waiting lines and names the event if they all wait for the same one. */
+function awaited(report: RunReport): string {
+  const waiting = report.lines.filter((line) => line.status === 'waiting');
+  const events = new Set(waiting.map((line) => line.waitingFor));
+  const [event] = events;
+  const open = `${waiting.length} waiting`;
+  if (waiting.length === 0) return 'not finished';
+  return events.size === 1 && event !== undefined ? `${open} for ${plain(event, 40)}` : open;
+}
+
+const tally = (report: RunReport, status: LineReport['status']): number => report.lines.filter((line) => line.status === status).length;
+
+/** Expands an aggregate problem, such as a plan file's errors, into its individual problems. */
+export function everyProblem(problem: Problem): readonly Problem[] {
+  const all = problem.details?.['problems'];
+  return Array.isArray(all) ? (all as Problem[]) : [problem];
+}

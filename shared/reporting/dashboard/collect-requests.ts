@@ -1,0 +1,77 @@
+import { type CheckboxMarker, checkboxKey, rescanDigest, rescanRun } from '../../model/dashboard/checkbox.ts';
+import { formatCheckboxMarker, parseCheckboxes } from '../../model/dashboard/marker.ts';
+import type { HostIssues, Issue, IssueEdit, Repository } from '../../ports/code-host.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { currentCheckboxNumbers } from '../../store/dashboard/checkbox-numbers.ts';
+import type { DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
+import type { IssueItem } from '../../store/dashboard/issue-item.ts';
+import { readDashboardRequests, recordDashboardRequest, withdrawDashboardRequest } from '../../store/dashboard/request-store.ts';
+import { readRows } from '../../store/dashboard/row-store.ts';
+import { dashboardRequestPrefix } from '../../table/keys.ts';
+import { findCheckboxEdits } from './checkbox-edits.ts';
+
+/** Enough for any user within one update interval, while limiting scripted edits. */
+const maxRequestsPerUpdate = 50;
+
+interface IssueContext {
+  readonly issues: HostIssues;
+  readonly repository: Repository;
+  readonly issue: Issue;
+  readonly item: IssueItem;
+}
+
+/**
+ * Records and queues the checkboxes checked since the last update, ignoring forged markers.
+ * @returns all of the repository's requests and the time of the newest processed edit.
+ */
+export async function collectDashboardRequests(
+  ports: Ports,
+  { issues, repository, issue, item }: IssueContext,
+): Promise<{ readonly ticks: readonly DashboardRequest[]; readonly looked?: string }> {
+  const edits = await issues.edits(repository, issue.number, item.looked === undefined ? undefined : withOverlap(item.looked));
+  const isOurs = await loadMarkerValidator(ports, repository, edits);
+  const news = findCheckboxEdits(edits)
+    .filter(({ marker }) => isOurs(marker))
+    .slice(0, maxRequestsPerUpdate);
+  for (const { marker, ticked, by, at } of news) {
+    if (!ticked) await withdrawDashboardRequest(ports, repository.id, marker, at);
+    else {
+      const id = await recordDashboardRequest(ports, repository.id, marker, { by, at });
+      if (id !== undefined) await wake(ports, repository, id);
+    }
+  }
+  await recordUnattributed(ports, { issues, repository, issue, item }, isOurs);
+  const [newest] = edits;
+  return { ticks: await readDashboardRequests(ports.table, repository.id), ...(newest ? { looked: newest.at } : {}) };
+}
+
+/**
+ * Accepts markers with a known row and a current or past sequence number. A forged high number would make later checkboxes unusable. A number
+ * that the App wrote itself is valid even if its earlier requests have expired.
+ */
+async function loadMarkerValidator({ table }: Ports, { id }: Repository, edits: readonly IssueEdit[]): Promise<(marker: CheckboxMarker) => boolean> {
+  const rows = new Set((await readRows(table, id)).map(({ plan, environment, line }) => JSON.stringify([plan, environment, line])));
+  const answered = currentCheckboxNumbers(await readDashboardRequests(table, id));
+  const wrote = new Set(edits.flatMap(({ by, body }) => (by?.ours ? parseCheckboxes(body ?? '') : [])).map(({ marker }) => formatCheckboxMarker(marker)));
+  return (marker) => {
+    const { box, plan, environment, line, run, digest, no } = marker;
+    const isKnown =
+      box === 'rescan'
+        ? plan === '' && environment === '' && run === rescanRun && digest === rescanDigest(id)
+        : rows.has(JSON.stringify([plan, environment, line]));
+    return isKnown && (no <= (answered.get(checkboxKey(marker)) ?? 0) || wrote.has(formatCheckboxMarker(marker)));
+  };
+}
+
+/** GitHub can list edits out of order, so each read overlaps the last by two minutes. */
+const withOverlap = (at: string): string => `${new Date(Date.parse(at) - 120_000).toISOString().slice(0, 19)}Z`;
+
+const wake = ({ queues }: Pick<Ports, 'queues'>, repository: Repository, id: string): Promise<void> =>
+  queues.control({ format: 5, look: 'dashboard', tick: `${dashboardRequestPrefix}${id}`, group: repository.id });
+
+/** Records checked checkboxes whose author is not in the edit history. They start nothing until the author is known. */
+async function recordUnattributed(ports: Ports, { repository, issue }: IssueContext, isOurs: (marker: CheckboxMarker) => boolean): Promise<void> {
+  const known = new Set((await readDashboardRequests(ports.table, repository.id)).map(formatCheckboxMarker));
+  const unknown = parseCheckboxes(issue.body).filter(({ marker, ticked }) => ticked && isOurs(marker) && !known.has(formatCheckboxMarker(marker)));
+  for (const { marker } of unknown.slice(0, maxRequestsPerUpdate)) await recordDashboardRequest(ports, repository.id, marker, { at: issue.updatedAt });
+}

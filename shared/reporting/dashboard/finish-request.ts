@@ -1,0 +1,44 @@
+import type { Problem } from '../../errors/error.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import type { DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
+import { updateDashboardRequest } from '../../store/dashboard/request-store.ts';
+import { readLinesOfRound, readRun } from '../../store/runs/run-store.ts';
+import { firstFailure } from '../report/build-report.ts';
+import { requestResultText } from './refuse-request.ts';
+import { readRequesters } from './requesters.ts';
+import { rescanRow } from './rescan-row.ts';
+
+/**
+ * Finishes a request once its run awaits approval or ends. Stores a message for the requester if there was a problem, and rescans the row if
+ * the run did not succeed.
+ */
+export async function finishDashboardRequest(ports: Ports, tick: DashboardRequest): Promise<void> {
+  const run = tick.started === undefined ? undefined : await readRun(ports.table, tick.started);
+  if (!run) return;
+  if (run.phase === 'awaiting' && tick.state === 'working') return void (await updateDashboardRequest(ports, tick, { state: 'done', started: run.id }));
+  if (run.phase !== 'done') return;
+  const problem = await problemOfRun(ports, run);
+  const state = run.outcome === 'complete' || run.outcome === 'partial' ? 'done' : run.outcome === 'expired' ? 'expired' : 'refused';
+  if (state !== 'done' && run.options.ticked) await rescanRow(ports, run);
+  if (tick.state === state && problem === undefined) return;
+  await updateDashboardRequest(ports, tick, { state, started: run.id, ...(problem ? { say: requestResultText(ports, tick, problem) } : {}) });
+}
+
+/** The problem to report: the run's own, or that of its first failed line. */
+async function problemOfRun({ table }: Pick<Ports, 'table'>, run: Run): Promise<Problem | undefined> {
+  const { id, outcome, problem, warnings = [] } = run;
+  if (outcome === 'complete') return warnings.find(({ code }) => code === 'DRIFT_GONE');
+  if (outcome === 'partial') return undefined;
+  if (problem) return problem;
+  const more = `Run \`lockkeeper show ${id.slice(0, 12)}\` for details.`;
+  const failed = outcome === 'failed' ? firstFailure(await readLinesOfRound(table, run)) : undefined;
+  if (failed) return { ...failed.problem, message: `Line ${failed.line}: ${failed.problem.message}` };
+  return { code: 'INTERNAL', message: `Run ${id.slice(0, 12)} ended with status ${outcome ?? 'unknown'}.`, hint: more };
+}
+
+/** Queues every dashboard request that started or approved the run. Idempotent. */
+export async function wakeDashboardRequests(ports: Pick<Ports, 'table' | 'queues'>, run: Pick<Run, 'id' | 'repository' | 'options' | 'board'>): Promise<void> {
+  if (run.options.ticked === undefined && !run.board) return;
+  for (const { tick } of await readRequesters(ports.table, run)) await ports.queues.control({ format: 5, look: 'dashboard', tick, group: run.repository.id });
+}

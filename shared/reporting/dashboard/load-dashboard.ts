@@ -1,0 +1,77 @@
+import type { Policy } from '../../model/config/policy.ts';
+import { rescanDigest, rescanRun } from '../../model/dashboard/checkbox.ts';
+import { formatCheckboxMarker } from '../../model/dashboard/marker.ts';
+import { runsFor } from '../../policy/policy.ts';
+import type { Repository } from '../../ports/code-host.ts';
+import { equal } from '../../ports/condition.ts';
+import type { DashboardData } from '../../render/dashboard/dashboard-data.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { currentCheckboxNumbers } from '../../store/dashboard/checkbox-numbers.ts';
+import { type DashboardRequest, isActiveRequest } from '../../store/dashboard/dashboard-request.ts';
+import type { Row } from '../../store/dashboard/row.ts';
+import { readRows } from '../../store/dashboard/row-store.ts';
+import { readFreeze } from '../../store/freezes/freeze.ts';
+import { runningScans } from '../../store/runs/latest-runs.ts';
+import { readRun } from '../../store/runs/run-store.ts';
+import { rowKey } from '../../table/keys.ts';
+import { write } from '../../table/write.ts';
+
+/** Loads everything needed to render the dashboard. */
+export async function loadDashboard(ports: Ports, repository: Repository, policy: Policy, ticks: readonly DashboardRequest[]): Promise<DashboardData> {
+  const rows = await loadRows(ports, repository, policy);
+  const lookedFor = ticks.filter(({ box, state }) => box === 'rescan' && state === 'done').reduce<DashboardRequest | undefined>(newer, undefined);
+  return {
+    rows,
+    ticked: new Map(ticks.filter(isActiveRequest).map((tick) => [formatCheckboxMarker(tick), tick.by ? { by: tick.by.login } : {}])),
+    answered: currentCheckboxNumbers(ticks),
+    previews: await openPreviews(ports, repository),
+    looking: (await runningScans(ports, repository.id)).filter(({ board }) => board).map(({ plan, environment }) => ({ plan: plan.name, environment })),
+    freezes: await freezesOf(ports, repository, rows),
+    rescan: { run: rescanRun, digest: rescanDigest(repository.id) },
+    ...(lookedFor ? { lookedFor: { at: lookedFor.at, ...(lookedFor.by ? { by: lookedFor.by.login } : {}) } } : {}),
+    at: { branch: repository.defaultBranch, ...(ports.stackName === undefined ? {} : { stack: ports.stackName }) },
+    ...(policy.dashboard.pictures === undefined ? {} : { pictures: policy.dashboard.pictures }),
+  };
+}
+
+const newer = (a: DashboardRequest | undefined, b: DashboardRequest): DashboardRequest => (a && a.at >= b.at ? a : b);
+
+/** Returns the stored rows, plus empty rows for plans in policy that have not been scanned. Drops references to finished runs. */
+async function loadRows(ports: Ports, repository: Repository, policy: Policy): Promise<Row[]> {
+  const known = await Promise.all((await readRows(ports.table, repository.id)).map((row) => withoutFinishedRun(ports, row)));
+  const names = new Set(known.map(nameOf));
+  const { defaultBranch } = repository;
+  const wanted = runsFor(policy, { kind: 'push', branch: defaultBranch, defaultBranch });
+  const unseen = wanted
+    .map(({ plan, environment }): Row => ({ repository: repository.id, plan, environment, version: '' }))
+    .filter((row) => !names.has(nameOf(row)));
+  return [...known, ...unseen];
+}
+
+const nameOf = ({ plan, environment, line }: Pick<Row, 'plan' | 'environment' | 'line'>): string => JSON.stringify([plan, environment, line]);
+
+async function withoutFinishedRun(ports: Ports, row: Row): Promise<Row> {
+  if (!row.open) return row;
+  const run = await readRun(ports.table, row.open.run);
+  if (run && run.phase !== 'done') return row;
+  const { open: _open, ...rest } = row;
+  await clearOpenRun(ports, row);
+  return rest;
+}
+
+/** A concurrent update to the row takes precedence. */
+async function clearOpenRun(ports: Ports, { repository, plan, environment, version: known }: Row): Promise<void> {
+  await write(ports, rowKey(repository, plan, environment), (version) => ({ set: { version }, remove: ['open'] }), equal('version', known));
+}
+
+async function freezesOf(ports: Ports, { id }: Repository, rows: readonly Row[]) {
+  const environments = [...new Set(rows.map(({ environment }) => environment))].sort();
+  const found = await Promise.all(environments.map((environment) => readFreeze(ports, id, environment)));
+  return found.flatMap((freeze) => freeze ?? []);
+}
+
+/** Counts pull requests whose preview has not been destroyed. */
+async function openPreviews({ table }: Pick<Ports, 'table'>, { id }: Repository): Promise<number> {
+  const heads = await table.list({ index: 'repo', partition: id, prefix: 'scope#pr-' });
+  return new Set(heads.filter((head) => head['tombstone'] === undefined).map((head) => (head['address'] as { scope?: string } | undefined)?.scope)).size;
+}

@@ -1,0 +1,58 @@
+import { type Effect, isWrite } from '../../model/approval/effect.ts';
+import { storeEffects } from '../../model/approval/effects-document.ts';
+import type { Run, RunLine } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { type Drift, isOlder, type Pending, type Source } from '../../store/dashboard/row.ts';
+import { withoutUndefined } from '../../store/dashboard/row-patch.ts';
+import { type RowAddress, updateRow } from '../../store/dashboard/row-store.ts';
+import { readHead } from '../../store/ledger/head.ts';
+import { isNewerOpen, isShownOnDashboard, recordOpenRun, rowAddressOf, toOpenRun } from './record-run.ts';
+import { countByKind, countedAs, stableSource, truncateChanges } from './row-changes.ts';
+
+/** Shows a plan that awaits approval as pending changes. For a run started from the dashboard, the row already has them. `lines` must be masked. */
+export async function recordPlanOnDashboard(ports: Ports, run: Run, lines: readonly RunLine[]): Promise<void> {
+  if (!isShownOnDashboard(run)) return;
+  const fence = (await readHead(ports.table, runScope(run)))?.settled?.fence ?? 0;
+  const source = { run: run.id, commit: run.commit, asOf: { fence, at: run.startedAt } };
+  if (run.options.ticked) return recordOpenRun(ports, run, 'asking');
+  const native = lines.filter(({ spec }) => spec.stack === undefined);
+  await putPlanned(ports, run, rowAddressOf(run), native, source);
+  for (const line of lines) if (line.spec.stack) await putPlanned(ports, run, { ...rowAddressOf(run), line: line.spec.id }, [line], source);
+}
+
+async function putPlanned(ports: Ports, run: Run, at: RowAddress, lines: readonly RunLine[], source: Source): Promise<void> {
+  const digest = await storeEffects(ports.objects, effectsOf(lines));
+  const open = toOpenRun(run, 'asking');
+  await updateRow(ports, at, (before) => {
+    if (isNewerOpen(before.open, open)) return undefined;
+    if (isOlder(source.asOf, before.seen?.asOf)) return { ...before, open };
+    const pending = digest === undefined ? undefined : { ...stableSource(before.pending, digest, source), digest, ...listOf(lines) };
+    const drift = at.line === undefined || !pending ? {} : { drift: withoutCheckbox(before.drift) };
+    return withoutUndefined({ ...before, open, failed: undefined, pending, ...drift, seen: source });
+  });
+}
+
+/** A stack has only one checkbox, because applying its pending changes also repairs its drift. */
+function withoutCheckbox(drift: Drift | undefined): Drift | undefined {
+  if (!drift) return undefined;
+  const { digest: _digest, ...rest } = drift;
+  return rest;
+}
+
+const effectsOf = (lines: readonly RunLine[]) => lines.map(({ spec, result }) => ({ id: spec.id, effects: result?.effects ?? [] }));
+
+function listOf(lines: readonly RunLine[]): Pick<Pending, 'counts' | 'changes' | 'more'> {
+  const changes = lines.flatMap(({ spec, result }) =>
+    (result?.changes ?? []).filter(({ kind }) => kind !== 'unchanged').map((change) => ({ line: spec.id, change })),
+  );
+  const effects = lines.flatMap(({ spec, result }) => counted(spec.stack !== undefined, (result?.effects ?? []).filter(isWrite)));
+  const { listed, more } = truncateChanges(changes);
+  return { counts: countByKind(effects.map(countedAs)), changes: listed, ...more };
+}
+
+/** Counts a stack's resources, or the tool run itself if the resources are not known yet. */
+function counted(isStack: boolean, effects: readonly Effect[]): readonly Effect[] {
+  const resources = isStack ? effects.filter(({ action }) => action !== 'run') : effects;
+  return resources.length === 0 ? effects : resources;
+}

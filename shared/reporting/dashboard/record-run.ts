@@ -1,0 +1,140 @@
+import type { Code } from '../../errors/codes.ts';
+import type { RunReport } from '../../model/run/report.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import type { AsOf } from '../../model/scan/scan-options.ts';
+import { mainScope } from '../../plan/scope.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import type { DashboardPorts } from '../../store/dashboard/mark-dirty.ts';
+import { isOlder, type OpenRun, type Row } from '../../store/dashboard/row.ts';
+import { type RowPatch, resetRow, withoutUndefined } from '../../store/dashboard/row-patch.ts';
+import { type RowAddress, type RowContent, readStackRows, updateRow } from '../../store/dashboard/row-store.ts';
+import { failedOnDrift, invalidatesRow, leftStateUnknown, wroteNothing } from '../../store/dashboard/run-outcome.ts';
+import { readHead } from '../../store/ledger/head.ts';
+import { issueKey } from '../../table/keys.ts';
+import { type StackRowResult, stackResultPatch } from './stack-result.ts';
+
+export const rowAddressOf = ({ repository, plan, environment }: Run) => ({ repository, plan: plan.name, environment });
+
+/** Scans and plan runs change nothing, so they are not shown as in progress. */
+export const isShownOnDashboard = ({ board, kind }: Pick<Run, 'board' | 'kind'>): boolean => board === true && kind !== 'plan' && kind !== 'drift';
+
+/** Shows the run as running or paused in its rows. Idempotent. */
+export async function recordOpenRun(ports: DashboardPorts, run: Run, rests?: OpenRun['rests']): Promise<void> {
+  if (!isShownOnDashboard(run)) return;
+  const open = toOpenRun(run, rests);
+  for (const at of await rowsOf(ports, run)) {
+    await updateRow(ports, at, (before) => {
+      if (isNewerOpen(before.open, open)) return undefined;
+      return sameOpen(before.open, open) ? undefined : { ...before, open };
+    });
+  }
+}
+
+/** The rows of the run's plan and stacks, or only the requested row if the run was started from the dashboard. */
+async function rowsOf({ table }: Pick<DashboardPorts, 'table'>, run: Run): Promise<readonly RowAddress[]> {
+  const at = rowAddressOf(run);
+  const { ticked } = run.options;
+  if (ticked) return [ticked.line === undefined ? at : { ...at, line: ticked.line }];
+  return [at, ...(await readStackRows(table, at)).map(({ line }) => ({ ...at, line }))];
+}
+
+/** Prevents a late step of an older run from replacing the newer run in a row. */
+export const isNewerOpen = (known: OpenRun | undefined, open: OpenRun): boolean =>
+  known !== undefined && known.run !== open.run && known.startedAt > open.startedAt;
+
+export function toOpenRun({ id, kind = 'apply', commit, startedAt, triggeredBy, options }: Run, rests?: OpenRun['rests']): OpenRun {
+  const by = options.ticked?.by ?? triggeredBy;
+  const named = { ...(by === undefined ? {} : { by }), ...(options.ticked ? { box: options.ticked.box } : {}) };
+  return { run: id, kind, commit, startedAt, ...named, ...(rests === undefined ? {} : { rests }) };
+}
+
+const sameOpen = (a: OpenRun | undefined, b: OpenRun): boolean => a !== undefined && a.run === b.run && a.rests === b.rests && a.kind === b.kind;
+
+/** Records a finished run in its rows, unless they have newer data. Idempotent. */
+export async function recordRunEndOnDashboard(ports: DashboardPorts & Pick<Ports, 'registry'>, run: Run, report: RunReport): Promise<void> {
+  if (!(await affectsDashboard(ports, run, report))) return;
+  const fence = (await readHead(ports.table, runScope(run)))?.settled?.fence ?? 0;
+  const asOf = { fence, at: report.finishedAt };
+  const stacks = stacksIn(ports, report);
+  const known = await rowsOf(ports, run);
+  const unknown = run.options.ticked || report.kind !== 'apply' ? [] : [...stacks.keys()].filter((line) => known.every((at) => at.line !== line));
+  for (const at of [...known, ...unknown.map((line) => ({ ...rowAddressOf(run), line }))]) {
+    await updateRow(ports, at, (before) => {
+      const { open, ...rest } = before;
+      const kept = open === undefined || open.run === run.id ? rest : { ...rest, open };
+      if (isOlder(asOf, before.seen?.asOf)) return kept;
+      const source = { run: run.id, commit: run.commit, asOf };
+      return at.line === undefined
+        ? applyRunResult(kept, run, report, asOf)
+        : withoutUndefined({ ...kept, ...stackResultPatch(kept, run, report, source, stacks.get(at.line)) });
+    });
+  }
+}
+
+/** The report's stack lines by id, with whether the run refreshed their live state. */
+function stacksIn({ registry }: Pick<Ports, 'registry'>, { lines, ticked }: RunReport): ReadonlyMap<string, StackRowResult> {
+  return new Map(
+    lines.flatMap((line): [string, StackRowResult][] => {
+      const stack = registry.find(line.adapter, line.op)?.stack;
+      return stack ? [[line.id, { line, live: stack.readsLive || ticked !== undefined }]] : [];
+    }),
+  );
+}
+
+/** Whether the run's result belongs on the dashboard. Removals and early failures never read policy, so for them this checks whether a dashboard exists. */
+export async function affectsDashboard(
+  { table }: Pick<DashboardPorts, 'table'>,
+  { board, scope, repository }: Run,
+  { kind, status, ...report }: RunReport,
+): Promise<boolean> {
+  if (kind === 'plan' || kind === 'drift') return false;
+  if (board || scope !== mainScope) return board === true;
+  if (status !== 'failed' && !invalidatesRow({ kind, ...report }) && kind !== 'prune') return false;
+  return (await table.get(issueKey(repository.id))) !== undefined;
+}
+
+function applyRunResult(before: RowContent, run: Run, report: RunReport, asOf: AsOf): RowContent {
+  return withoutUndefined({ ...before, ...runResultPatch(before, run, report, asOf) });
+}
+
+function runResultPatch(before: RowContent, run: Run, report: RunReport, asOf: AsOf): RowPatch {
+  const { status, kind } = report;
+  const source = { run: run.id, commit: run.commit, asOf };
+  if (status === 'complete' && kind === 'apply') return { ...applied(before, run, report, source), lastFailed: undefined };
+  if (status === 'complete' && invalidatesRow(report)) return { ...resetRow, seen: source };
+  if (status === 'complete' && kind === 'prune') return { lastFailed: undefined, orphans: undefined };
+  if (status === 'complete' || status === 'partial') return { lastFailed: undefined };
+  // A failed dashboard request does not invalidate the pending changes.
+  if (status === 'failed' && wroteNothing(report) && !failedOnDrift(report) && !run.options.ticked) return { failed: { ...source, ...failureOf(report) } };
+  const unsure = leftStateUnknown(report) || (failedOnDrift(report) && !run.options.ticked) ? { unsure: true as const } : {};
+  if (status !== 'failed' && status !== 'fenced-out') return unsure;
+  const { code } = failureOf(report);
+  return { ...unsure, lastFailed: { run: run.id, status, code, at: report.finishedAt } };
+}
+
+/** Updates a row after a successful apply. A dashboard request only clears the part that its checkbox covered. A repair does not change the deployed commit. */
+function applied(before: RowContent, { id, commit, triggeredBy, options: { ticked } }: Run, report: RunReport, source: NonNullable<Row['seen']>): RowPatch {
+  const { finishedAt, drift } = report;
+  const by = ticked?.by ?? triggeredBy;
+  const done = { run: id, at: finishedAt, ...(by === undefined ? {} : { by }) };
+  const isRepair = ticked?.box === 'repair';
+  // A no-op run does not replace the last recorded deployment.
+  const hasReleased = !isRepair && !(wroteNothing(report) && before.applied);
+  const orphans = drift.filter(({ kind }) => kind === 'orphan').length;
+  return {
+    ...(hasReleased ? { applied: { ...done, commit } } : {}),
+    ...(isRepair && !wroteNothing(report) ? { repaired: done } : {}),
+    ...(ticked ? {} : { unsure: undefined, orphans: orphans === 0 ? undefined : orphans }),
+    failed: undefined,
+    seen: source,
+    ...(isRepair ? {} : { pending: undefined }),
+    // The apply checkbox does not repair drift, so the drift stays in the row.
+    drift: ticked?.box === 'apply' ? before.drift : undefined,
+  };
+}
+
+function failureOf({ problem, lines }: RunReport): { code: Code; message: string } {
+  const first = problem ?? lines.find((line) => line.problem)?.problem;
+  return { code: first?.code ?? 'INTERNAL', message: first?.message ?? 'The run failed.' };
+}

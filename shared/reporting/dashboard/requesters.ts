@@ -1,0 +1,46 @@
+import type { Run } from '../../model/run/run.ts';
+import { absent } from '../../ports/condition.ts';
+import type { Table } from '../../ports/table.ts';
+import type { BasePorts } from '../../runtime/ports.ts';
+import type { ApprovalRequest } from '../../store/approvals/approval-request.ts';
+import { recordDecision } from '../../store/approvals/decision.ts';
+import { runLifetime } from '../../store/runs/run-log.ts';
+import { requesterKey, requesterPrefix, runPartition } from '../../table/keys.ts';
+import { write } from '../../table/write.ts';
+
+/** A user who started or approved a run from the dashboard, stored at `RUN#<id>` / `TICKED#<login>`. */
+export interface DashboardRequester {
+  readonly login: string;
+  /** Time of the user's first request, ISO 8601. */
+  readonly at: string;
+  /** Sort key of the request item, which is updated when the run ends. */
+  readonly tick: string;
+}
+
+/** Keeps only each user's first request. */
+export async function recordRequester(ports: Pick<BasePorts, 'table' | 'ids' | 'clock'>, run: string, requester: DashboardRequester): Promise<void> {
+  const ttl = Math.floor(ports.clock.now() / 1000) + runLifetime;
+  await write(ports, requesterKey(run, requester.login.toLowerCase()), { put: { ...requester, ttl } }, absent);
+}
+
+/** A run's requesters, oldest first. The initiator comes from the run item, because a crash may have prevented their own record. */
+export async function readRequesters(table: Table, { id, options: { ticked } }: Pick<Run, 'id' | 'options'>): Promise<DashboardRequester[]> {
+  const items = await table.query(runPartition(id), requesterPrefix);
+  const noted = items.map(({ login, at, tick }): DashboardRequester => ({ login: String(login), at: String(at), tick: String(tick) }));
+  const starter = ticked ? [{ login: ticked.by, at: ticked.at, tick: ticked.tick }] : [];
+  const requesters = [...starter, ...noted.filter(({ login }) => login.toLowerCase() !== ticked?.by.toLowerCase())];
+  return requesters.sort((a, b) => (a.at === b.at ? (a.login < b.login ? -1 : 1) : a.at < b.at ? -1 : 1));
+}
+
+/**
+ * Records each dashboard request as an approval, which is possible only once the run has a plan digest. Idempotent, and does not restore
+ * withdrawn approvals.
+ */
+export async function recordRequesterApprovals(
+  ports: Pick<BasePorts, 'table' | 'ids'>,
+  run: Pick<Run, 'id' | 'options'>,
+  request: Pick<ApprovalRequest, 'digest' | 'q'>,
+): Promise<void> {
+  for (const { login, at, tick } of await readRequesters(ports.table, run))
+    await recordDecision(ports, { ...request, run: run.id }, { verdict: 'approve', person: { name: login, through: 'tick' }, at, told: tick });
+}

@@ -1,0 +1,26 @@
+import { isRemoval, type RunReport } from '../../model/run/report.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { failedOnDrift, invalidatesRow, leftStateUnknown } from '../../store/dashboard/run-outcome.ts';
+import { affectsDashboard } from './record-run.ts';
+import { rescanRow } from './rescan-row.ts';
+
+/**
+ * Starts a scan if the run left the row's state unknown. Call after releasing the lease, or the scan's results are discarded. The scan id
+ * derives from the run id, so this is idempotent.
+ */
+export async function rescanAfterRun(ports: Ports, run: Run, report: RunReport): Promise<void> {
+  const removed = report.status === 'complete' && invalidatesRow(report);
+  if (!removed && !leftStateUnknown(report) && !isBlockedByDrift(run, report)) return;
+  if (await affectsDashboard(ports, run, report)) await rescanRow(ports, run);
+}
+
+/** The scan costs no more than the blocked run would have. Dashboard requests start their own rescan. */
+const isBlockedByDrift = ({ options }: Run, report: RunReport): boolean => failedOnDrift(report) && options.ticked === undefined;
+
+/** Repeats {@link rescanAfterRun} from the stored report, in case a crash interrupted it. */
+export async function rescanFromStoredReport(ports: Ports, run: Run): Promise<void> {
+  if (run.report === undefined || (!run.board && !isRemoval(run.kind) && run.kind !== 'recover')) return;
+  const stored = await ports.objects.get(run.report);
+  if (stored) await rescanAfterRun(ports, run, JSON.parse(stored.body) as RunReport);
+}

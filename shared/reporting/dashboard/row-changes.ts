@@ -1,0 +1,43 @@
+import type { Effect } from '../../model/approval/effect.ts';
+import { isDestructiveChange, type Pending, type PendingChange, type Source } from '../../store/dashboard/row.ts';
+
+/** Size limit of a row's list, in UTF-16 units of JSON. The issue body cannot show more, and a DynamoDB item holds 400 KB. */
+const maxListLength = 60_000;
+
+/** Keeps the original run id while the digest is unchanged, so that checkboxes in open browser tabs stay valid. */
+export const stableSource = (before: (Source & { readonly digest?: string }) | undefined, digest: string | undefined, now: Source): Source =>
+  before !== undefined && digest !== undefined && before.digest === digest ? { run: before.run, commit: now.commit, asOf: now.asOf } : now;
+
+export function countByKind<Kind extends string>(kinds: readonly Kind[]): Partial<Record<Kind, number>> {
+  const counts: Partial<Record<Kind, number>> = {};
+  for (const kind of kinds) counts[kind] = (counts[kind] ?? 0) + 1;
+  return counts;
+}
+
+/** Puts destructive changes first so that they are truncated last. */
+export const truncateChanges = (changes: readonly PendingChange[]): { readonly listed: readonly PendingChange[]; readonly more: { readonly more?: true } } =>
+  truncateToFit([...changes.filter(isDestructiveChange), ...changes.filter((one) => !isDestructiveChange(one))]);
+
+/** Keeps the leading items that fit in a row and sets `more` if any were dropped. */
+export function truncateToFit<T>(all: readonly T[]): { readonly listed: readonly T[]; readonly more: { readonly more?: true } } {
+  let room = maxListLength;
+  const end = all.findIndex((one) => {
+    room -= JSON.stringify(one).length;
+    return room < 0;
+  });
+  return end < 0 ? { listed: all, more: {} } : { listed: all.slice(0, end), more: { more: true } };
+}
+
+/** The summary category of an action. State-only operations (import, forget, move) count as updates. */
+export function countedAs({ action }: Pick<Effect, 'action'>): keyof Pending['counts'] {
+  switch (action) {
+    case 'import':
+    case 'forget':
+    case 'move':
+    case 'no-op':
+    case 'read':
+      return 'update';
+    default:
+      return action;
+  }
+}

@@ -1,0 +1,56 @@
+import type { LineReport, RunReport } from '../../model/run/report.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { Source } from '../../store/dashboard/row.ts';
+import { type RowPatch, resetRow } from '../../store/dashboard/row-patch.ts';
+import type { RowContent } from '../../store/dashboard/row-store.ts';
+import { invalidatesRow } from '../../store/dashboard/run-outcome.ts';
+
+/** A run's result for one stack. `live`: the tool refreshed the live state. */
+export interface StackRowResult {
+  readonly line: LineReport;
+  readonly live: boolean;
+}
+
+/** Updates a stack's row from its own line's result. A stack missing from the report keeps its data, unless the run invalidated all rows. */
+export function stackResultPatch(before: RowContent, run: Run, report: RunReport, source: Source, end: StackRowResult | undefined): RowPatch {
+  if (report.status === 'complete' && invalidatesRow(report)) return { ...resetRow, seen: source };
+  if (!end || report.kind !== 'apply') return {};
+  const { status, problem } = end.line;
+  const code = problem?.code ?? 'INTERNAL';
+  switch (status) {
+    case 'applied':
+    case 'unchanged':
+      return { ...done(run, report, source), ...(end.live ? { drift: undefined, check: undefined } : keepDriftWithoutCheckbox(before)) };
+    case 'failed':
+    case 'rolled_back':
+    case 'rollback_failed':
+      return { unsure: true, lastFailed: { run: run.id, status: 'failed', code, at: report.finishedAt } };
+    case 'error':
+    case 'blocked':
+      // A failed dashboard request does not invalidate the pending changes, and a failed dependency is reported in its own row.
+      return run.options.ticked || code === 'DEPENDENCY_BLOCKED' ? {} : { failed: { ...source, code, message: problem?.message ?? 'The run failed.' } };
+    default:
+      return {};
+  }
+}
+
+/** A repair restores earlier values, so it does not change the deployed commit. */
+function done({ id, commit, triggeredBy, options: { ticked } }: Run, { finishedAt }: RunReport, source: Source): RowPatch {
+  const by = ticked?.by ?? triggeredBy;
+  const done = { run: id, at: finishedAt, ...(by === undefined ? {} : { by }) };
+  return {
+    ...(ticked?.box === 'repair' ? { repaired: done } : { applied: { ...done, commit } }),
+    failed: undefined,
+    lastFailed: undefined,
+    unsure: undefined,
+    pending: undefined,
+    seen: source,
+  };
+}
+
+/** Keeps known drift when the tool did not refresh. Its checkbox refers to a stale plan and is removed until the next scan. */
+function keepDriftWithoutCheckbox({ drift }: RowContent): RowPatch {
+  if (!drift) return {};
+  const { digest: _digest, ...stands } = drift;
+  return { drift: stands };
+}

@@ -1,0 +1,189 @@
+import { LockkeeperError, problemOf } from '../../errors/error.ts';
+import { RetryLater } from '../../errors/retry-later.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import { markerVersion, parseDashboardVersion } from '../../model/dashboard/marker.ts';
+import { hasDashboard } from '../../policy/policy.ts';
+import type { HostIssues, Issue, Repository } from '../../ports/code-host.ts';
+import { all, equal, has, present } from '../../ports/condition.ts';
+import { renderDashboard } from '../../render/dashboard/dashboard.ts';
+import { renderDisabledDashboard } from '../../render/dashboard/disabled.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { isActiveRequest } from '../../store/dashboard/dashboard-request.ts';
+import { type IssueItem, issueItemOf } from '../../store/dashboard/issue-item.ts';
+import { debounceSeconds, markDashboardDirty } from '../../store/dashboard/mark-dirty.ts';
+import { closeDashboardRequests, readDashboardRequests } from '../../store/dashboard/request-store.ts';
+import { loadPolicy } from '../../store/repositories/load-policy.ts';
+import { claimMargin } from '../../store/runs/run-store.ts';
+import { issueKey } from '../../table/keys.ts';
+import { write } from '../../table/write.ts';
+import { collectDashboardRequests } from './collect-requests.ts';
+import { expireUnattributed } from './expire-unattributed.ts';
+import { createDashboardIssue, findIssue } from './find-issue.ts';
+import { loadDashboard } from './load-dashboard.ts';
+import { notifyRequesters } from './notify-requesters.ts';
+import { countIssueWrite, nextWriteAt } from './rate-limit.ts';
+
+/**
+ * Updates a dirty dashboard issue: claims it, collects checkbox requests from its edit history, writes the body and clears the dirty flag if
+ * nothing changed meanwhile.
+ * A checkbox checked between the read and the write stays in the history, and its webhook triggers another update. A lost response is
+ * harmless, because an up-to-date body is not rewritten.
+ * @throws RetryLater if another writer has the claim or the rate limit applies.
+ */
+export async function updateDashboardIssue(ports: Ports, repositoryId: string): Promise<void> {
+  const item = issueItemOf(await ports.table.get(issueKey(repositoryId)));
+  if (item?.dirty === undefined) return;
+  const now = ports.clock.now();
+  const due = Math.max(nextWriteAt(item, now), item.writing === undefined ? 0 : item.writing + 2 * ports.timing.skew);
+  if (due > now) throw new RetryLater('a dashboard update is in progress or has just finished', (due - now) / 1000, 'claimed');
+  const claimed = await claim(ports, item, now);
+  try {
+    const shown = await publish(ports, claimed);
+    await finish(ports, claimed, item.dirty, shown);
+  } catch (error) {
+    await releaseClaim(ports, claimed);
+    throw error;
+  }
+}
+
+/** Stops a stalled writer from overwriting a newer body. @throws RetryLater if the claim could expire during the write. */
+function assertClaimValid({ clock, timing }: Ports, { writing = 0 }: IssueItem): void {
+  if (clock.now() + timing.httpTimeout > writing) throw new RetryLater('the claim on the dashboard update is about to expire', 0);
+}
+
+/** Delay before checking an unattributed or unfinished request again. */
+const pollSeconds = 60;
+/** How long a dashboard that was turned off polls for the end of a request, ms. Then it stays marked for the sweep. */
+const maxRequestPollMs = 60 * 60_000;
+
+type UpdateResult = Partial<Pick<IssueItem, 'number' | 'looked' | 'problem' | 'wroteAt' | 'hour' | 'writes' | 'off'>> & {
+  readonly comeBack?: 'soon' | 'with the sweep';
+};
+
+async function claim(ports: Ports, item: IssueItem, now: number): Promise<IssueItem> {
+  const writing = now + ports.timing.functionTimeout + claimMargin;
+  const unmoved = item.version === undefined ? present : equal('version', item.version);
+  // mutation-point: dashboard.claim
+  const result = await write(ports, issueKey(item.repository.id), (version) => ({ set: { writing, version } }), all(has('dirty'), unmoved));
+  if (!result.won) throw new RetryLater('another worker claimed the dashboard update', 1, 'claimed');
+  return { ...item, writing, version: result.writeId };
+}
+
+async function publish(ports: Ports, item: IssueItem): Promise<UpdateResult> {
+  const { issues } = ports.codeHost;
+  const repository = await ports.codeHost.repository(item.repository);
+  if (!issues || repository?.id !== item.repository.id) return {};
+  const policy = await policyOrNone(ports, repository);
+  if (!policy) return {};
+  const isOn = hasDashboard(policy);
+  if (!isOn && (item.number === undefined || item.off !== undefined)) return {};
+  try {
+    const finding = { issues, repository, policy: policy.dashboard, known: item.number };
+    const issue = isOn ? await findIssue(finding) : await issues.read(repository, item.number as number);
+    const off = new Date(ports.clock.now()).toISOString();
+    if (!isOn && !issue) return { off };
+    if (issue && (await isNewer(issues, repository, issue))) {
+      ports.log.warn('skipping the dashboard update: a newer Lockkeeper version wrote the issue', { repository: repository.id, issue: issue.number });
+      return { number: issue.number };
+    }
+    const { ticks, looked } =
+      isOn && issue
+        ? await collectDashboardRequests(ports, { issues, repository, issue, item })
+        : { ticks: issue ? await readDashboardRequests(ports.table, repository.id) : [], looked: undefined };
+    const { ticks: standing, waits } = await expireUnattributed(ports, ticks);
+    // A disabled dashboard accepts no new requests but finishes the existing ones.
+    const isOver = !isOn && !standing.some(isActiveRequest);
+    const body = isOver
+      ? renderDisabledDashboard({ at: off, branch: repository.defaultBranch })
+      : renderDashboard(await loadDashboard(ports, repository, policy, standing));
+    assertClaimValid(ports, item);
+    const made = issue ? await rewrite(issues, repository, issue, { body, title: policy.dashboard.title }) : await createDashboardIssue(finding, body);
+    const number = issue?.number ?? (made as Issue).number;
+    await notifyRequesters(ports, { repository, number }, standing);
+    await closeDashboardRequests(ports, standing);
+    const hasRecentTick = standing.some(({ at }) => ports.clock.now() - Date.parse(at) < maxRequestPollMs);
+    return {
+      number,
+      ...(looked === undefined ? {} : { looked }),
+      ...(made ? countIssueWrite(item, ports.clock.now()) : {}),
+      ...(isOver ? { off } : {}),
+      ...(waits || (!isOn && !isOver) ? { comeBack: waits || hasRecentTick ? 'soon' : 'with the sweep' } : {}),
+    };
+  } catch (error) {
+    return handleIssuesDisabled(ports, item, error);
+  }
+}
+
+/** Returns undefined if the policy is invalid. The run for the commit that fixes it marks the dashboard dirty again. */
+async function policyOrNone(ports: Ports, repository: Repository): Promise<Policy | undefined> {
+  try {
+    const policy = await loadPolicy(ports, repository);
+    return policy;
+  } catch (error) {
+    const { code } = problemOf(error);
+    if (code !== 'POLICY_INVALID') throw error;
+    ports.log.warn('skipping the dashboard update: lockkeeper.yaml is invalid', { repository: repository.id, code });
+  }
+  return undefined;
+}
+
+/** Whether a newer Lockkeeper version wrote the issue. Users can edit the marker, so only the App's own last edit is trusted. */
+async function isNewer(issues: HostIssues, repository: Repository, { number, body }: Issue): Promise<boolean> {
+  if (!isNewerBody(body)) return false;
+  const edits = await issues.edits(repository, number);
+  // Without an edit history, the body is the one that the App created.
+  return edits.length === 0 || isNewerBody(edits.find((edit) => edit.by?.ours && edit.body !== null)?.body ?? '');
+}
+
+const isNewerBody = (body: string): boolean => (parseDashboardVersion(body) ?? 0) > markerVersion;
+
+/** Writes the body and title if they changed. If the issue was deleted, the retry creates a new one. */
+async function rewrite(issues: HostIssues, repository: Repository, issue: Issue, wanted: { readonly body: string; readonly title: string }): Promise<boolean> {
+  const change = { ...(issue.body === wanted.body ? {} : { body: wanted.body }), ...(issue.title === wanted.title ? {} : { title: wanted.title }) };
+  if (Object.keys(change).length === 0) return false;
+  if (await issues.write(repository, issue.number, change)) return true;
+  throw new RetryLater(`issue #${issue.number} no longer exists`, debounceSeconds);
+}
+
+/** Records ISSUES_OFF instead of failing. The next change tries again. */
+function handleIssuesDisabled(ports: Ports, item: IssueItem, error: unknown): UpdateResult {
+  const { code, message } = problemOf(error);
+  if (!(error instanceof LockkeeperError) || code !== 'ISSUES_OFF') throw error;
+  ports.log.warn('cannot write the dashboard issue', { repository: item.repository.id, code, why: ports.redactor.mask(message) });
+  return { problem: { code, since: item.problem?.since ?? new Date(ports.clock.now()).toISOString() } };
+}
+
+/**
+ * Releases the claim and clears the dirty flag, or queues another update if more has changed. A writer that lost its claim may have
+ * overwritten a newer body or created a duplicate issue, so it marks the dashboard dirty again.
+ */
+async function finish(ports: Ports, claimed: IssueItem, mark: string, { comeBack, ...shown }: UpdateResult): Promise<void> {
+  const key = issueKey(claimed.repository.id);
+  const over = [...(shown.problem ? [] : ['problem']), ...(shown.off === undefined && shown.number !== undefined ? ['off'] : [])];
+  const ours = equal('version', claimed.version as string);
+  if (!comeBack) {
+    const done = await write(
+      ports,
+      key,
+      (version) => ({ set: { ...shown, version }, remove: ['writing', 'dirty', 'status', 'since', ...over] }),
+      // mutation-point: dashboard.clear-dirty
+      all(equal('dirty', mark), ours),
+    );
+    if (done.won) return;
+  }
+  const freed = await write(ports, key, (version) => ({ set: { ...shown, version }, remove: ['writing', ...over] }), ours);
+  if (!freed.won) return recoverFromLostClaim(ports, claimed);
+  if (comeBack === 'with the sweep') return;
+  await ports.queues.control({ format: 5, look: 'dashboard', group: claimed.repository.id }, comeBack ? pollSeconds : debounceSeconds);
+}
+
+async function releaseClaim(ports: Ports, claimed: IssueItem): Promise<void> {
+  const freed = await write(ports, issueKey(claimed.repository.id), { remove: ['writing'] }, equal('version', claimed.version as string));
+  if (!freed.won) await recoverFromLostClaim(ports, claimed);
+}
+
+/** Forgets the issue number only if a duplicate may have been created. Otherwise the number is kept, since it works even if the label was removed. */
+async function recoverFromLostClaim(ports: Ports, { repository, number }: IssueItem): Promise<void> {
+  if (number === undefined) await write(ports, issueKey(repository.id), { remove: ['number'] }, present);
+  await markDashboardDirty(ports, repository);
+}

@@ -1,0 +1,95 @@
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import type { Run, RunLine } from '../../model/run/run.ts';
+import type { KnownResource, ScannedLine } from '../../model/scan/scanned-line.ts';
+import type { DriftState } from '../../store/scans/drift-state.ts';
+import type { LineFinding } from '../../store/scans/findings.ts';
+
+interface FindingInput {
+  readonly run: Pick<Run, 'id' | 'startedAt'>;
+  readonly line: Pick<RunLine, 'spec' | 'result'>;
+  /** Stored results of earlier scans. */
+  readonly known: DriftState | undefined;
+  readonly ledger: LedgerLine | undefined;
+}
+
+/**
+ * Combines a line's scan result with its stored drift. Keeps the earlier findings if the scan failed, overlapped a run, or is older than they
+ * are. Counts consecutive failures.
+ */
+export function buildLineFinding({ run, line, known, ledger }: FindingInput): LineFinding {
+  const { id, adapter, op } = line.spec;
+  const lastRun = ledger?.lastRun ?? known?.lastRun;
+  const base = { id, adapter, op, deeds: [], ...(lastRun === undefined ? {} : { lastRun }), ...stackOf(line) };
+  const previous = { resources: known?.drifted ?? [], ...(known?.cleanAt === undefined ? {} : { cleanAt: known.cleanAt }) };
+  if (isOlder(run, known)) return { ...base, looked: 'busy', ...previous };
+  const problem = isFailed(line) ? line.result?.problem : undefined;
+  if (problem) return { ...base, looked: 'failed', ...previous, failed: countFailure(run, known, line, problem) };
+  const scanned = line.result?.scanned;
+  if (scanned?.looked === 'cannot')
+    return { ...base, looked: 'cannot', resources: [], deeds: scanned.deeds ?? [], ...(scanned.waits === undefined ? {} : { waits: scanned.waits }) };
+  if (!scanned || scanned.looked === 'busy') return { ...base, looked: 'busy', ...previous, ...(known?.failed ? { failed: known.failed } : {}) };
+  return { ...base, looked: 'yes', ...mergeResources(run, known, scanned) };
+}
+
+/** Uses the line's spec to recognize a stack, because a failed scan may have no result. */
+const stackOf = ({ spec, result }: FindingInput['line']): Pick<LineFinding, 'stack'> => {
+  if (!spec.stack) return {};
+  const look = result?.scanned?.stack;
+  return { stack: look ? { look } : {} };
+};
+
+/** Whether the stored state comes from a different run that started later. */
+const isOlder = (run: FindingInput['run'], known: DriftState | undefined): boolean => known !== undefined && known.run !== run.id && known.at > run.startedAt;
+
+const isFailed = ({ result }: FindingInput['line']): boolean => result?.status === 'error' || result?.status === 'blocked';
+
+function countFailure(
+  run: FindingInput['run'],
+  known: DriftState | undefined,
+  { result }: FindingInput['line'],
+  problem: NonNullable<DriftState['failed']>['problem'],
+): NonNullable<LineFinding['failed']> {
+  const before = known?.failed;
+  const step = result?.status === 'error' ? ('check' as const) : ('preview' as const);
+  // A retried step must not count its own failure twice.
+  const times = (before?.times ?? 0) + (before && known?.run === run.id ? 0 : 1);
+  return { step, problem, times, since: before?.since ?? run.startedAt };
+}
+
+function mergeResources(
+  run: FindingInput['run'],
+  known: DriftState | undefined,
+  { resources }: ScannedLine,
+): Pick<LineFinding, 'resources' | 'cleanAt' | 'news'> {
+  const before = new Map((known?.drifted ?? []).map((one) => [one.key, one]));
+  const told = new Set(known?.told ?? []);
+  const all = resources.map((one): KnownResource => (one.drifted ? { ...one, firstSeen: before.get(one.key)?.firstSeen ?? run.startedAt } : one));
+  const drifted = all.filter((one) => one.drifted !== undefined);
+  const news = drifted.flatMap(({ fingerprint }) => (fingerprint !== undefined && !told.has(fingerprint) ? [fingerprint] : []));
+  const cleanAt = drifted.length === 0 ? run.startedAt : known?.cleanAt;
+  return { resources: all, ...(cleanAt === undefined ? {} : { cleanAt }), ...(news.length > 0 ? { news } : {}) };
+}
+
+/** Returns the line's new drift state, or undefined to leave it unchanged. */
+export function nextDriftState(
+  run: Pick<Run, 'id' | 'startedAt'>,
+  finding: LineFinding,
+  before: DriftState | undefined,
+): Omit<DriftState, 'line' | 'version'> | undefined {
+  if (isOlder(run, before) || finding.looked === 'busy' || finding.looked === 'cannot') return undefined;
+  const lastRun = finding.lastRun === undefined ? {} : { lastRun: finding.lastRun };
+  const own = { run: run.id, at: run.startedAt, ...lastRun };
+  if (finding.looked === 'failed') {
+    const { version: _version, line: _line, ...previous } = before ?? { version: '', line: '' };
+    return { ...previous, ...own, ...(finding.failed ? { failed: finding.failed } : {}) };
+  }
+  const drifted = finding.resources.filter((one) => one.drifted !== undefined);
+  const current = new Set(drifted.map(({ fingerprint }) => fingerprint));
+  const told = (before?.told ?? []).filter((one) => current.has(one));
+  return {
+    ...own,
+    ...(finding.cleanAt === undefined ? {} : { cleanAt: finding.cleanAt }),
+    ...(drifted.length > 0 ? { drifted } : {}),
+    ...(told.length > 0 ? { told } : {}),
+  };
+}

@@ -1,0 +1,66 @@
+import { problemOf } from '../../errors/error.ts';
+import type { Run } from '../../model/run/run.ts';
+import { renderDriftNotice, slackDriftNotice } from '../../render/drift-notice.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { issueItemOf } from '../../store/dashboard/issue-item.ts';
+import { blockIdOf, postOnce } from '../../store/runs/post-once.ts';
+import type { Findings, LineFinding } from '../../store/scans/findings.ts';
+import { issueKey } from '../../table/keys.ts';
+import { tryPublish } from '../publish/published.ts';
+
+const purpose = 'drift';
+
+/**
+ * Publishes a `drift.found` event, which consumers can deduplicate by the scan's id. Also notifies users in Slack or, without a channel, on
+ * the dashboard issue.
+ * @returns whether delivery succeeded. If not, the next scan reports the drift again.
+ */
+export async function notifyNewDrift(ports: Ports, run: Run, findings: Findings, newDrift: readonly LineFinding[]): Promise<boolean> {
+  const published = await announce(ports, run, findings, newDrift);
+  const notified = await notifyUsers(ports, run, findings, newDrift);
+  return notified ?? published;
+}
+
+async function announce(
+  ports: Ports,
+  run: Run,
+  { repository, plan, environment, scope, commit }: Findings,
+  newDrift: readonly LineFinding[],
+): Promise<boolean> {
+  const { id, owner, name } = repository;
+  const lines = newDrift.map((line) => ({
+    line: line.id,
+    resources: line.resources
+      .filter(({ fingerprint }) => fingerprint !== undefined && line.news?.includes(fingerprint))
+      .map(({ key, label, drifted, fingerprint }) => ({ key, label, drifted, fingerprint })),
+  }));
+  try {
+    await ports.bus.publish('drift.found', { id: run.id, run: run.id, repository: { id, owner, name }, plan, environment, scope, commit, lines });
+    return true;
+  } catch (error) {
+    ports.log.warn('could not publish the drift.found event', { run: run.id, code: problemOf(error).code });
+    return false;
+  }
+}
+
+/** Returns undefined if there is no Slack channel and no dashboard issue. */
+async function notifyUsers(ports: Ports, run: Run, findings: Findings, newDrift: readonly LineFinding[]): Promise<boolean | undefined> {
+  const { chat } = ports;
+  const channel = run.slack?.channel;
+  let sent = false;
+  if (chat && channel !== undefined) {
+    await tryPublish(ports, run, async () => {
+      await postOnce(ports, chat, run, purpose, channel, slackDriftNotice(blockIdOf(run, purpose), findings, newDrift, ports.stackName));
+      sent = true;
+    });
+    return sent;
+  }
+  const issue = issueItemOf(await ports.table.get(issueKey(run.repository.id)))?.number;
+  if (issue === undefined || !ports.codeHost.surfaces) return undefined;
+  await tryPublish(ports, run, async () => {
+    const { marker, body } = renderDriftNotice(findings, newDrift, ports.stackName);
+    await ports.codeHost.surfaces?.upsertComment(run.repository, issue, marker, body);
+    sent = true;
+  });
+  return sent;
+}

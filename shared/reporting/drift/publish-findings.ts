@@ -1,0 +1,61 @@
+import type { Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { type DriftState, readDriftStates } from '../../store/scans/drift-state.ts';
+import type { Findings, LineFinding } from '../../store/scans/findings.ts';
+import { recordScanEnd } from '../../store/scans/record-scan-end.ts';
+import { deleteDriftState, updateDriftState } from '../../store/scans/update-drift-state.ts';
+import { inBatches } from '../../table/in-batches.ts';
+import { recordScanOnDashboard } from '../dashboard/record-scan.ts';
+import { nextDriftState } from './line-finding.ts';
+import { notifyNewDrift } from './notify-drift.ts';
+import { scanDocument, scanDocumentKey } from './scan-document.ts';
+
+/**
+ * Updates the dashboard and, where scans are enabled, stores the drift document and drift states and sends notifications. Drift is marked as
+ * notified afterwards, so a crash repeats the notification with the same id rather than losing it.
+ */
+export async function publishFindings(ports: Ports, run: Run, findings: Findings): Promise<void> {
+  await recordScanOnDashboard(ports, run, findings);
+  if (!run.watched) return;
+  if (!findings.problem) await ports.objects.put(scanDocumentKey(findings), JSON.stringify(scanDocument(findings)), { ifAbsent: true });
+  const scope = runScope(run);
+  const known = await readDriftStates(ports.table, scope);
+  await inBatches(findings.lines, (line) => updateDriftState(ports, scope, line.id, known.get(line.id), (before) => nextDriftState(run, line, before)));
+  if (!findings.partial && !findings.problem) await deleteRemovedLines(ports, scope, known, findings);
+  const news = await findUnnotified(ports, scope, findings.lines);
+  if (news.length > 0 && (run.silent || (await notifyNewDrift(ports, run, findings, news)))) {
+    const now = await readDriftStates(ports.table, scope);
+    await inBatches(news, (line) => updateDriftState(ports, scope, line.id, now.get(line.id), (before) => markNotified(line, before)));
+  }
+  await recordScanEnd(ports, run, findings.endedAt);
+}
+
+/** Rereads the drift states, because a concurrent scan or run may have notified or resolved the drift. */
+async function findUnnotified(ports: Ports, scope: string, lines: readonly LineFinding[]): Promise<LineFinding[]> {
+  if (lines.every(({ news }) => news === undefined)) return [];
+  const now = await readDriftStates(ports.table, scope);
+  return lines.flatMap((line) => {
+    const { drifted = [], told = [] } = now.get(line.id) ?? {};
+    const news = (line.news ?? []).filter((one) => !told.includes(one) && drifted.some(({ fingerprint }) => fingerprint === one));
+    return news.length > 0 ? [{ ...line, news }] : [];
+  });
+}
+
+/** Deletes the drift state of lines that are no longer in the plan. */
+async function deleteRemovedLines(ports: Ports, scope: string, known: ReadonlyMap<string, DriftState>, { lines, startedAt }: Findings): Promise<void> {
+  const current = new Set(lines.map(({ id }) => id));
+  await inBatches(
+    [...known.values()].filter(({ line, at }) => !current.has(line) && at <= startedAt),
+    (one) => deleteDriftState(ports, scope, one),
+  );
+}
+
+/** Marks the fingerprints that are still present as notified, even if a newer scan wrote the state. */
+function markNotified({ news = [] }: LineFinding, before: DriftState | undefined): Omit<DriftState, 'line' | 'version'> | undefined {
+  const current = new Set((before?.drifted ?? []).map(({ fingerprint }) => fingerprint));
+  const more = news.filter((one) => current.has(one) && !before?.told?.includes(one));
+  if (!before || more.length === 0) return undefined;
+  const { line: _line, version: _version, ...state } = before;
+  return { ...state, told: [...(before.told ?? []), ...more] };
+}

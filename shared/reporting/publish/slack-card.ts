@@ -1,0 +1,179 @@
+import { createHash } from 'node:crypto';
+import type { Code } from '../../errors/codes.ts';
+import { problemOf } from '../../errors/error.ts';
+import type { RunReport } from '../../model/run/report.ts';
+import { approvalRequestOf, type Run } from '../../model/run/run.ts';
+import type { Chat, ChatMessage, ChatMessageRef } from '../../ports/chat.ts';
+import { all, lacks, present } from '../../ports/condition.ts';
+import { type CardContext, openCard } from '../../render/slack/card.ts';
+import { approvedCard, duplicateCard, endedCard } from '../../render/slack/closed-card.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { queueStep } from '../../store/runs/phase.ts';
+import { blockIdOf, cardPurpose, type PostedMessage, postOnce, postWindow, readPosted } from '../../store/runs/post-once.ts';
+import { readCurrentReport } from '../../store/runs/read-report.ts';
+import { readRun } from '../../store/runs/run-store.ts';
+import { chatKey } from '../../table/keys.ts';
+import { write } from '../../table/write.ts';
+import { readPublishedIds, savePublishedIds, tryPublish } from './published.ts';
+import { withInstallationName } from './shown-by.ts';
+import { postPlanChangedReply, postReminder } from './slack-thread.ts';
+
+/**
+ * Posts the approval request's Slack card, thread replies and reminders. Called on every step of a parked run, so missed posts are retried.
+ * Slack errors are logged and never affect the request.
+ */
+export async function showCard(ports: Ports, run: Run): Promise<void> {
+  const { chat } = ports;
+  const { slack } = run;
+  if (!chat || !slack) return;
+  await trySlack(ports, run, async () => {
+    const { q, digest } = approvalRequestOf(run);
+    const report = withInstallationName(ports, await readCurrentReport(ports, run));
+    const asked = { repository: run.repository.id, run: run.id, q, digest };
+    const facts = { ...(await loadCardFacts(ports, run)), asked, ...(slack.mention === undefined ? {} : { mention: slack.mention }) };
+    const place = await upsertCard(ports, chat, run, slack.channel, openCard(report, facts));
+    if (!place) return;
+    await postPlanChangedReply(ports, chat, run, place, report);
+    await postReminder(ports, chat, run, place);
+  });
+}
+
+/** Replaces the card's buttons with the approvers' names. */
+export async function showApproved(ports: Ports, run: Run, approvedBy: readonly string[]): Promise<void> {
+  await change(ports, run, async (facts) => approvedCard(withInstallationName(ports, await readCurrentReport(ports, run)), { ...facts, approvedBy }));
+}
+
+/** Shows the round's result on the card. Runs that never requested approval have no card. */
+export async function showResultOnCard(ports: Ports, run: Run, report: RunReport): Promise<void> {
+  if (report.status !== 'awaiting') await change(ports, run, async (facts) => endedCard(withInstallationName(ports, report), facts));
+}
+
+/** Updates the card of a paused or finished run, in case its last edit was lost. */
+export async function repairCard(ports: Ports, run: Run): Promise<void> {
+  if (!ports.chat || !run.slack || !run.question || run.report === undefined) return;
+  const report = await readCurrentReport(ports, run);
+  await showResultOnCard(ports, run, report.status === 'awaiting' && run.outcome ? { ...report, status: run.outcome } : report);
+}
+
+/** Refreshes a card that was clicked after its request closed: it missed its final edit or is a duplicate. Errors are only logged. */
+export async function refreshClickedCard(ports: Ports, run: Run, clicked: ChatMessageRef): Promise<void> {
+  const { chat } = ports;
+  const known = await readPosted(ports, run, cardPurpose);
+  if (!chat || !known) return;
+  if (known.channel === clicked.channel && known.ts === clicked.ts) {
+    // mutation-point: slack.repair-card
+    if (known.passedTo !== undefined) await refreshNewOwnersCard(ports, known);
+    return run.phase === 'done' ? repairCard(ports, run) : undefined;
+  }
+  await trySlack(ports, run, () => chat.update(clicked, duplicateCard(blockIdOf(run, 'stray'))));
+}
+
+/** Posts or updates the card. Returns its location, or undefined if a newer run now owns it. */
+async function upsertCard(ports: Ports, chat: Chat, run: Run, channel: string, message: ChatMessage): Promise<ChatMessageRef | undefined> {
+  const known = await readPosted(ports, run, cardPurpose);
+  if (await findNewOwner(ports, known)) return undefined;
+  const place = await postOnce(ports, chat, run, cardPurpose, channel, message);
+  const shown = hashOf(message);
+  if (known?.shown === shown) return place;
+  // A new post is already current; an existing one may not be.
+  if (known) await chat.update(place, message);
+  if (known?.shown === undefined) await savePublishedIds(ports, run, { card: { run: run.id } });
+  await recordCardContent(ports, run, { set: { shown } });
+  return place;
+}
+
+async function change(ports: Ports, run: Run, render: (facts: CardContext) => Promise<ChatMessage>): Promise<void> {
+  const { chat } = ports;
+  if (!chat || !run.slack || !run.question) return;
+  const known = await readPosted(ports, run, cardPurpose);
+  if (!known || (await findNewOwner(ports, known))) return;
+  await trySlack(ports, run, async () => {
+    const message = await render(await loadCardFacts(ports, run));
+    const shown = hashOf(message);
+    const place = known.shown === shown ? undefined : await locateCard(ports, chat, run, known);
+    if (!place) return;
+    await editOrScheduleRetry(ports, run, known, () => chat.update(place, message));
+    await recordCardContent(ports, run, { set: { ts: place.ts, shown }, remove: ['tries'] });
+  });
+}
+
+/** The newer run that took over the card. An interrupted takeover does not count. */
+async function findNewOwner(ports: Ports, known: PostedMessage | undefined): Promise<{ readonly id: string; readonly card: PostedMessage } | undefined> {
+  if (known?.passedTo === undefined) return undefined;
+  const card = await readPosted(ports, { id: known.passedTo }, cardPurpose);
+  return card && { id: known.passedTo, card };
+}
+
+/**
+ * Records the card's content hash after an edit. Slack has no conditional edits, so a slow worker can overwrite a card that a newer run took
+ * over; that run is then asked to render it again. After a crash in between, the next click repairs the card.
+ */
+async function recordCardContent(
+  ports: Ports,
+  run: Run,
+  change: { readonly set: { readonly shown: string; readonly ts?: string }; readonly remove?: string[] },
+) {
+  const key = chatKey(run.id, cardPurpose);
+  // mutation-point: slack.card-owner
+  const noted = await write(ports, key, change, all(present, lacks('passedTo')));
+  if (noted.won || noted.found === undefined) return;
+  if (await findNewOwner(ports, noted.found as unknown as PostedMessage)) return refreshNewOwnersCard(ports, noted.found as unknown as PostedMessage);
+  await write(ports, key, change, present);
+}
+
+/** Clears the current owner's content hash and wakes that run, forcing it to render the card again. */
+async function refreshNewOwnersCard(ports: Ports, passed: PostedMessage): Promise<void> {
+  const by = await findNewOwner(ports, passed);
+  if (!by) return;
+  if (by.card.passedTo !== undefined) return refreshNewOwnersCard(ports, by.card);
+  await write(ports, chatKey(by.id, cardPurpose), { set: {}, remove: ['shown'] }, present);
+  const newer = await readRun(ports.table, by.id);
+  if (newer) await queueStep(ports, newer);
+}
+
+/** Failed edits are retried with backoff, because a finished run has no further steps that would repair the card. */
+const maxEditRetries = 4;
+
+async function editOrScheduleRetry(ports: Ports, run: Run, { tries = 0 }: PostedMessage, edit: () => Promise<void>): Promise<void> {
+  try {
+    await edit();
+  } catch (error) {
+    if (transientCodes.has(problemOf(error).code) && tries < maxEditRetries) {
+      await write(ports, chatKey(run.id, cardPurpose), { set: { tries: tries + 1 } }, present);
+      await queueStep(ports, run, 60 * 2 ** tries);
+    }
+    throw error;
+  }
+}
+
+const transientCodes: ReadonlySet<Code> = new Set(['PROVIDER_AGAIN', 'PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT']);
+
+/** Searches the channel if the response to the original post was lost. */
+const locateCard = async (ports: Ports, chat: Chat, run: Run, known: PostedMessage) =>
+  known.ts === undefined ? chat.find(known.channel, blockIdOf(run, cardPurpose), postWindow(ports, known)) : { channel: known.channel, ts: known.ts };
+
+async function loadCardFacts(ports: Ports, run: Run): Promise<CardContext> {
+  const { check } = await readPublishedIds(ports, run);
+  const checkUrl = check?.commit === run.commit ? ports.codeHost.surfaces?.checkUrl(run.repository, check.id) : undefined;
+  const repositoryUrl = ports.codeHost.surfaces?.repositoryUrl(run.repository);
+  return {
+    id: blockIdOf(run, cardPurpose),
+    ...(repositoryUrl === undefined ? {} : { repositoryUrl }),
+    ...(run.triggeredBy === undefined ? {} : { asker: run.triggeredBy }),
+    ...(checkUrl === undefined ? {} : { checkUrl }),
+  };
+}
+
+/** Missing Slack credentials are not an error, because several installations may share one policy. */
+async function trySlack(ports: Ports, run: Run, show: () => Promise<void>): Promise<void> {
+  await tryPublish(ports, run, async () => {
+    try {
+      await show();
+    } catch (error) {
+      if (problemOf(error).code !== 'SECRET_UNRESOLVED') throw error;
+      ports.log.info('Slack is not configured for this installation', { run: run.id, why: problemOf(error).message });
+    }
+  });
+}
+
+const hashOf = (message: ChatMessage): string => createHash('sha256').update(JSON.stringify(message)).digest('hex').slice(0, 32);

@@ -1,0 +1,50 @@
+import type { RunReport } from '../../model/run/report.ts';
+import { approvalRequestOf, type Run } from '../../model/run/run.ts';
+import type { Chat, ChatMessageRef } from '../../ports/chat.ts';
+import { reminder, stalePlanReply } from '../../render/slack/replies.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { readApprovalRequest } from '../../store/approvals/approval-request.ts';
+import { readDecisions } from '../../store/approvals/decision.ts';
+import { readStaleRecords } from '../../store/approvals/stale-plans.ts';
+import { loadPolicy } from '../../store/repositories/load-policy.ts';
+import { blockIdOf, postOnce, readPosted } from '../../store/runs/post-once.ts';
+
+/** Tells the previous plan's approvers what changed, in the card's thread. */
+export async function postPlanChangedReply(ports: Ports, chat: Chat, run: Run, place: ChatMessageRef, report: RunReport): Promise<void> {
+  const { q, digest } = approvalRequestOf(run);
+  const stop = (await readStaleRecords(ports, run.id)).findLast(({ replanned }) => replanned === digest);
+  const purpose = `moved-${q}`;
+  if (q === 1 || !stop || (await readPosted(ports, run, purpose))?.ts !== undefined) return;
+  const reply = stalePlanReply(blockIdOf(run, purpose), stop, report, await previousDeciders(ports, run, stop.approved, q - 1));
+  await postOnce(ports, chat, run, purpose, place.channel, reply, place.ts);
+}
+
+/** Returns Slack ids where policy maps them, otherwise GitHub logins. */
+async function previousDeciders(ports: Ports, run: Run, digest: string, q: number): Promise<string[]> {
+  const decisions = await readDecisions(ports.table, { digest, run: run.id, q });
+  if (decisions.length === 0) return [];
+  const policy = await loadPolicy(ports, run.repository);
+  const known = Object.values(policy.environments).flatMap(({ approvers = [] }) => approvers);
+  const idOf = (login: string) => known.find(({ github, slack }) => slack !== undefined && github.toLowerCase() === login.toLowerCase())?.slack;
+  return [...new Set(decisions.map(({ person }) => (person.through === 'slack' ? person.principal : undefined) ?? idOf(person.name) ?? person.name))];
+}
+
+/** Fractions of the approval period at which to remind. If both have passed, only the later reminder is sent. */
+const reminders = [
+  { part: 0.9, purpose: 'late' },
+  { part: 0.5, purpose: 'half' },
+] as const;
+
+export async function postReminder(ports: Ports, chat: Chat, run: Run, place: ChatMessageRef): Promise<void> {
+  const { q, digest, expiresAt } = approvalRequestOf(run);
+  // No reminder is needed if the plan is approved and only a freeze blocks it.
+  if (run.frozen?.q === q && (run.approvals?.by.length ?? 0) >= (run.required ?? 1)) return;
+  const question = await readApprovalRequest(ports.table, digest, run.id, q);
+  if (!question) return;
+  const askedAt = Date.parse(question.askedAt);
+  const passed = (ports.clock.now() - askedAt) / (expiresAt - askedAt);
+  const due = reminders.find(({ part }) => passed >= part);
+  if (!due) return;
+  const purpose = `${due.purpose}-${q}`;
+  await postOnce(ports, chat, run, purpose, place.channel, reminder(blockIdOf(run, purpose), expiresAt, run.slack?.mention), place.ts);
+}

@@ -1,0 +1,77 @@
+import { groupOf } from '../../engine/redeploy/with-redeploys.ts';
+import { isWrite, sortEffects } from '../../model/approval/effect.ts';
+import { type PlanDocument, type PlanDrift, type PlannedLine, planFormat, storePlan } from '../../model/approval/plan-document.ts';
+import { isKeep, type PlanValue } from '../../model/config/plan.ts';
+import type { DriftItem } from '../../model/ledger/drift.ts';
+import { isRemoval } from '../../model/run/report.ts';
+import type { LineSpec, Run, RunLine } from '../../model/run/run.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { readPlanState } from '../../store/runs/plan-state.ts';
+
+/** Builds the plan document and stores it under its digest. */
+export async function buildAndStorePlan(ports: Ports, run: Run, lines: readonly RunLine[]): Promise<{ document: PlanDocument; digest: string }> {
+  const document = buildPlanDocument(run, await readPlanState(ports, run), lines, (spec) => groupOf(ports, run, spec));
+  return { document, digest: await storePlan(ports.objects, document) };
+}
+
+/**
+ * Deterministic: lists are sorted, so the same state gives the same bytes regardless of read order, time or run id.
+ * @param redeploys returns the redeploy group that a line's writes trigger, if any.
+ */
+export function buildPlanDocument(
+  run: Run,
+  state: PlanDocument['state'],
+  lines: readonly RunLine[],
+  redeploys: (spec: LineSpec) => string | undefined,
+): PlanDocument {
+  return {
+    format: planFormat,
+    repository: run.repository.id,
+    ...(isRemoval(run.kind) ? { kind: run.kind as 'destroy' | 'prune' } : {}),
+    plan: { name: run.plan.name, path: run.plan.path, hash: isRemoval(run.kind) ? '' : (run.plan.hash ?? '') },
+    environment: run.environment,
+    scope: run.scope,
+    commit: run.commit,
+    state: [...state].sort((a, b) => (a.line < b.line ? -1 : 1)),
+    // mutation-point: plan.sort-lines
+    lines: lines.map((line) => plannedLine(line, redeploys(line.spec))).sort((a, b) => (a.id < b.id ? -1 : 1)),
+    warnings: distinct((run.warnings ?? []).map(({ code }) => code).filter((code) => !outsideDigest.has(code))),
+  };
+}
+
+function plannedLine({ spec, result }: RunLine, redeploys: string | undefined): PlannedLine {
+  const { effects = [], seen = [], accepted, ignored = [], drift = [], notes = {} } = result ?? {};
+  const { id, adapter, op } = spec;
+  return {
+    id,
+    adapter,
+    op,
+    effects: sortEffects([...effects, ...seen]),
+    ...(accepted ? { accepted } : {}),
+    ...unlessEmpty('drift', drift.map(drifted).sort(byResource)),
+    ...(redeploys !== undefined && effects.some(isWrite) ? { redeploys } : {}),
+    ...unlessEmpty('ignored', distinct([...keptPaths(spec), ...ignored])),
+    ...unlessEmpty('warnings', distinct(Object.keys(notes))),
+  };
+}
+
+const unlessEmpty = <Name extends string, T>(name: Name, list: readonly T[]) => (list.length === 0 ? {} : ({ [name]: list } as Record<Name, readonly T[]>));
+
+const drifted = ({ kind, resource, replaced }: DriftItem): PlanDrift => ({ kind, resource: resource.key, ...(replaced ? { replaced } : {}) });
+
+const byResource = (a: PlanDrift, b: PlanDrift): number => (a.resource === b.resource ? (a.kind < b.kind ? -1 : 1) : a.resource < b.resource ? -1 : 1);
+
+const distinct = <T extends string>(names: readonly T[]): T[] => [...new Set(names)].sort();
+
+/** Dotted paths of the parameters that the plan file marks `keep`. */
+function keptPaths({ params }: Pick<LineSpec, 'params'>): string[] {
+  const below = (value: PlanValue, path: string): string[] => {
+    if (isKeep(value)) return [path];
+    if (typeof value !== 'object') return [];
+    return Object.entries(value).flatMap(([name, inside]) => below(inside as PlanValue, path === '' ? name : `${path}.${name}`));
+  };
+  return below(params as PlanValue, '').sort();
+}
+
+/** These follow from the plan file and scope, which the digest binds already. Listing them would void approvals that were requested before they existed. */
+const outsideDigest: ReadonlySet<string> = new Set(['VALUE_AMBIGUOUS', 'PASSWORD_IN_URL', 'HOST_NAME_INVALID']);

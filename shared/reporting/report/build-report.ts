@@ -1,0 +1,217 @@
+import { isPlanLine, withRedeployResult } from '../../engine/redeploy/line-results.ts';
+import { withRestoreRedeploy } from '../../engine/restore/report.ts';
+import { toolOutputAdvice } from '../../engine/stacks/diagnostics.ts';
+import type { Code } from '../../errors/codes.ts';
+import type { Problem } from '../../errors/error.ts';
+import type { DriftItem } from '../../model/ledger/drift.ts';
+import { cancelledHint } from '../../model/run/cancelled-hint.ts';
+import { isRemoval, type LineReport, type LineStatus, type ManualTodo, type RunReport, type RunStatus } from '../../model/run/report.ts';
+import type { LineResult, Run, RunLine } from '../../model/run/run.ts';
+import { type LineDrift, mergeLineDrift } from './drift-of-lines.ts';
+
+/** Combines a line's apply result with its rollback result. */
+function mergedResult(line: RunLine): LineResult {
+  const now = line.result ?? { status: 'skipped', changes: [], outputs: {} };
+  const before = line.applied;
+  if (line.phase !== 'rolling-back' || !before) return now;
+  const notes = { ...before.notes, ...now.notes };
+  const left = now.kept ? { kept: now.kept } : {};
+  if (now.status === 'rollback_failed') return { ...before, status: 'rollback_failed', notes, ...left, ...(now.problem ? { problem: now.problem } : {}) };
+  const untouched = 'unrestored' in notes && !('restored' in notes || 'undone' in notes);
+  // A line reads as unchanged when an earlier attempt or round made its update.
+  const wrote = before.status === 'applied' || (before.status === 'unchanged' && 'restored' in notes);
+  const undone = now.status === 'rolled_back' && wrote && before.stack === undefined && !untouched;
+  return { ...before, status: undone ? 'rolled_back' : before.status, notes, ...left };
+}
+
+function lineReport(line: RunLine, lines: readonly RunLine[], { inputs: all, earlier }: ReportInput): LineReport {
+  const { spec } = line;
+  const { status, changes, outputs, problem, waitingFor, waitingOn, manual, notes } = withRestoreRedeploy(
+    line,
+    withRedeployResult(line, mergedResult(line), lines),
+    lines,
+  );
+  const [inputs, before] = [all?.get(spec.id), status === 'unchanged' ? earlier?.get(spec.id) : undefined];
+  const base = { id: spec.id, adapter: spec.adapter, op: spec.op, status, changes, outputs };
+  return {
+    ...base,
+    ...(inputs ? { inputs } : {}),
+    ...(problem ? { problem } : {}),
+    ...(waitingFor === undefined ? {} : { waitingFor }),
+    ...(waitingOn === undefined ? {} : { waitingOn }),
+    ...(manual ? { manual: withoutFingerprint(manual) } : {}),
+    ...(notes && Object.keys(notes).length > 0 ? { notes } : {}),
+    ...(before ? { earlier: before } : {}),
+  };
+}
+
+function withoutFingerprint({ shown: _, ...todo }: NonNullable<LineResult['manual']>): ManualTodo {
+  return todo;
+}
+
+const endedUnsuccessfully = (status: RunStatus): boolean => status !== 'partial' && status !== 'awaiting' && status !== 'complete';
+
+/** Removes the confirm command from a manual step, since an ended run would refuse it. */
+function withoutConfirm({ manual, problem, ...line }: LineReport): LineReport {
+  if (!manual) return { ...line, ...(problem ? { problem } : {}) };
+  const { confirm: _none, ...todo } = manual;
+  const hint = 'This run has ended, so the step cannot be confirmed. Fix the failure, then confirm the step in the next run.';
+  return { ...line, manual: todo, ...(problem?.code === 'MANUAL_STEP_PENDING' ? { problem: { ...problem, hint } } : problem ? { problem } : {}) };
+}
+
+const failing: ReadonlySet<LineStatus> = new Set(['failed', 'blocked', 'error', 'rollback_failed', 'destroy_failed']);
+
+const failuresWithoutRollback: ReadonlySet<Code> = new Set(['EXTERNAL_FAILED', 'REDEPLOY_FAILED', 'WAIT_TIMEOUT']);
+
+const hasFailed = ({ status, problem }: LineResult): boolean => failing.has(status) || (problem !== undefined && failuresWithoutRollback.has(problem.code));
+
+/** The first failed line that has an error. Ignores waiting lines and skipped dependants. */
+export function firstFailure(lines: readonly RunLine[]): { readonly line: string; readonly problem: Problem } | undefined {
+  for (const line of lines) {
+    const result = mergedResult(line);
+    if (result.problem && hasFailed(result)) return { line: line.spec.id, problem: result.problem };
+  }
+  return undefined;
+}
+
+/** Derives the round's status from its stop cause and line results. */
+export function roundStatus(run: Run, lines: readonly RunLine[]): RunStatus {
+  if (run.stopping?.cause === 'died') return 'failed';
+  if (run.stopping?.cause === 'superseded' || run.stopping?.cause === 'cancelled') return run.stopping.cause;
+  const results = lines.map(mergedResult);
+  const failed = results.some((result) => hasFailed(result) || (isRemoval(run.kind) && result.status === 'skipped' && !result.moved));
+  if (failed) return 'failed';
+  return results.some((result) => result.status === 'waiting') ? 'partial' : 'complete';
+}
+
+/** A failed or blocked line triggers rollback. A failed external event does not. */
+export function mustRollBack(run: Run, lines: readonly RunLine[]): boolean {
+  // A crash while entering rollback may already have moved results to `applied`.
+  const statuses = lines.map((line) => (line.applied ?? line.result)?.status);
+  return run.kind === 'apply' && (statuses.includes('failed') || statuses.includes('blocked'));
+}
+
+export interface ReportInput {
+  readonly status: RunStatus;
+  readonly lines: readonly RunLine[];
+  /** For plans: the source of each line's values. */
+  readonly inputs?: ReadonlyMap<string, NonNullable<LineReport['inputs']>>;
+  /** Labels of resources written in earlier rounds, by line. */
+  readonly earlier?: ReadonlyMap<string, readonly string[]>;
+  readonly managed: number;
+  readonly finishedAt: string;
+  readonly drift?: readonly DriftItem[];
+  /** Updates that were not rolled back. */
+  readonly notUndone?: readonly string[];
+  readonly stays?: readonly string[];
+  readonly question?: RunReport['question'];
+  readonly decisions?: RunReport['decisions'];
+  readonly stops?: RunReport['stops'];
+  readonly problem?: Problem;
+  readonly recovery?: RunReport['recovery'];
+}
+
+const bypassWarnings = ({ options: { beside } }: Run): Problem[] =>
+  beside === undefined
+    ? []
+    : [{ code: 'STACK_BYPASSED', message: `This run used --local, so its changes are missing from the ledger of installation ${beside}.` }];
+
+const unverifiedHeadWarnings = ({ honoured, commit }: Run): Problem[] =>
+  honoured?.head === undefined
+    ? []
+    : [
+        {
+          code: 'HEAD_UNVERIFIED',
+          message: `GitHub was unavailable during the approval check, so Lockkeeper could not verify that ${commit.slice(0, 7)} was still the latest commit.`,
+        },
+      ];
+
+function deletedDriftWarnings(lines: readonly RunLine[]): Problem[] {
+  const notes = lines.flatMap((line) => {
+    const changed = mergedResult(line).notes?.['changedOutside'];
+    return changed === undefined ? [] : [{ line: line.spec.id, changed }];
+  });
+  return notes.map(({ line, changed }) => ({
+    code: 'CHANGED_OUTSIDE',
+    message: `Line ${line}: ${changed} was deleted although it had been changed outside Lockkeeper.`,
+  }));
+}
+
+const toolDifferedWarnings = (lines: readonly RunLine[]): Problem[] =>
+  lines.flatMap((line): Problem[] => {
+    const differs = mergedResult(line).notes?.['differs'];
+    if (differs === undefined || mergedResult(line).stack === undefined) return [];
+    return [
+      {
+        code: 'TOOL_DIFFERED',
+        message: `Line ${line.spec.id}: the tool reported changes that differ from the approved plan: ${differs}.`,
+        hint: toolOutputAdvice(line.run, line.spec.id),
+      },
+    ];
+  });
+
+const toolWarnings = (line: RunLine): Problem[] =>
+  (mergedResult(line).stack?.warnings ?? []).map(({ code, message }) => ({ code, message: `Line ${line.spec.id}: ${message}` }));
+
+function dashboardRequestFields({ options: { ticked } }: Run): Pick<RunReport, 'ticked'> {
+  if (ticked === undefined) return {};
+  const { box, digest, by, at } = ticked;
+  return { ticked: { box, digest, by, at } };
+}
+
+const driftOf = (line: RunLine, result: LineResult | undefined): LineDrift => ({
+  line,
+  drift: result?.drift ?? [],
+  wants: (result?.changes ?? []).map(({ key }) => key),
+});
+
+/** Builds the report of a round, keeping the given line order. */
+export function buildReport(run: Run, input: ReportInput): RunReport {
+  const results = input.lines.map(mergedResult);
+  const reason = input.problem ?? run.problem ?? run.stopping?.problem;
+  const problem = reason?.code === 'CANCELLED' ? { hint: cancelledHint(run, results, input.stays), ...reason } : reason;
+  return {
+    format: 1,
+    run: run.id,
+    kind: run.kind ?? (run.intent === 'follow' ? 'apply' : run.intent),
+    status: input.status,
+    round: run.round,
+    repository: { id: run.repository.id, owner: run.repository.owner, name: run.repository.name },
+    plan: { name: run.plan.name, path: run.plan.path, ...(run.plan.hash === undefined ? {} : { hash: run.plan.hash }) },
+    environment: run.environment,
+    scope: run.scope,
+    commit: run.commit,
+    ...(run.pullRequest === undefined ? {} : { pullRequest: run.pullRequest }),
+    startedAt: run.startedAt,
+    finishedAt: input.finishedAt,
+    ...(problem && input.status !== 'complete' && input.status !== 'partial' ? { problem } : {}),
+    lines: input.lines
+      .filter(isPlanLine)
+      .map((line) => lineReport(line, input.lines, input))
+      .map((line) => (endedUnsuccessfully(input.status) ? withoutConfirm(line) : line)),
+    drift: [...mergeLineDrift(input.lines.map((line, at) => driftOf(line, results[at]))), ...(input.drift ?? [])],
+    warnings: [
+      ...bypassWarnings(run),
+      ...unverifiedHeadWarnings(run),
+      ...(run.warnings ?? []),
+      ...input.lines.flatMap(({ spec }) => spec.warnings ?? []),
+      ...deletedDriftWarnings(input.lines),
+      ...toolDifferedWarnings(input.lines),
+      ...input.lines.flatMap(toolWarnings),
+      ...results.flatMap(({ warnings }) => warnings ?? []),
+    ],
+    notUndone: input.status === 'failed' || run.options.undo !== undefined ? (input.notUndone ?? []) : [],
+    ...(input.stays && input.stays.length > 0 ? { stays: input.stays } : {}),
+    kept: results.flatMap((result) => result.kept ?? []),
+    ...(input.question ? { question: input.question } : {}),
+    ...(input.decisions && input.decisions.length > 0 ? { decisions: input.decisions } : {}),
+    ...(input.stops && input.stops.length > 0 ? { stops: input.stops } : {}),
+    ...(input.recovery ? { recovery: input.recovery } : {}),
+    ...(run.honoured?.head ? { head: run.honoured.head } : {}),
+    ...(run.options.undo === undefined ? {} : { undoes: run.options.undo }),
+    ...(run.options.restore && { restores: true }),
+    ...dashboardRequestFields(run),
+    ...(run.tookOver === undefined ? {} : { tookOver: run.tookOver }),
+    managed: input.managed,
+  };
+}

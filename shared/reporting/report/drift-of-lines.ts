@@ -1,0 +1,30 @@
+import type { DriftItem } from '../../model/ledger/drift.ts';
+import { identityHash } from '../../model/ledger/identity.ts';
+import type { RunLine } from '../../model/run/run.ts';
+
+export interface LineDrift {
+  readonly line: RunLine;
+  readonly drift: readonly DriftItem[];
+  /** Keys of the resources that the line declares. */
+  readonly wants: readonly string[];
+}
+
+/** Merges the drift of all lines. An unmanaged resource is listed once, and not at all if another line declares it. */
+export function mergeLineDrift(lines: readonly LineDrift[]): DriftItem[] {
+  const wanted = new Set(lines.flatMap(({ line, wants }) => wants.map((key) => identityIn(line, key))));
+  const reported = new Set<string>();
+  return lines.flatMap(({ line, drift }) =>
+    drift.filter(({ kind, resource }) => {
+      if (kind !== 'unmanaged') return true;
+      const identity = identityIn(line, resource.key);
+      const isNew = !wanted.has(identity) && !reported.has(identity);
+      reported.add(identity);
+      return isNew;
+    }),
+  );
+}
+
+function identityIn({ spec, result, applied }: RunLine, key: string): string {
+  const account = spec.account ?? result?.account ?? applied?.account ?? {};
+  return identityHash({ adapter: spec.adapter, account, key });
+}

@@ -1,0 +1,63 @@
+import type { DriftItem } from '../../model/ledger/drift.ts';
+import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
+import { identityHash } from '../../model/ledger/identity.ts';
+import type { RunLine } from '../../model/run/run.ts';
+import { shellQuote } from '../../model/run/suggested-commands.ts';
+
+export interface Orphans {
+  /** New content of the ledger lines that change, by line. */
+  readonly entries: ReadonlyMap<string, readonly Entry[]>;
+  readonly drift: readonly DriftItem[];
+}
+
+/** Statuses for which a line's result lists all its desired resources. */
+const observed: ReadonlySet<string> = new Set(['applied', 'unchanged', 'create', 'update', 'adopt']);
+
+/**
+ * Finds ledger entries that the plan no longer declares. They become orphans and stay until explicitly removed. A line that did not run keeps
+ * its entries. Pure.
+ */
+export function findOrphans(ledger: readonly LedgerLine[], lines: readonly RunLine[]): Orphans {
+  const byId = new Map(lines.map((line) => [line.spec.id, line]));
+  const entries = new Map<string, readonly Entry[]>();
+  const drift: DriftItem[] = [];
+  for (const line of ledger) {
+    const unwanted = unwantedIn(line, byId.get(line.line));
+    if (unwanted.size === 0) continue;
+    const next = line.entries.flatMap((entry) => (unwanted.has(identityHash(entry)) ? orphaned(entry) : [entry]));
+    drift.push(...next.filter((entry) => entry.orphan).map((entry) => orphanDrift(line, entry)));
+    if (JSON.stringify(next) !== JSON.stringify(line.entries)) entries.set(line.line, next);
+  }
+  return { entries, drift };
+}
+
+function unwantedIn(line: LedgerLine, ran: RunLine | undefined): ReadonlySet<string> {
+  if (!ran) return new Set(line.entries.map(identityHash));
+  const result = ran.applied ?? ran.result;
+  if (!result || !observed.has(result.status)) return new Set();
+  const account = result.account ?? ran.spec.account ?? {};
+  // The ledger records a stack as one entry, not its individual resources.
+  const keys = result.stack ? [result.stack.key] : result.changes.map(({ key }) => key);
+  const wanted = new Set(keys.map((key) => identityHash({ adapter: ran.spec.adapter, account, key })));
+  return new Set(line.entries.map(identityHash).filter((identity) => !wanted.has(identity)));
+}
+
+/**
+ * Unmodified adopted resources and irreversible actions need no removal, so they are dropped. An overwritten adopted resource is kept so its
+ * original value can be restored.
+ */
+const orphaned = (entry: Entry): Entry[] => ((entry.createdBy === 'adopted' && !entry.original) || isFinal(entry) ? [] : [{ ...entry, orphan: true }]);
+
+const isFinal = (entry: Entry): boolean => isOneTimeEntry(entry) && entry.manual?.undo === undefined && entry.action?.undo === undefined;
+
+export function orphanDrift(line: Pick<LedgerLine, 'line'>, entry: Entry): DriftItem {
+  const resource = { key: entry.key, label: entry.label, ...(entry.id === undefined ? {} : { id: entry.id }) };
+  return {
+    kind: 'orphan',
+    adapter: entry.adapter,
+    op: entry.op,
+    line: line.line,
+    resource,
+    message: `${entry.label} is no longer in the plan. Run \`lockkeeper prune ${shellQuote(line.line)}\` to remove it.`,
+  };
+}

@@ -1,0 +1,50 @@
+import { isRemoval, type ReportedApprovalRequest, type RunReport } from '../../model/run/report.ts';
+import type { Run, RunLine } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { diffWithPreviousRequest } from '../../store/approvals/previous-request.ts';
+import { readStaleRecords } from '../../store/approvals/stale-plans.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { countManagedResources } from '../../store/ledger/managed.ts';
+import { writtenBy } from '../../store/ledger/written-by.ts';
+import { buildReport } from './build-report.ts';
+import { findOrphans } from './orphans.ts';
+import { planInputs } from './plan-inputs.ts';
+
+/**
+ * Stores the report that approvers see. The key includes the step attempt because each attempt has its own expiry; the run item points to the
+ * valid one. The redactor must already know the run's secrets.
+ * @returns the object key.
+ */
+export async function storeRequestReport(ports: Ports, run: Run, question: NonNullable<Run['question']>, lines: readonly RunLine[]): Promise<string> {
+  const { digest, expiresAt } = question;
+  const { approvers, required, allowSelf, channels } = run;
+  const ledger = await readLedger(ports.table, runScope(run));
+  const done = run.round > 1 ? writtenBy(run.id, ledger) : [];
+  // Show approvers the resources that this plan will orphan.
+  const drift = isRemoval(run.kind) ? [] : findOrphans(ledger, lines).drift;
+  const planned = buildReport(run, {
+    status: 'awaiting',
+    lines,
+    inputs: planInputs(ports, lines),
+    managed: await countManagedResources(ports, run),
+    finishedAt: new Date(ports.clock.now()).toISOString(),
+    stops: await readStaleRecords(ports, run.id),
+    drift,
+  });
+  const earlier = await diffWithPreviousRequest(ports, run, planned.lines);
+  const asked: ReportedApprovalRequest = {
+    digest,
+    q: question.q,
+    expiresAt: new Date(expiresAt).toISOString(),
+    ...(approvers && { approvers }),
+    ...(required !== undefined && required > 1 && { required }),
+    ...(allowSelf && { allowSelf }),
+    ...(channels && { channels }),
+    ...(earlier && { earlier }),
+  };
+  const report: RunReport = { ...planned, question: asked, ...(done.length > 0 ? { done } : {}) };
+  const key = `runs/${run.id}/question-${question.q}-${run.step?.attempt ?? 0}.json`;
+  await ports.objects.put(key, JSON.stringify(ports.redactor.maskJson(report)), { ifAbsent: true });
+  return key;
+}

@@ -1,0 +1,52 @@
+import { LockkeeperError, type Problem } from '../errors/error.ts';
+import type { ProviderBlock, ReleaseContext } from '../model/config/plan.ts';
+import type { WriteGuard } from '../model/op/bind.ts';
+import type { CredentialSpec, Op, OpCall } from '../model/op/op.ts';
+import type { Run, RunLine } from '../model/run/run.ts';
+import type { SecretSet } from '../secrets/secret-set.ts';
+import type { WorkerPorts } from './ports.ts';
+
+export const contextOf = (run: Pick<Run, 'environment' | 'scope' | 'branch' | 'commit' | 'pullRequest'>): ReleaseContext => ({
+  environment: run.environment,
+  scope: run.scope,
+  branch: run.branch,
+  sha: run.commit,
+  pullRequest: run.pullRequest,
+});
+
+/** Finds a line's op. The plan was validated, so a missing op means that Lockkeeper's version changed after the run was prepared. */
+export function opOf(ports: WorkerPorts, at: { adapter: string; op: string }): Op {
+  const op = ports.registry.find(at.adapter, at.op);
+  if (op) return op;
+  throw new LockkeeperError({ code: 'OP_UNKNOWN', message: `This version of Lockkeeper has no op ${at.adapter}.${at.op}.` });
+}
+
+/** Whether a line is a Terraform, OpenTofu or Pulumi stack. */
+export const isStack = (ports: WorkerPorts, at: { adapter: string; op: string }): boolean => opOf(ports, at).stack !== undefined;
+
+/** The adapter's credentials plus any that the provider block names. */
+export const credentialsOf = (op: Op, provider: ProviderBlock): readonly CredentialSpec[] => [...op.credentials, ...(op.credentialsFor?.(provider) ?? [])];
+
+/** Binds a line's op to its credentials, its provider's ids and the job's deadline. */
+export async function bindLineOp(
+  ports: WorkerPorts,
+  run: Run,
+  line: Pick<RunLine, 'spec'>,
+  secrets: SecretSet,
+  guard: WriteGuard,
+): Promise<{ op: Op; call: OpCall }> {
+  const op = opOf(ports, line.spec);
+  const bound = ports.bindOp(op, { line: line.spec.id, credentials: secrets.credentials, provider: line.spec.provider, context: contextOf(run), guard });
+  const identity = line.spec.account ?? (await identityOf(op, run, bound));
+  return { op, call: { ...bound, identity } };
+}
+
+/** Resolves a provider block to the provider's ids. A stack is identified by the repository that contains its code. */
+export const identityOf = (op: Op, { repository }: Pick<Run, 'repository'>, bound: Omit<OpCall, 'identity'>): Promise<Record<string, string>> =>
+  op.stack ? Promise.resolve({ repository: repository.id }) : op.identity(bound);
+
+/** Masks secrets in a problem so that it can be stored and displayed. */
+export function maskProblem(ports: Pick<WorkerPorts, 'redactor'>, problem: Problem): Problem {
+  const { code, ...rest } = problem;
+  return { code, ...ports.redactor.maskJson(rest) };
+}

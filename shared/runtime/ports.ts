@@ -1,0 +1,80 @@
+import type { Scalar } from '../model/config/plan.ts';
+import type { BindOp } from '../model/op/bind.ts';
+import type { OpRegistry } from '../model/op/op.ts';
+import type { Bus } from '../ports/bus.ts';
+import type { Chat } from '../ports/chat.ts';
+import type { Clock } from '../ports/clock.ts';
+import type { CodeHost, Repository } from '../ports/code-host.ts';
+import type { Ids } from '../ports/ids.ts';
+import type { Log } from '../ports/log.ts';
+import type { Objects } from '../ports/objects.ts';
+import type { Queues } from '../ports/queue.ts';
+import type { Roles } from '../ports/roles.ts';
+import type { StateMachine } from '../ports/state-machine.ts';
+import type { Table } from '../ports/table.ts';
+import type { ToolRunner } from '../ports/tool-runner.ts';
+import type { Redactor } from '../redact/redactor.ts';
+import type { EncryptionKey, FingerprintKey } from '../secrets/keys.ts';
+import type { SecretSource } from '../secrets/source.ts';
+
+/** Timeouts from the CloudFormation template, in milliseconds. */
+export interface Timing {
+  /** How long a lease lives without renewal. */
+  readonly leaseTtl: number;
+  /** The shortest lease that policy may set. Defaults to the lesser of five minutes and `leaseTtl`. */
+  readonly leastLeaseTtl?: number;
+  /** How far a worker's clock may be off. */
+  readonly skew: number;
+  /** Time-out of the function this code runs in; a claim lives five seconds longer. */
+  readonly functionTimeout: number;
+  /** Time-out of one request to the table. */
+  readonly storeTimeout: number;
+  /** Time-out of one provider request, body included. */
+  readonly httpTimeout: number;
+}
+
+/** The ports that every job has. */
+export interface BasePorts {
+  readonly table: Table;
+  readonly queues: Queues;
+  readonly clock: Clock;
+  readonly ids: Ids;
+  readonly log: Log;
+  readonly timing: Timing;
+}
+
+/** The ports of a line job, which also calls providers and handles secrets. */
+export interface WorkerPorts extends BasePorts {
+  readonly redactor: Redactor;
+  readonly registry: OpRegistry;
+  readonly bindOp: BindOp;
+  readonly keys: { readonly fingerprint: FingerprintKey; readonly sealing: EncryptionKey };
+  /** Runs Terraform, OpenTofu and Pulumi jobs (P9). */
+  readonly tools?: ToolRunner;
+  /** Providers and secrets are simulated. Tools are not run, since they would change real infrastructure. */
+  readonly simulated?: true;
+  readonly objects?: Objects;
+  /** Assumes the AWS roles that policy names for stacks. */
+  readonly roles?: Roles;
+  /** Sensitive outputs that this job has seen. Stored encrypted with its result so other jobs can mask them. */
+  readonly seen?: Map<string, Scalar>;
+}
+
+/** The ports of a control step. */
+export interface Ports extends WorkerPorts {
+  readonly objects: Objects;
+  readonly codeHost: CodeHost;
+  readonly secrets: SecretSource;
+  readonly bus: Bus;
+  readonly machine: StateMachine;
+  /** Absent if Slack is not available. */
+  readonly chat?: Chat;
+  /** The local emulator or an AWS installation. Determines whose decisions count. */
+  readonly stack: 'embedded' | 'deployed';
+  /** The installation's name, shown in suggested commands. */
+  readonly stackName?: string;
+  /** Whether a repository is on the installation's allow-list. */
+  readonly serves: (repository: Repository) => boolean;
+  /** Reads an environment variable that a provider block refers to. */
+  readonly variable?: (name: string) => string | undefined;
+}

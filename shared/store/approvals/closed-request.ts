@@ -1,0 +1,57 @@
+import type { Run } from '../../model/run/run.ts';
+import type { BasePorts } from '../../runtime/ports.ts';
+import { latestRuns } from '../runs/latest-runs.ts';
+import { readStaleRecords } from './stale-plans.ts';
+
+type Reads = Pick<BasePorts, 'table'>;
+
+const short = (id: string): string => id.slice(0, 12);
+
+/** Explains why a recent approval request is closed and what to do next. Returns undefined if no recent run made it. */
+export async function explainClosedRequest(store: Reads, repository: string, prefix: string): Promise<{ message: string; hint?: string } | undefined> {
+  for (const run of await latestRuns(store, repository)) {
+    const message = await explainClosedRequestInRun(store, run, prefix);
+    if (message === undefined) continue;
+    const hint = nextStepHint(run);
+    return { message, ...(hint === undefined ? {} : { hint }) };
+  }
+  return undefined;
+}
+
+export async function explainClosedRequestInRun(store: Reads, run: Run, prefix: string): Promise<string | undefined> {
+  if (run.question?.digest.startsWith(prefix)) {
+    const name = short(run.question.digest);
+    return isPausedOrDone(run)
+      ? `Plan ${name} is no longer waiting for approval: run ${short(run.id)} has ended as ${run.outcome}.${supersededReason(run)}`
+      : `Plan ${name} has already been decided: run ${short(run.id)} is running (${run.phase}).`;
+  }
+  const stop = run.round > 1 ? (await readStaleRecords(store, run.id)).find(({ approved }) => approved.startsWith(prefix)) : undefined;
+  if (!stop) return undefined;
+  const next = stop.replanned === null ? 'and is being planned again' : `and was planned again as ${short(stop.replanned)}`;
+  return `Plan ${short(stop.approved)} became stale ${next}: run ${short(run.id)} is ${run.outcome ?? run.phase}.`;
+}
+
+const isPausedOrDone = ({ phase }: Pick<Run, 'phase'>): boolean => phase === 'done' || phase === 'waiting';
+
+function supersededReason({ outcome, problem, stopping }: Run): string {
+  const why = problem ?? stopping?.problem;
+  return outcome === 'superseded' && why ? ` ${why.message}` : '';
+}
+
+export function nextStepHint(run: Pick<Run, 'id' | 'phase' | 'outcome' | 'options'>): string | undefined {
+  const id = short(run.id);
+  if (run.phase === 'awaiting') return undefined;
+  if (run.phase !== 'done') return `Run \`lockkeeper cancel ${id}\` to stop the run before its next write.`;
+  switch (run.outcome) {
+    case 'rejected':
+    case 'expired':
+    case 'cancelled':
+    case 'failed':
+      return run.options.ticked ? 'Select the checkbox on the dashboard again.' : `Run \`lockkeeper retry ${id}\` to plan again and request a new approval.`;
+    case 'superseded':
+    case 'stale':
+      return 'Run `lockkeeper runs` to list pending approvals.';
+    default:
+      return `Run \`lockkeeper receipt ${id}\` to see its changes, or \`lockkeeper undo ${id}\` to remove what it created.`;
+  }
+}

@@ -1,0 +1,130 @@
+import { LockkeeperError } from '../../errors/error.ts';
+import type { Decision, Person } from '../../model/approval/decision.ts';
+import { decision, verdicts } from '../../model/approval/decision.ts';
+import { absent, all, any, below, equal, has, lacks, present } from '../../ports/condition.ts';
+import type { Table } from '../../ports/table.ts';
+import { decisionKey, decisionPrefix, planPartition } from '../../table/keys.ts';
+import type { Writer } from '../../table/write.ts';
+import { write } from '../../table/write.ts';
+import type { ApprovalRequest } from './approval-request.ts';
+
+/**
+ * Format 2 added the `github`, `slack` and `tick` channels; format 3 added withdrawal. Older code must stop at these, or it would drop a
+ * rejection or count a withdrawn approval.
+ */
+const format = 3;
+const formatOf = ({ through }: Person): number => (through === 'machine' || through === 'aws' ? 1 : 2);
+
+type RequestKey = Pick<ApprovalRequest, 'digest' | 'run' | 'q'>;
+
+/** Identifies a user across channels. Everyone except the local user is keyed by GitHub login. */
+export const accountOf = ({ name, through }: Person): string => (through === 'machine' ? `machine:${name}` : `github:${name.toLowerCase()}`);
+
+// mutation-point: decision.query
+const itemsOf = (table: Table, request: RequestKey) => table.query(planPartition(request.digest), decisionPrefix(request.run, request.q));
+
+const keyOf = (request: RequestKey, by: Person) => decisionKey(request.digest, request.run, request.q, accountOf(by));
+
+/**
+ * Stores a decision. Call this before waking the run, so that an early click or a crash loses nothing.
+ * Each user has one decision per request. Until it is consumed (P7), an approval can become a rejection or be repeated through another
+ * channel, since the first channel may no longer count. An ignored decision can be replaced too: otherwise anyone with write access could
+ * block a user by rejecting in their name. A late or duplicate event cannot restore a withdrawn decision.
+ * @returns the user's stored decision, which may be a withdrawn one.
+ */
+export async function recordDecision(writer: Writer, request: RequestKey, incoming: Decision): Promise<Decision> {
+  const key = keyOf(request, incoming.person);
+  const first = await write(writer, key, { put: { ...incoming, format: formatOf(incoming.person) } }, absent);
+  if (first.won) return incoming;
+  const found = first.found as unknown as Decision;
+  if (found.withdrawn !== undefined) {
+    if (isStaleDelivery(incoming, found)) return found;
+    const rewritten = await write(writer, key, { put: { ...incoming, format: formatOf(incoming.person) } }, all(present, equal('withdrawn', found.withdrawn)));
+    return rewritten.won ? incoming : recordDecision(writer, request, incoming);
+  }
+  if (incoming.verdict === found.verdict && isSameChannel(incoming.person, found.person)) return found;
+  const set = {
+    verdict: incoming.verdict,
+    at: incoming.at,
+    person: incoming.person,
+    format: formatOf(incoming.person),
+    ...(incoming.told !== undefined && { told: incoming.told }),
+  };
+  const replaceable = all(present, any(equal('verdict', 'approve'), has('ignored')), lacks('honoured'), lacks('withdrawn'));
+  const changed = await write(writer, key, { set, remove: ['ignored'] }, replaceable);
+  return changed.won ? incoming : (changed.found as unknown as Decision);
+}
+
+/** Compares channel and principal, so that a decision from an unmapped principal cannot block the real user's. */
+export const isSameChannel = (one: Person, other: Person): boolean =>
+  one.through === other.through && one.principal === other.principal && one.via === other.via;
+
+/** Whether the incoming decision repeats the withdrawn one or predates the withdrawal. */
+const isStaleDelivery = ({ told, at }: Decision, found: Decision): boolean =>
+  told !== undefined && found.withdrawn !== undefined && (told === found.told || at < found.withdrawn);
+
+/**
+ * Reads a request's decisions with a consistent read, skipping malformed and withdrawn items.
+ * @throws LockkeeperError RECEIPT_VERSION for a newer format, which could be a rejection.
+ */
+export async function readDecisions(table: Table, request: RequestKey): Promise<Decision[]> {
+  const items = await itemsOf(table, request);
+  const newer = items.find((item) => Number(item['format']) > format);
+  if (newer)
+    throw new LockkeeperError({ code: 'RECEIPT_VERSION', message: `A decision has format ${String(newer['format'])}; this version reads format ${format}.` });
+  const decisions = items.flatMap((item) => decision.safeParse(item).data ?? []);
+  return decisions.filter(({ withdrawn }) => withdrawn === undefined);
+}
+
+/** Limits a delayed withdrawal to decisions made before these times (ISO 8601). */
+export type WithdrawalCutoff = Readonly<Record<Decision['verdict'], string>>;
+
+/**
+ * Withdraws a user's decision and leaves the request open. Idempotent. This races with `consumeDecisions`: the first write wins and the other
+ * fails.
+ * @returns `none` if the user has no decision, `later` if it is newer than the cutoff, `honoured` if it was already consumed.
+ */
+export async function withdrawDecision(
+  writer: Writer,
+  request: RequestKey,
+  by: Person,
+  at: string,
+  given?: WithdrawalCutoff,
+): Promise<'withdrawn' | 'honoured' | 'none' | 'later'> {
+  // mutation-point: decision.withdraw-condition
+  const free = all(present, lacks('honoured'), lacks('withdrawn'));
+  const meant = given ? all(free, any(...verdicts.map((verdict) => all(equal('verdict', verdict), below('at', given[verdict]))))) : free;
+  const taken = await write(writer, keyOf(request, by), { set: { withdrawn: at, format } }, meant);
+  if (taken.won || taken.found?.['withdrawn'] !== undefined) return 'withdrawn';
+  if (taken.found === undefined) return 'none';
+  return taken.found['honoured'] === undefined ? 'later' : 'honoured';
+}
+
+/**
+ * Locks the evaluated decisions against withdrawal by storing the step's attempt number in `honoured`. Idempotent.
+ * @returns false if one was withdrawn or changed meanwhile, so all must be evaluated again.
+ */
+export async function consumeDecisions(writer: Writer, request: RequestKey, evaluated: readonly Decision[], attempt: number): Promise<boolean> {
+  for (const one of evaluated) {
+    // mutation-point: decision.consume-condition
+    const unchanged = all(present, equal('verdict', one.verdict), lacks('withdrawn'));
+    if (!(await write(writer, keyOf(request, one.person), { set: { honoured: attempt } }, unchanged)).won) return false;
+  }
+  return true;
+}
+
+/** Makes decisions withdrawable again when the request is still open. Only releases those consumed before `attempt`. */
+export async function releaseDecisions(writer: Writer, request: RequestKey, attempt: number): Promise<void> {
+  const items = await itemsOf(writer.table, request);
+  for (const { pk, sk, honoured } of items) {
+    if (honoured !== undefined) await write(writer, { pk, sk }, { set: {}, remove: ['honoured'] }, all(present, below('honoured', attempt)));
+  }
+}
+
+/** Records why a decision does not count, unless the decision has since changed. Returns whether a new reason was stored. */
+export async function markDecisionIgnored(writer: Writer, request: RequestKey, incoming: Decision, why: string): Promise<boolean> {
+  if (incoming.ignored === why) return false;
+  return (
+    await write(writer, keyOf(request, incoming.person), { set: { ignored: why } }, all(present, equal('verdict', incoming.verdict), equal('at', incoming.at)))
+  ).won;
+}

@@ -1,0 +1,66 @@
+import { LockkeeperError } from '../../errors/error.ts';
+import { findPlanDocument, type PlanDocument } from '../../model/approval/plan-document.ts';
+import type { RunReport } from '../../model/run/report.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { latestRuns } from '../runs/latest-runs.ts';
+import { type ApprovalRequest, findOpenApprovalRequests, listRequestsForPlan } from './approval-request.ts';
+import { digestPrefix } from './find-request.ts';
+import { readStaleRecords } from './stale-plans.ts';
+
+export interface PlanWithRequests {
+  readonly digest: string;
+  readonly document: PlanDocument;
+  /** Oldest first. */
+  readonly questions: readonly ApprovalRequest[];
+  /** The masked report of the latest approval request. Absent after 90 days, or if an older version made the request. */
+  readonly shown?: RunReport;
+}
+
+type Reads = Pick<Ports, 'table' | 'objects'>;
+
+/**
+ * Finds a plan and verifies its digest. A prefix matches open approval requests and recent runs; a full digest matches any plan of the
+ * repository.
+ * @throws LockkeeperError USAGE for an invalid or ambiguous prefix; NOT_FOUND; PLAN_CORRUPT; RECEIPT_VERSION.
+ */
+export async function findPlan(reads: Reads, repository: string, wanted: string): Promise<PlanWithRequests> {
+  const prefix = digestPrefix(wanted);
+  const [digest, another, ...more] = await digestsWith(reads, repository, prefix);
+  if (digest === undefined) throw notFound(prefix);
+  if (another !== undefined) {
+    const all = [digest, another, ...more];
+    const message = `${all.length} plans begin with ${prefix}: ${all.map((one) => one.slice(0, prefix.length + 4)).join(', ')}.`;
+    throw new LockkeeperError({ code: 'USAGE', message, hint: 'Use a longer digest prefix.' });
+  }
+  const found = await findPlanDocument(reads.objects, digest);
+  const questions = await listRequestsForPlan(reads.table, digest);
+  if (!found.document) throw prefix.length === 64 && questions.length === 0 ? notFound(prefix) : new LockkeeperError(found.problem);
+  if (found.document.repository !== repository) throw notFound(prefix);
+  const shown = await readRequestReport(reads, questions.at(-1));
+  return { digest, document: found.document, questions, ...(shown ? { shown } : {}) };
+}
+
+const notFound = (prefix: string): LockkeeperError =>
+  new LockkeeperError({
+    code: 'NOT_FOUND',
+    message: `No plan with a digest starting with ${prefix} was found in this repository.`,
+    hint: 'Run `lockkeeper runs` to see the latest plan of each run, or `lockkeeper log <run>` for all plans of one run.',
+  });
+
+async function digestsWith(reads: Reads, repository: string, prefix: string): Promise<string[]> {
+  if (prefix.length === 64) return [prefix];
+  const open = (await findOpenApprovalRequests(reads.table, repository, prefix)).map((item) => String(item['digest']));
+  const runs = await latestRuns(reads, repository);
+  const asked = await Promise.all(
+    runs.map(async ({ id, round, question }) => {
+      const stops = round > 1 ? await readStaleRecords(reads, id) : [];
+      return [question?.digest, ...stops.flatMap(({ approved, replanned }) => [approved, replanned])];
+    }),
+  );
+  return [...new Set([...open, ...asked.flat()].filter((digest) => digest?.startsWith(prefix)))] as string[];
+}
+
+async function readRequestReport({ objects }: Reads, question: ApprovalRequest | undefined): Promise<RunReport | undefined> {
+  const stored = question?.report === undefined ? undefined : await objects.get(question.report);
+  return stored && (JSON.parse(stored.body) as RunReport);
+}

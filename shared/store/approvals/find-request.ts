@@ -1,0 +1,128 @@
+import { LockkeeperError } from '../../errors/error.ts';
+import type { Decision } from '../../model/approval/decision.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { BasePorts } from '../../runtime/ports.ts';
+import { latestRuns } from '../runs/latest-runs.ts';
+import { readRun } from '../runs/run-store.ts';
+import { findOpenApprovalRequests, readApprovalRequest } from './approval-request.ts';
+import { explainClosedRequest, explainClosedRequestInRun } from './closed-request.ts';
+import { readDecisions } from './decision.ts';
+
+/** An open approval request and its run. */
+export interface PendingApproval {
+  readonly digest: string;
+  readonly q: number;
+  /** Epoch ms. */
+  readonly expiresAt: number;
+  readonly run: Run;
+}
+
+type Reads = Pick<BasePorts, 'table'>;
+
+const minPrefixLength = 12;
+
+export async function listPendingApprovals(store: Reads, repository: string): Promise<PendingApproval[]> {
+  return (await listOpenRequests(store, repository)).filter(({ run }) => run.phase === 'awaiting');
+}
+
+/**
+ * Lists open requests by digest prefix, re-reading each because the index may lag. A request stays open during the approval check, so a late
+ * rejection still counts (P7).
+ */
+async function listOpenRequests({ table }: Reads, repository: string, prefix = ''): Promise<PendingApproval[]> {
+  const listed = await findOpenApprovalRequests(table, repository, prefix);
+  const found = await Promise.all(
+    listed.map(async (item): Promise<PendingApproval | undefined> => {
+      const run = await readRun(table, item['run'] as string);
+      const question = run && (await openRequestOf({ table }, run));
+      return question && question.digest === item['digest'] && question.q === item['q'] ? { ...question, run } : undefined;
+    }),
+  );
+  return found.filter((one) => one !== undefined);
+}
+
+export async function openRequestOf(
+  { table }: Reads,
+  { id, phase, question: asked }: Run,
+): Promise<Pick<PendingApproval, 'digest' | 'q' | 'expiresAt'> | undefined> {
+  if (!asked || phase === 'done') return undefined;
+  const { digest, q } = asked;
+  const question = await readApprovalRequest(table, digest, id, q);
+  return question?.state === 'open' ? { digest, q, expiresAt: question.expiresAt } : undefined;
+}
+
+/** Validates and lowercases a digest prefix. @throws LockkeeperError USAGE. */
+export function digestPrefix(wanted: string): string {
+  const prefix = wanted.toLowerCase();
+  if (/^[0-9a-f]{1,64}$/.test(prefix) && prefix.length >= minPrefixLength) return prefix;
+  const message = `${JSON.stringify(wanted)} is not a plan digest. Give at least the first ${minPrefixLength} of its 64 hexadecimal digits.`;
+  throw new LockkeeperError({ code: 'USAGE', message, hint: 'Run `lockkeeper runs` to list pending approvals.' });
+}
+
+/** Finds the open approval request with this digest prefix. @throws LockkeeperError USAGE for an invalid or ambiguous prefix; QUESTION_UNKNOWN. */
+export async function findPendingApproval(store: Reads, repository: string, wanted: string): Promise<PendingApproval> {
+  const prefix = digestPrefix(wanted);
+  const found = await listOpenRequests(store, repository, prefix);
+  const [question, another] = found;
+  if (question && !another) return question;
+  if (!question) throw await requestNotFound(store, repository, prefix);
+  const runs = found.map(({ run, digest }) => `${digest.slice(0, prefix.length + 4)} of run ${run.id.slice(0, 12)} (${run.environment}, ${run.scope})`);
+  const message = `${found.length} plans waiting for approval begin with ${prefix}: ${runs.join('; ')}.`;
+  throw new LockkeeperError({ code: 'USAGE', message, hint: 'Use a longer digest prefix.' });
+}
+
+/** Like {@link findPendingApproval}, but also finds the closed request of an unfinished run. */
+export async function findWithdrawableRequest(store: Reads, repository: string, wanted: string): Promise<Pick<PendingApproval, 'digest' | 'q' | 'run'>> {
+  try {
+    return await findPendingApproval(store, repository, wanted);
+  } catch (error) {
+    if (!(error instanceof LockkeeperError) || error.code !== 'QUESTION_UNKNOWN') throw error;
+    const runs = await latestRuns(store, repository);
+    const asked = runs.find(({ phase, question }) => phase !== 'done' && question?.digest.startsWith(wanted.toLowerCase()));
+    if (!asked?.question) throw error;
+    return { digest: asked.question.digest, q: asked.question.q, run: asked };
+  }
+}
+
+/** A user's decision on a closed request. Lets a repeated command report the outcome. */
+export interface PreviousDecision {
+  readonly digest: string;
+  readonly q: number;
+  readonly run: Run;
+  readonly decision: Decision;
+}
+
+/** Finds the user's decision on the latest request for this plan. Older runs with the same digest are ignored. */
+export async function findPreviousDecision(
+  { table }: Reads,
+  repository: string,
+  wanted: string,
+  { person }: Pick<Decision, 'person'>,
+): Promise<PreviousDecision | undefined> {
+  const prefix = wanted.toLowerCase();
+  for (const run of await latestRuns({ table }, repository)) {
+    const { digest, q } = run.question ?? { digest: '', q: 0 };
+    if (!digest.startsWith(prefix)) {
+      if ((await explainClosedRequestInRun({ table }, run, prefix)) !== undefined) return undefined;
+      continue;
+    }
+    const decisions = await readDecisions(table, { digest, run: run.id, q });
+    const decision = decisions.find((one) => one.person.name === person.name && one.person.through === person.through);
+    return decision && { digest, q, run, decision };
+  }
+  return undefined;
+}
+
+async function requestNotFound(store: Reads, repository: string, prefix: string): Promise<LockkeeperError> {
+  const explanation = await explainClosedRequest(store, repository, prefix);
+  if (explanation) return new LockkeeperError({ code: 'QUESTION_UNKNOWN', ...explanation });
+  const named = (await latestRuns(store, repository)).find(({ id }) => id.startsWith(prefix));
+  if (named?.question) {
+    const message = `${prefix.slice(0, minPrefixLength)} is a run id, not a plan digest. The latest plan of that run is ${named.question.digest.slice(0, minPrefixLength)}.`;
+    return new LockkeeperError({ code: 'QUESTION_UNKNOWN', message, hint: 'Review the plan, then use its digest.' });
+  }
+  const open = await listPendingApprovals(store, repository);
+  const names = open.map(({ digest, run }) => `${digest.slice(0, minPrefixLength)} (${run.environment}, ${run.scope})`).join(', ');
+  const message = `No pending approval in this repository matches ${prefix}. ${names === '' ? 'No plans are waiting for approval.' : `Waiting for approval: ${names}.`}`;
+  return new LockkeeperError({ code: 'QUESTION_UNKNOWN', message, ...(names === '' ? {} : { hint: 'Use one of these digests.' }) });
+}

@@ -1,0 +1,50 @@
+import type { ShownField } from '../../model/op/op.ts';
+import type { ChangedLiteral, LineReport, ReportedApprovalRequest, RunReport } from '../../model/run/report.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { olderAwaitingRun } from '../runs/open-runs.ts';
+
+const maxListedLiterals = 20;
+
+/**
+ * Lists the plain-text plan values that changed since the previous approval request of this run, or of the run it supersedes. Other values are
+ * known only by fingerprint and cannot be shown.
+ */
+export async function diffWithPreviousRequest(ports: Ports, run: Run, lines: readonly LineReport[]): Promise<ReportedApprovalRequest['earlier']> {
+  const earlier = await findPreviousRequestReport(ports, run);
+  const digest = earlier?.question?.digest;
+  if (!earlier || digest === undefined) return undefined;
+  const literals = changedLiterals(earlier.lines, lines);
+  return literals.length > 0 ? { digest, literals: literals.slice(0, maxListedLiterals) } : undefined;
+}
+
+async function findPreviousRequestReport(ports: Ports, run: Run): Promise<RunReport | undefined> {
+  const own = run.question === undefined ? undefined : await readRequestReport(ports, run);
+  if (own) return own;
+  const older = await olderAwaitingRun(ports, run);
+  return older && readRequestReport(ports, older);
+}
+
+/** Returns undefined unless the run's latest report is its approval request. */
+async function readRequestReport({ objects }: Ports, { report, question }: Run): Promise<RunReport | undefined> {
+  const stored = report === undefined ? undefined : await objects.get(report);
+  const found = stored && (JSON.parse(stored.body) as RunReport);
+  return found?.status === 'awaiting' && found.question?.digest === question?.digest ? found : undefined;
+}
+
+/** Lists attributes whose planned value differs between the two plans and is plain text in at least one. */
+export function changedLiterals(earlier: readonly LineReport[], now: readonly LineReport[]): ChangedLiteral[] {
+  const fields = new Map(earlier.flatMap(({ id, changes }) => changes.flatMap(({ key, fields }) => fields.map((field) => [fieldKey(id, key, field), field]))));
+  return now.flatMap(({ id, changes }) =>
+    changes.flatMap(({ key, label, fields: wanted }) =>
+      wanted.flatMap((field): ChangedLiteral[] => {
+        const before = fields.get(fieldKey(id, key, field))?.after;
+        const { path, after } = field;
+        if (!before || (before.state !== 'literal' && after.state !== 'literal') || JSON.stringify(before) === JSON.stringify(after)) return [];
+        return [{ line: id, label, path, before, after }];
+      }),
+    ),
+  );
+}
+
+const fieldKey = (line: string, key: string, { path }: ShownField): string => JSON.stringify([line, key, path]);

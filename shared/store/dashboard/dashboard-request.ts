@@ -1,0 +1,48 @@
+import type { CheckboxMarker } from '../../model/dashboard/checkbox.ts';
+import type { Item } from '../../ports/table.ts';
+import { assertReadableItem, isRecord, isText } from '../../table/damaged.ts';
+
+/**
+ * `asked`: not processed yet. `nameless`: the author is unknown. `working`: the request started or approved a run. The other states are final
+ * and clear the checkbox.
+ */
+export type DashboardRequestState = 'asked' | 'nameless' | 'working' | 'done' | 'refused' | 'expired' | 'withdrawn';
+
+/** A request made by checking a dashboard checkbox, stored at `DASH#<repository>` / `TICK#<checkbox id>`. */
+export interface DashboardRequest extends CheckboxMarker {
+  readonly repository: string;
+  /** The requester according to the issue's edit history, if known. */
+  readonly by?: { readonly login: string; readonly type: string };
+  /** When the checkbox was checked, by GitHub's clock (ISO 8601, whole seconds). */
+  readonly at: string;
+  /** When the same user last checked the checkbox again while this request was active. */
+  readonly last?: string;
+  /** Login and time that distinguish this request from the first one for the same checkbox. */
+  readonly again?: string;
+  /** The request came from an outdated page, after the checkbox's earlier request had finished. */
+  readonly late?: true;
+  readonly state: DashboardRequestState;
+  /** The run that the request started or approved. */
+  readonly started?: string;
+  /** The result message for the requester, as masked Markdown. */
+  readonly say?: string;
+  /** Keeps the request in the sweep's index until the dashboard shows its result. */
+  readonly status?: 'ticked';
+  /** The result comment has been posted. */
+  readonly told?: true;
+  readonly version: string;
+}
+
+/** Whether the request is unfinished, so that its checkbox stays checked. */
+export const isActiveRequest = ({ state }: Pick<DashboardRequest, 'state'>): boolean => state === 'asked' || state === 'nameless' || state === 'working';
+
+/** @throws LockkeeperError RECEIPT_VERSION, RECEIPT_CORRUPT. */
+export function parseDashboardRequest(item: Item): DashboardRequest {
+  assertReadableItem(
+    item,
+    `Item ${item.pk} ${item.sk}`,
+    1,
+    ({ box, digest, state, version }) => isText(box) && isText(digest) && isText(state) && isText(version) && isRecord(item),
+  );
+  return item as unknown as DashboardRequest;
+}

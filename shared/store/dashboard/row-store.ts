@@ -1,0 +1,52 @@
+import type { Repository } from '../../ports/code-host.ts';
+import { absent, equal } from '../../ports/condition.ts';
+import type { Table } from '../../ports/table.ts';
+import { dashboardPartition, rowKey, rowPrefix, stackRowPrefix } from '../../table/keys.ts';
+import { write } from '../../table/write.ts';
+import { type DashboardPorts, markDashboardDirty } from './mark-dirty.ts';
+import { parseRow, type Row } from './row.ts';
+
+export interface RowAddress {
+  readonly repository: Repository;
+  readonly plan: string;
+  readonly environment: string;
+  /** The line id, for a stack's row. */
+  readonly line?: string;
+}
+
+export type RowContent = Omit<Row, 'repository' | 'plan' | 'environment' | 'line' | 'version'>;
+
+/**
+ * Updates a row by compare-and-swap, then marks the dashboard dirty. If a crash separates the two, the retried step marks it.
+ * @param next computes the new content, or undefined for no change. Called again after each conflict.
+ */
+export async function updateRow(ports: DashboardPorts, at: RowAddress, next: (before: RowContent) => RowContent | undefined): Promise<void> {
+  const key = rowKey(at.repository.id, at.plan, at.environment, at.line);
+  let found = await ports.table.get(key);
+  for (;;) {
+    const before = found && parseRow(found);
+    const content = next(before ?? {});
+    if (content === undefined) return;
+    const names = { repository: at.repository.id, plan: at.plan, environment: at.environment, ...(at.line === undefined ? {} : { line: at.line }) };
+    const when = before ? equal('version', before.version) : absent;
+    const result = await write(ports, key, (version) => ({ put: { format: 1, ...names, ...content, version } }), when);
+    if (result.won) return markDashboardDirty(ports, at.repository);
+    found = result.found;
+  }
+}
+
+/** Deletes the row of a stack that was removed from the plan. */
+export async function deleteRow(ports: DashboardPorts, repository: Repository, { plan, environment, line, version }: Row): Promise<void> {
+  const gone = await write(ports, rowKey(repository.id, plan, environment, line), { delete: true }, equal('version', version));
+  if (gone.won) await markDashboardDirty(ports, repository);
+}
+
+/** The rows of a plan's stacks in one environment. */
+export async function readStackRows(table: Table, { repository, plan, environment }: RowAddress): Promise<(Row & { readonly line: string })[]> {
+  const rows = (await table.query(dashboardPartition(repository.id), stackRowPrefix(plan, environment))).map(parseRow);
+  return rows.flatMap((row) => (row.line === undefined ? [] : [{ ...row, line: row.line }]));
+}
+
+export async function readRows(table: Table, repository: string): Promise<Row[]> {
+  return (await table.query(dashboardPartition(repository), rowPrefix)).map(parseRow);
+}

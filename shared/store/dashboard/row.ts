@@ -1,0 +1,153 @@
+import type { Code } from '../../errors/codes.ts';
+import type { CheckboxKind } from '../../model/dashboard/checkbox.ts';
+import type { ShownChange } from '../../model/op/op.ts';
+import type { RunKind, RunStatus } from '../../model/run/report.ts';
+import type { AsOf } from '../../model/scan/scan-options.ts';
+import type { Item } from '../../ports/table.ts';
+import { assertReadableItem, isRecord, isText } from '../../table/damaged.ts';
+
+/** The run that produced a piece of row data. */
+export interface Source {
+  readonly run: string;
+  readonly commit: string;
+  readonly asOf: AsOf;
+}
+
+/** An unfinished run in the row's scope. */
+export interface OpenRun {
+  readonly run: string;
+  readonly kind: RunKind;
+  readonly commit: string;
+  /** ISO 8601. */
+  readonly startedAt: string;
+  /** GitHub login of the user who started the run. */
+  readonly by?: string;
+  /** The checkbox that started the run. */
+  readonly box?: CheckboxKind;
+  /** Why the run is paused: `asking` for approval, or `waiting` for an event. Absent while running. */
+  readonly rests?: 'asking' | 'waiting';
+}
+
+/** A planned change to one resource, with sensitive values masked. */
+export interface PendingChange {
+  readonly line: string;
+  readonly change: ShownChange;
+  /** Set if the resource has also drifted. Applying the change repairs the drift. */
+  readonly drifted?: DriftedResource['kind'];
+  /** When the drift was first detected, ISO 8601. */
+  readonly firstSeen?: string;
+}
+
+export const isDestructiveChange = ({ change }: PendingChange): boolean => change.kind === 'delete' || change.replaces === true;
+
+/** A resource that differs from the ledger, with sensitive values masked. */
+export interface DriftedResource {
+  readonly line: string;
+  readonly label: string;
+  /** `gone`: deleted. `replaced`: a different resource now has its name. */
+  readonly kind: 'changed' | 'gone' | 'replaced';
+  /** Includes values only if the op allows showing them. */
+  readonly fields: readonly { readonly path: string; readonly before?: string; readonly after?: string }[];
+  /** When the drift was first detected and when the resource was last in sync, ISO 8601. */
+  readonly firstSeen?: string;
+  readonly lastClean?: string;
+  /** The run that last wrote its line. */
+  readonly lastRun?: string;
+}
+
+/** The changes that a checkbox covers. */
+interface Difference extends Source {
+  /** SHA-256 (hex) of the stored effects that the checkbox approves. Absent if there is no checkbox. */
+  readonly digest?: string;
+  /** The list was truncated to fit the item. */
+  readonly more?: true;
+}
+
+export interface Pending extends Difference {
+  readonly changes: readonly PendingChange[];
+  /** Totals by action, including truncated changes, manual steps and one-time requests. */
+  readonly counts: Partial<Readonly<Record<'create' | 'update' | 'replace' | 'delete' | 'adopt' | 'todo' | 'run', number>>>;
+}
+
+export interface Drift extends Difference {
+  readonly resources: readonly DriftedResource[];
+  readonly counts: Partial<Readonly<Record<DriftedResource['kind'], number>>>;
+}
+
+/** A planning failure, which leaves the pending changes unknown. */
+export interface FailedPreview extends Source {
+  readonly code: Code;
+  /** Masked. */
+  readonly message: string;
+}
+
+/** A failed drift check. The row keeps its earlier drift data. */
+export interface FailedCheck extends Source {
+  readonly code: Code;
+  /** Number of consecutive failures. `since` is the time of the first (ISO 8601). */
+  readonly times: number;
+  readonly since: string;
+}
+
+/** The outcome of the last run that tried to make changes, if it failed. */
+export interface FailedRun {
+  readonly run: string;
+  readonly status: RunStatus;
+  readonly code?: Code;
+  readonly at: string;
+}
+
+/**
+ * Dashboard data for one plan and environment in scope `main`, stored at `DASH#<repository>` / `ROW#<plan>#<environment>`. Each stack has its
+ * own row, with `#<line>` appended.
+ */
+export interface Row {
+  readonly repository: string;
+  readonly plan: string;
+  readonly environment: string;
+  /** The line id, for a stack's row. A tool applies its whole plan, so pending changes and drift share one checkbox and digest. */
+  readonly line?: string;
+  readonly open?: OpenRun;
+  readonly failed?: FailedPreview;
+  readonly pending?: Pending;
+  readonly drift?: Drift;
+  readonly check?: FailedCheck;
+  readonly lastFailed?: FailedRun;
+  /** The last run that applied changes, or a no-op run if none has. */
+  readonly applied?: { readonly run: string; readonly commit: string; readonly at: string; readonly by?: string };
+  /** The last drift repair requested from the dashboard. */
+  readonly repaired?: { readonly run: string; readonly at: string; readonly by?: string };
+  /** The last run that read the live state. */
+  readonly seen?: Source;
+  /** The live state is unknown because a run stopped partway or removed resources since the last scan. */
+  readonly unsure?: true;
+  /** Number of resources whose lines were removed from the plan. */
+  readonly orphans?: number;
+  readonly version: string;
+}
+
+export type RowState = 'deploying' | 'preview-failed' | 'pending' | 'drift' | 'in-sync' | 'unknown';
+
+/** The status shown for a row. `unknown` means that it needs a scan. */
+export function rowState(row: Pick<Row, 'open' | 'failed' | 'pending' | 'drift' | 'seen' | 'unsure'>): RowState {
+  if (row.open && row.open.rests !== 'asking') return 'deploying';
+  if (row.failed) return 'preview-failed';
+  if (row.pending) return 'pending';
+  if (row.drift) return 'drift';
+  return row.seen && !row.unsure ? 'in-sync' : 'unknown';
+}
+
+/** Whether observation `a` predates `b`. See {@link AsOf}. */
+// mutation-point: dashboard.row-order
+export const isOlder = (a: AsOf, b: AsOf | undefined): boolean => b !== undefined && (a.fence < b.fence || (a.fence === b.fence && a.at < b.at));
+
+/** @throws LockkeeperError RECEIPT_VERSION, RECEIPT_CORRUPT. */
+export function parseRow(item: Item): Row {
+  assertReadableItem(
+    item,
+    `Item ${item.pk} ${item.sk}`,
+    1,
+    ({ plan, environment, version }) => isText(plan) && isText(environment) && isText(version) && isRecord(item),
+  );
+  return item as unknown as Row;
+}

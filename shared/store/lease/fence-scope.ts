@@ -1,0 +1,47 @@
+import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
+import { all, atMost, present } from '../../ports/condition.ts';
+import { type Item, ResponseLost } from '../../ports/table.ts';
+import { inBatches } from '../../table/in-batches.ts';
+import { headKey, ledgerPrefix, scopePartition } from '../../table/keys.ts';
+import { ledgerLineOf } from '../ledger/ledger-line.ts';
+import { type StopJobsPorts, stopRecordedJobs } from '../tool-jobs/stop-recorded-jobs.ts';
+
+/**
+ * Raises the fence on the head and every ledger line, so late writes from earlier holders are rejected (P3), and stops other runs' tool jobs
+ * (P9). Idempotent; never creates an item or changes its `version`.
+ * @throws RetryLater while a tool job is still stopping.
+ */
+export async function fenceScope(ports: StopJobsPorts, scope: string, run: string, fence: number): Promise<void> {
+  const { table } = ports;
+  const lines = await table.query(scopePartition(scope), ledgerPrefix);
+  const head = await table.get(headKey(scope));
+  // Use each item as of its fencing: no other run can change it afterwards.
+  const fenced = await inBatches([...lines, ...(head ? [head] : [])], async (item) =>
+    (item['fence'] as number) < fence ? raiseFence(ports, item, fence) : item,
+  );
+  const running = fenced.filter((item) => item !== undefined && isOtherRunsOpenJob(item['external'], run)) as Item[];
+  await stopRecordedJobs(ports, scope, fence, running.map(ledgerLineOf));
+}
+
+const isOtherRunsOpenJob = (found: unknown, run: string): found is ToolRecord => {
+  const record = found as ToolRecord | undefined;
+  // mutation-point: tool-job.stop-on-takeover
+  return isJobOpen(record) && record.run !== run;
+};
+
+/** Returns the item as it was before the write, or undefined if it already has a newer fence. */
+async function raiseFence({ table }: StopJobsPorts, item: Item, fence: number): Promise<Item | undefined> {
+  const key = { pk: item.pk, sk: item.sk };
+  const change = { set: { fence } };
+  const when = all(present, atMost('fence', fence));
+  const send = async (): Promise<Item | undefined> => {
+    const response = await table.write(key, change, when);
+    return response.applied ? (response.before ?? table.get(key)) : undefined;
+  };
+  try {
+    return await send();
+  } catch (error) {
+    if (!(error instanceof ResponseLost)) throw error;
+    return send();
+  }
+}

@@ -1,0 +1,114 @@
+import type { Tenure } from '../../model/ledger/tenure.ts';
+import { absent, all, atMost, equal, present } from '../../ports/condition.ts';
+import type { Item, Table } from '../../ports/table.ts';
+import { assertReadableItem, isNumber, isText } from '../../table/damaged.ts';
+import { headKey, type ScopeAddress, scopeKey, scopeText } from '../../table/keys.ts';
+import { type Writer, write } from '../../table/write.ts';
+import { LedgerConflict } from './ledger-line.ts';
+
+/** Number of applied commits kept in a head. */
+const maxHistory = 50;
+
+/** A scope's metadata. Fenced and versioned like a ledger line (P5). */
+export interface Head {
+  /** Applied commits, oldest first. */
+  readonly history: readonly { readonly sha: string; readonly at: string }[];
+  /** Written before a destroy's first delete. Cleared only by an apply of a pull request or branch that currently exists. */
+  readonly tombstone?: { readonly run: string; readonly at: string };
+  /** The last finalized run and its fence. */
+  readonly settled?: FinalizedRun;
+  /** The last finalized run other than `settled`. A run with several rounds must not roll back what that run reported. */
+  readonly settledBefore?: FinalizedRun;
+  /** The scope taking over this one's resources, and the run round that last moved some (P4). `told`: a receipt records the transfer. */
+  readonly supersededBy?: { readonly scope: string; readonly run: string; readonly round: number; readonly at: string; readonly told?: true };
+  /** Key of the latest receipt. Only a hint; the chain in the bucket is authoritative. */
+  readonly receipt?: string;
+  readonly version: string;
+  readonly fence: number;
+  /** Unprocessed external events. A string set, updated without lease, fence or version. */
+  readonly notes: readonly string[];
+  /** Runs waiting for an event. Updated like `notes`. */
+  readonly openRuns: readonly string[];
+}
+
+export interface FinalizedRun {
+  readonly run: string;
+  readonly fence: number;
+}
+
+/** The head fields to store when `run` is finalized under `fence`. */
+export function finalizedBy(head: Head, run: string, fence: number): Pick<Head, 'settled' | 'settledBefore'> {
+  const before = head.settled && head.settled.run !== run ? head.settled : head.settledBefore;
+  return { settled: { run, fence }, ...(before ? { settledBefore: before } : {}) };
+}
+
+// mutation-point: head.read
+export async function readHead(table: Table, scope: string): Promise<Head | undefined> {
+  const item = await table.get(headKey(scope));
+  return item && headOf(item);
+}
+
+/** Creates the scope's head if it is missing, which also adds the scope to the repository's index. Requires the lease. */
+export async function ensureHead(writer: Writer, at: ScopeAddress, tenure: Tenure): Promise<Head> {
+  const scope = scopeKey(at);
+  const found = await readHead(writer.table, scope);
+  if (found) return found;
+  const listed = { repo: at.repository, order: `scope#${at.scope}#${at.plan}#${at.environment}`, address: { ...at } };
+  await write(writer, headKey(scope), (writeId) => ({ put: { ...listed, format: 1, history: [], version: writeId, fence: tenure.fence } }), absent);
+  return (await readHead(writer.table, scope)) as Head;
+}
+
+/** @throws LedgerConflict if the head was written since it was read, or has a newer fence. */
+export async function saveHead(
+  writer: Writer,
+  scope: string,
+  tenure: Tenure,
+  before: Head,
+  next: Partial<Pick<Head, 'history' | 'tombstone' | 'settled' | 'settledBefore' | 'receipt' | 'supersededBy'>>,
+  remove: readonly 'tombstone'[] = [],
+): Promise<Head> {
+  // mutation-point: head.write-condition
+  const unchanged = all(equal('version', before.version), atMost('fence', tenure.fence));
+  // mutation-point: head.write
+  const result = await write(writer, headKey(scope), (writeId) => ({ set: { ...next, fence: tenure.fence, version: writeId }, remove }), unchanged);
+  if (!result.won) throw new LedgerConflict('the scope head was changed concurrently');
+  return { ...before, ...next, fence: tenure.fence, version: result.writeId };
+}
+
+/** Records an external event. Call this before looking for waiting runs. Returns false if the scope has no head. */
+export async function noteEvent(writer: Writer, scope: string, note: string): Promise<boolean> {
+  return (await write(writer, headKey(scope), { add: { notes: [note] } }, present)).won;
+}
+
+/** Removes only the given notes, so that newer ones survive. */
+export async function dropNotes(writer: Writer, scope: string, notes: readonly string[]): Promise<void> {
+  if (notes.length > 0) await write(writer, headKey(scope), { drop: { notes } }, present);
+}
+
+export async function addOpenRun(writer: Writer, scope: string, run: string): Promise<void> {
+  await write(writer, headKey(scope), { add: { openRuns: [run] } }, present);
+}
+
+export async function dropOpenRuns(writer: Writer, scope: string, runs: readonly string[]): Promise<void> {
+  if (runs.length > 0) await write(writer, headKey(scope), { drop: { openRuns: runs } }, present);
+}
+
+/** Appends a commit, dropping the oldest beyond the limit. */
+export function withCommit(history: Head['history'], sha: string, at: string): Head['history'] {
+  if (history.at(-1)?.sha === sha) return history;
+  return [...history, { sha, at }].slice(-maxHistory);
+}
+
+/** @throws LockkeeperError RECEIPT_VERSION, RECEIPT_CORRUPT. */
+export function headOf(item: Item): Head {
+  assertReadableItem(
+    item,
+    `The head of ${scopeText(item.pk)}`,
+    1,
+    ({ version, fence, history }) => isText(version) && isNumber(fence) && Array.isArray(history),
+  );
+  const { pk: _pk, sk: _sk, writeId: _writeId, format: _format, repo: _repo, order: _order, address: _address, notes, openRuns, ...head } = item;
+  return { ...(head as unknown as Omit<Head, 'notes' | 'openRuns'>), notes: members(notes), openRuns: members(openRuns) };
+}
+
+const members = (set: unknown): string[] => [...((set as Set<string> | undefined) ?? [])].sort();

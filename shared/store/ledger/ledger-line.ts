@@ -1,0 +1,82 @@
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import type { Tenure } from '../../model/ledger/tenure.ts';
+import { absent, all, atMost, equal } from '../../ports/condition.ts';
+import type { Item, Table } from '../../ports/table.ts';
+import { assertReadableItem, isNumber, isRecord, isText } from '../../table/damaged.ts';
+import { ledgerKey, ledgerPrefix, scopePartition, scopeText } from '../../table/keys.ts';
+import { type Writer, write } from '../../table/write.ts';
+
+/** Size limit for a ledger item, with headroom below DynamoDB's 400 KB. */
+export const maxLineBytes = 350 * 1024;
+
+/** The item changed since it was read, or has a newer fence. The caller must read again and retry. */
+export class LedgerConflict extends Error {
+  override readonly name = 'LedgerMoved';
+}
+
+export async function readLedgerLine(table: Table, scope: string, line: string): Promise<LedgerLine | undefined> {
+  const item = await table.get(ledgerKey(scope, line));
+  return item && ledgerLineOf(item);
+}
+
+/** Every ledger line of a scope, strongly consistent, by line id. */
+// mutation-point: ledger.read
+export async function readLedger(table: Table, scope: string): Promise<LedgerLine[]> {
+  return (await table.query(scopePartition(scope), ledgerPrefix)).map(ledgerLineOf);
+}
+
+/** Creates an empty item up front, so that the next lease holder can fence everything that a late worker might write (P4). */
+export async function createLedgerLine(
+  writer: Writer,
+  scope: string,
+  tenure: Tenure,
+  run: string,
+  line: Omit<LedgerLine, 'version' | 'fence' | 'lastRun' | 'entries'>,
+): Promise<void> {
+  const put = (writeId: string) => ({ put: { ...line, entries: [], format: 1, born: writeId, version: writeId, fence: tenure.fence, lastRun: run } });
+  await write(writer, ledgerKey(scope, line.line), put, absent);
+}
+
+/** Updates a line if its version is unchanged and its fence is not newer than ours. Returns the updated line. @throws LedgerConflict otherwise. */
+export async function saveLedgerLine(
+  writer: Writer,
+  scope: string,
+  tenure: Tenure,
+  run: string,
+  before: LedgerLine,
+  next: Partial<Pick<LedgerLine, 'entries' | 'needs' | 'adapter' | 'op' | 'writes' | 'wrote' | 'protected' | 'told' | 'external'>> & {
+    /** null removes the attribute. */ readonly left?: LedgerLine['left'] | null;
+  },
+): Promise<LedgerLine> {
+  const { left, ...fields } = next;
+  const content = { ...fields, ...(left ? { left } : {}), lastRun: run };
+  // mutation-point: ledger.write-condition
+  const unchanged = all(equal('version', before.version), atMost('fence', tenure.fence));
+  const { told } = before;
+  const isOutcomeStale = told !== undefined && told.run !== run && next.told === undefined;
+  const remove = [...(isOutcomeStale ? ['told'] : []), ...(left === null ? ['left'] : [])];
+  const change = (version: string) => ({ set: { ...content, fence: tenure.fence, version }, ...(remove.length > 0 ? { remove } : {}) });
+  const result = await write(writer, ledgerKey(scope, before.line), change, unchanged);
+  if (!result.won) throw new LedgerConflict(`ledger line ${before.line} was changed concurrently`);
+  const kept = Object.fromEntries(Object.entries(before).filter(([name]) => !remove.includes(name))) as unknown as LedgerLine;
+  return { ...kept, ...content, fence: tenure.fence, version: result.writeId };
+}
+
+/** Deletes an empty line's item, unless it has been written since it was read. */
+export async function removeLedgerLine(writer: Writer, scope: string, tenure: Tenure, line: LedgerLine): Promise<void> {
+  await write(writer, ledgerKey(scope, line.line), { delete: true }, all(equal('version', line.version), atMost('fence', tenure.fence)));
+}
+
+/** @throws LockkeeperError RECEIPT_VERSION, RECEIPT_CORRUPT. */
+export function ledgerLineOf(item: Item): LedgerLine {
+  assertReadableItem(item, `Ledger item ${item.sk} of ${scopeText(item.pk)}`, 1, isValidLedgerLine);
+  const { pk: _pk, sk: _sk, format: _format, writeId: _writeId, ...line } = item;
+  return line as unknown as LedgerLine;
+}
+
+/** Checks the required fields of a line from the table or a receipt. */
+export const isValidLedgerLine = ({ line, version, fence, needs, entries }: Readonly<Record<string, unknown>>): boolean =>
+  isText(line) && isText(version) && isNumber(fence) && Array.isArray(needs) && Array.isArray(entries) && entries.every(isEntry);
+
+const isEntry = (entry: unknown): boolean =>
+  isRecord(entry) && isText(entry['adapter']) && isText(entry['op']) && isText(entry['key']) && isText(entry['createdBy']) && isRecord(entry['account']);

@@ -1,0 +1,110 @@
+import { z } from 'zod';
+import { LockkeeperError } from '../../errors/error.ts';
+import { absent, all, any, below, equal, lacks } from '../../ports/condition.ts';
+import type { Item, Table } from '../../ports/table.ts';
+import { overrideKey } from '../../table/keys.ts';
+import { type Writer, write } from '../../table/write.ts';
+import { observedResourcesSchema } from './observed.ts';
+
+/** `accept` tolerates a line's drift until a deadline. `lift` lets it adopt and change existing resources. `confirm` marks its manual step as done. */
+export type OverrideKind = 'accept' | 'lift' | 'confirm';
+
+export const actorSchema = z.object({
+  /** GitHub login, or the local OS user name. */
+  name: z.string().min(1),
+  /** How the user was identified. `machine`: unverified local user. `aws`: a principal that the policy maps to a GitHub user. `github`: reported by GitHub. */
+  through: z.enum(['machine', 'aws', 'github']),
+  /** The AWS principal, for `aws`. */
+  principal: z.string().min(1).optional(),
+});
+/** The user who gave a command. */
+export type Actor = z.infer<typeof actorSchema>;
+
+const stored = z.object({
+  kind: z.enum(['accept', 'lift', 'confirm']),
+  line: z.string().min(1),
+  by: actorSchema,
+  at: z.iso.datetime(),
+  reason: z.string().optional(),
+  /** Expiry time, exclusive. */
+  until: z.iso.datetime().optional(),
+  /** For `confirm`: fingerprint of the instructions shown to the user. */
+  shown: z.object({ key: z.string(), mac: z.string() }).optional(),
+  /**
+   * For `lift` and `accept`: id of the run started for this override. A `lift` applies only to that run, so one written by an older version
+   * without this field never applies.
+   */
+  for: z.string().optional(),
+  /** For `lift` and `accept`: the resource states reported before the override, if any. */
+  found: observedResourcesSchema.optional(),
+  /** Ordering key, `<at>#<event or command id>`. The greatest wins, and duplicates compare equal. */
+  said: z.string(),
+  /** Id of the run that consumed the override. */
+  usedBy: z.string().optional(),
+  writeId: z.string(),
+});
+
+/** A user's override for one line of a scope, stored as `ACCEPT#`, `LIFT#` or `CONFIRM#`. */
+export type Override = Readonly<z.infer<typeof stored>>;
+export type NewOverride = Omit<Override, 'said' | 'usedBy' | 'writeId'>;
+
+const format = 1;
+
+/**
+ * Stores an override unless a newer one exists. Unfenced, because users hold no lease. A repeated command has no effect and cannot restore a
+ * consumed override (I10).
+ * @param start id of the event or command.
+ */
+export async function writeOverride(writer: Writer, scope: string, start: string, override: NewOverride): Promise<void> {
+  const said = `${override.at}#${start}`;
+  const put = { ...override, said, format };
+  await write(writer, overrideKey(scope, override.kind, override.line), { put }, any(absent, below('said', said)));
+}
+
+/** Advances `at` past the previous override if necessary, so that clock skew cannot reorder them. */
+export const timestampAfter = (before: Pick<Override, 'at'> | undefined, at: string): string =>
+  before === undefined || before.at < at ? at : new Date(Date.parse(before.at) + 1).toISOString();
+
+/** Uses a strongly consistent read. @throws LockkeeperError RECEIPT_VERSION for a newer format. */
+export async function readOverride(table: Table, scope: string, kind: OverrideKind, line: string): Promise<Override | undefined> {
+  return parseOverride(await table.get(overrideKey(scope, kind, line)));
+}
+
+const kinds: readonly OverrideKind[] = ['accept', 'lift', 'confirm'];
+
+/** Returns the line's unconsumed overrides. */
+export async function readOverrides(table: Table, scope: string, line: string): Promise<Override[]> {
+  const found = await Promise.all(kinds.map((kind) => readOverride(table, scope, kind, line)));
+  return found.flatMap((override) => (override && override.usedBy === undefined ? [override] : []));
+}
+
+/** Copies an override to another scope, unless that scope has a newer one or the same one, consumed or not. */
+export async function copyOverride(writer: Writer, override: Override, scope: string): Promise<void> {
+  const put = { ...override, format };
+  await write(writer, overrideKey(scope, override.kind, override.line), { put }, any(absent, below('said', override.said)));
+}
+
+/** Marks an override as consumed by `run`, unless it was already consumed or replaced. */
+export async function consumeOverride(writer: Writer, scope: string, run: string, override: Override): Promise<void> {
+  if (override.usedBy !== undefined) return;
+  const same = all(equal('said', override.said), lacks('usedBy'));
+  await write(writer, overrideKey(scope, override.kind, override.line), { set: { usedBy: run } }, same);
+}
+
+/** Whether `run` may use the override: it is unconsumed, or this run consumed it. */
+export const isUnused = ({ usedBy }: Override, run: string): boolean => usedBy === undefined || usedBy === run;
+
+/** Whether the override has not expired. Allows for clock skew by expiring early. */
+// mutation-point: override.expiry
+export const isOverrideActive = ({ until }: Override, { clock, timing }: { clock: { now(): number }; timing: { skew: number } }): boolean =>
+  until === undefined || clock.now() + timing.skew < Date.parse(until);
+
+function parseOverride(item: Item | undefined): Override | undefined {
+  if (!item) return undefined;
+  if (Number(item['format']) > format)
+    throw new LockkeeperError({
+      code: 'RECEIPT_VERSION',
+      message: `Item ${item.sk} has format ${String(item['format'])}; this version reads format ${format}.`,
+    });
+  return stored.safeParse(item).data;
+}

@@ -1,0 +1,99 @@
+import { createHash } from 'node:crypto';
+import { LockkeeperError } from '../../errors/error.ts';
+import type { Objects } from '../../ports/objects.ts';
+import { isRecord, isText } from '../../table/damaged.ts';
+import { isLive, type LeasePorts, readLease } from '../lease/lease.ts';
+import { isValidLedgerLine } from '../ledger/ledger-line.ts';
+import type { LatestReceipt, Receipt } from './receipt.ts';
+
+export const receiptKey = (path: string, run: string, round: number): string => `receipts/${path}/${run}-${round}.json`;
+export const latestKey = (path: string): string => `receipts/${path}/latest.json`;
+
+/** The digest that links the next version to this one. */
+export const digestOf = (body: string): string => createHash('sha256').update(body).digest('hex');
+
+/** `lost`: another run has taken the lease and will link its own receipt. */
+export type StoreReceiptResult = 'stored' | 'lost';
+
+/**
+ * Stores a round's receipt as a write-once object, then appends it to the chain with a compare-and-swap on `latest.json` (P5). Retries a
+ * conflict while the run still holds the lease. Only `latest.json` holds links, so an object left by a fenced-out run blocks nothing.
+ * @param at `overDamaged` lets a recovery link to an unparsable version, which otherwise fails the run.
+ */
+export async function storeReceipt(
+  ports: LeasePorts & { objects: Objects },
+  at: { path: string; scope: string; overDamaged?: true },
+  receipt: Receipt,
+): Promise<StoreReceiptResult> {
+  const { objects } = ports;
+  const own = await storeOnce(objects, receiptKey(at.path, receipt.run, receipt.round), receipt);
+  for (;;) {
+    const top = await objects.get(latestKey(at.path));
+    const newest = top && (at.overDamaged ? tryParseReceipt(top.body) : parseReceipt(top.body));
+    if (newest && isRound(newest, own)) return 'stored';
+    // A later lease holder has already finalized. Do not overwrite its ledger with our stale copy.
+    // mutation-point: receipt.newer-fence
+    if (newest && newest.fence > own.fence) return 'lost';
+    // mutation-point: receipt.link-previous
+    const link: LatestReceipt = { ...own, previous: top ? digestOf(top.body) : null };
+    const put = await objects.put(latestKey(at.path), JSON.stringify(link), top ? { ifMatch: top.etag } : { ifAbsent: true });
+    if (put.stored) return 'stored';
+    const lease = await readLease(ports, at.scope);
+    // mutation-point: receipt.lease-lost
+    if (lease?.holder !== own.run || !isLive(lease, ports.clock.now())) return 'lost';
+  }
+}
+
+/** Returns the receipt stored by an interrupted attempt, if there is one, so that the object and the chain agree. */
+async function storeOnce(objects: Objects, key: string, receipt: Receipt): Promise<Receipt> {
+  const put = await objects.put(key, JSON.stringify(receipt), { ifAbsent: true });
+  const existing = put.stored ? undefined : await objects.get(key);
+  return existing ? (JSON.parse(existing.body) as Receipt) : receipt;
+}
+
+const isRound = (top: LatestReceipt, receipt: Receipt): boolean => top.run === receipt.run && top.round === receipt.round;
+
+/** Returns undefined if the receipt is damaged or has a newer format. */
+export function tryParseReceipt(body: string): LatestReceipt | undefined {
+  try {
+    return parseReceipt(body);
+  } catch (error) {
+    if (error instanceof LockkeeperError) return undefined;
+    throw error;
+  }
+}
+
+/** @throws LockkeeperError RECEIPT_CORRUPT or RECEIPT_VERSION. An unreadable receipt must never be treated as an empty ledger. */
+export function parseReceipt(body: string): LatestReceipt {
+  let parsed: unknown;
+  try {
+    parsed = JSON.parse(body);
+  } catch (cause) {
+    throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: 'A stored receipt is not JSON.' }, { cause });
+  }
+  const receipt = parsed as Partial<LatestReceipt> | null;
+  if (typeof receipt?.format === 'number' && receipt.format > 1)
+    throw new LockkeeperError({ code: 'RECEIPT_VERSION', message: `A stored receipt has format ${String(receipt.format)}; this version reads format 1.` });
+  if (receipt?.format !== 1 || !hasRequiredFields(receipt)) {
+    throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: 'A stored receipt is missing required fields.' });
+  }
+  return receipt as LatestReceipt;
+}
+
+/** Far above any real fence, and safely below 2^53, where incrementing stops working. */
+const maxFence = 2 ** 50;
+
+/** Checks the fields that chain verification and recovery depend on. */
+function hasRequiredFields({ run, fence, ledger, history, previous }: Partial<LatestReceipt>): boolean {
+  const isLinked = previous === null || isText(previous);
+  return (
+    isText(run) &&
+    isFence(fence) &&
+    isLinked &&
+    Array.isArray(history) &&
+    Array.isArray(ledger) &&
+    ledger.every((line) => isRecord(line) && isValidLedgerLine(line))
+  );
+}
+
+const isFence = (fence: unknown): boolean => Number.isSafeInteger(fence) && Number(fence) >= 0 && Number(fence) < maxFence;

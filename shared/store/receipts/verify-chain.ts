@@ -1,0 +1,53 @@
+import { problemOf } from '../../errors/error.ts';
+import type { Objects } from '../../ports/objects.ts';
+import { digestOf, latestKey, parseReceipt, tryParseReceipt } from './chain.ts';
+import type { LatestReceipt } from './receipt.ts';
+
+/** The result of verifying a scope's receipts. `broken` describes the fault, if any. */
+export interface Chain {
+  readonly latest: LatestReceipt;
+  readonly links: number;
+  readonly broken?: string;
+}
+
+/**
+ * Checks every version of `latest.json` against the digest in its successor (P5). Undefined if the scope has no receipt.
+ * @throws LockkeeperError RECEIPT_CORRUPT or RECEIPT_VERSION if the newest version cannot be parsed.
+ */
+export async function verifyChain(objects: Objects, path: string): Promise<Chain | undefined> {
+  const key = latestKey(path);
+  const versions = await objects.versions(key);
+  const bodies = await Promise.all(versions.map(({ version }) => objects.get(key, version)));
+  const [newest] = bodies;
+  if (!newest) return undefined;
+  const latest = parseReceipt(newest.body);
+  const broken = findChainFault(bodies.map((object) => object?.body));
+  return { latest, links: bodies.length, ...(broken === undefined ? {} : { broken }) };
+}
+
+/**
+ * Describes the first fault in a chain given newest first; undefined if it is intact. Damaged versions directly before a recovery receipt are
+ * not faults, because that receipt links to them and reports skipping them.
+ */
+export function findChainFault(bodies: readonly (string | undefined)[]): string | undefined {
+  let after: { readonly receipt: LatestReceipt | undefined; readonly bridged: boolean } | undefined;
+  for (const body of bodies) {
+    if (body === undefined) return 'a version was deleted while the chain was being read';
+    const receipt = tryParseReceipt(body);
+    const isLinked = after?.receipt === undefined || after.receipt.previous === digestOf(body);
+    if (!isLinked) return `the receipt of run ${after?.receipt?.run} does not match the digest of the previous receipt`;
+    const bridged = receipt === undefined && (after?.bridged === true || after?.receipt?.kind === 'recover');
+    if (receipt === undefined && !bridged) return problemOf(thrownBy(body)).message;
+    after = { receipt, bridged };
+  }
+  const first = after?.receipt;
+  return first && first.previous !== null ? `the receipt of run ${first.run} links to a missing receipt` : undefined;
+}
+
+function thrownBy(body: string): unknown {
+  try {
+    return parseReceipt(body);
+  } catch (error) {
+    return error;
+  }
+}

@@ -1,0 +1,35 @@
+import type { Repository } from '../../ports/code-host.ts';
+import { always } from '../../ports/condition.ts';
+import type { Item, Table } from '../../ports/table.ts';
+import { repositoryNameKey } from '../../table/keys.ts';
+import { type Writer, write } from '../../table/write.ts';
+
+/** Maps a repository's name to its id for read-only CLI commands. Never used for authorization: a reused name is only corrected by the next event. */
+export async function recordRepository(writer: Writer, repository: Repository): Promise<void> {
+  const { id, owner, name, defaultBranch } = repository;
+  const known = await knownRepository(writer.table, owner, name);
+  if (known?.id === id && known.defaultBranch === defaultBranch) return;
+  const listed = { repo: repositoriesPartition, order: `repository#${id}` };
+  await write(writer, repositoryNameKey(owner, name), { put: { format: 1, id, owner, name, defaultBranch, ...listed } }, always);
+}
+
+/** Cannot collide with a repository id in the `repo` index. */
+const repositoriesPartition = 'repositories';
+
+/** Lists every repository that has sent an event. A renamed repository appears once per name. */
+export async function knownRepositories(table: Table): Promise<Repository[]> {
+  return (await table.list({ index: 'repo', partition: repositoriesPartition, prefix: 'repository#' })).map(parseRepository);
+}
+
+/** The repository that last used this name, if any. */
+export async function knownRepository(table: Table, owner: string, name: string): Promise<Repository | undefined> {
+  const item = await table.get(repositoryNameKey(owner, name));
+  return item && parseRepository(item);
+}
+
+const parseRepository = (item: Item): Repository => ({
+  id: String(item['id']),
+  owner: String(item['owner']),
+  name: String(item['name']),
+  defaultBranch: String(item['defaultBranch']),
+});

@@ -1,0 +1,36 @@
+import { LockkeeperError } from '../../errors/error.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import { defaultMinLeaseMs } from '../../policy/number-rules.ts';
+import { misspelledPolicyPath, policyPath } from '../../policy/policy-file.ts';
+import { policyFrom } from '../../policy/read.ts';
+import type { Repository } from '../../ports/code-host.ts';
+import type { Ports } from '../../runtime/ports.ts';
+
+/**
+ * Loads `lockkeeper.yaml` from the tip of the default branch, never from a pull request. Defaults apply only if the file is absent, not if it
+ * is invalid or unreadable.
+ * @throws LockkeeperError POLICY_INVALID (`details.problems` lists all errors), or the code host's error.
+ */
+export async function loadPolicy(ports: PolicyPorts, repository: Repository): Promise<Policy> {
+  return parsePolicyText(ports, await fetchPolicyText(ports, repository));
+}
+
+type PolicyPorts = Pick<Ports, 'codeHost'> & Partial<Pick<Ports, 'timing'>>;
+
+/** @throws LockkeeperError POLICY_INVALID. */
+export const parsePolicyText = ({ timing }: Pick<PolicyPorts, 'timing'>, text: string | undefined): Policy =>
+  policyFrom(text, timing ? { leastLeaseMs: timing.leastLeaseTtl ?? Math.min(defaultMinLeaseMs, timing.leaseTtl) } : {});
+
+/** Returns undefined if the default branch has no policy file. */
+export async function fetchPolicyText({ codeHost }: PolicyPorts, repository: Repository): Promise<string | undefined> {
+  const tip = await codeHost.defaultTip(repository);
+  if (tip === undefined) return undefined;
+  const file = await codeHost.file(repository, policyPath, tip);
+  if (file === 'not-a-file') throw invalid(`${policyPath} on ${repository.defaultBranch} must be a regular file, not a folder, link or submodule`);
+  if (file === undefined && (await codeHost.file(repository, misspelledPolicyPath, tip)) !== undefined) {
+    throw invalid(`The policy file on ${repository.defaultBranch} is named ${misspelledPolicyPath}. Rename it to ${policyPath}`);
+  }
+  return file === undefined ? undefined : Buffer.from(file).toString('utf8');
+}
+
+const invalid = (message: string): LockkeeperError => new LockkeeperError({ code: 'POLICY_INVALID', message: `${message}.` });

@@ -1,0 +1,42 @@
+import { createHash } from 'node:crypto';
+import type { Run } from '../../model/run/run.ts';
+import { absent } from '../../ports/condition.ts';
+import type { BasePorts } from '../../runtime/ports.ts';
+import { runKey } from '../../table/keys.ts';
+import { write } from '../../table/write.ts';
+import { queueStep } from './phase.ts';
+import { runLifetime } from './run-log.ts';
+
+export type NewRun = Pick<Run, 'intent' | 'repository' | 'plan' | 'environment' | 'scope' | 'commit' | 'branch' | 'options'> & {
+  readonly pullRequest?: number;
+  readonly triggeredBy?: string;
+  readonly retryOf?: string;
+};
+
+/** Derives the run id from its trigger, so a duplicate event cannot start a second run (P6). */
+export const runIdOf = (start: string, { plan, environment }: { readonly plan: { readonly name: string }; readonly environment: string }): string =>
+  createHash('sha256')
+    .update(JSON.stringify([start, plan.name, environment]))
+    .digest('hex')
+    .slice(0, 32);
+
+/**
+ * Creates a run if it does not exist and queues its next step. Safe to repeat.
+ * @param start the inbound event's id, or a fresh id for a user's command.
+ */
+export async function createRun(ports: Pick<BasePorts, 'table' | 'ids' | 'queues' | 'clock'>, start: string, run: NewRun): Promise<string> {
+  const id = runIdOf(start, run);
+  const now = ports.clock.now();
+  const startedAt = new Date(now).toISOString();
+  const due = { status: 'open', since: startedAt };
+  // Scans are frequent, so they are indexed separately from other runs.
+  const listed = { repo: run.repository.id, order: `${run.intent === 'drift' ? 'scan' : 'run'}#${startedAt}` };
+  const format = run.options.restore ? 5 : formatOf(run);
+  const fixed = { ...run, item: 'run', format, id, phase: 'preparing', round: 1, startedAt, ttl: Math.floor(now / 1000) + runLifetime };
+  await write(ports, runKey(id), (writeId) => ({ put: { ...fixed, ...due, ...listed, version: writeId } }), absent);
+  await queueStep(ports, { id, repository: run.repository });
+  return id;
+}
+
+const formatOf = ({ intent, options }: NewRun): number =>
+  intent === 'drift' || options.ticked ? 4 : options.afterMerge || options.undo !== undefined ? 3 : intent === 'prune' || intent === 'recover' ? 2 : 1;

@@ -1,0 +1,45 @@
+/** Deployment waits are polled by the sweep and end at a deadline. Events only speed them up. */
+
+import type { LineResult, Run, RunLine } from '../../model/run/run.ts';
+import type { BasePorts } from '../../runtime/ports.ts';
+import { readLinesOfRound, saveRun } from './run-store.ts';
+
+const HOURS = 2;
+/** In ms. Long enough for a queued build and a rebuild. */
+export const longestDeployWait = HOURS * 3_600_000;
+/** In ms. The round has just queried the provider, so the first poll can wait. */
+export const firstPollAfter = 60_000;
+
+const awaitedLine = (result: LineResult | undefined): string | undefined =>
+  result?.status === 'waiting' && result.waitingFor === 'deploy' ? result.waitingOn : undefined;
+
+/** A new approval starts a new wait: time spent waiting for people does not count. */
+const waitKey = (run: Run, line: string): string => `${run.honoured?.q ?? 0}:${line}`;
+
+/** Start times of the round's waits. A wait that an earlier round began keeps its start. */
+export function deployWaitsOf(run: Run, lines: readonly RunLine[], now: number): Record<string, number> {
+  const earlier = new Map(Object.entries(run.deployWaits ?? {}));
+  const awaited = lines.filter(({ round }) => round === run.round).flatMap(({ result }) => awaitedLine(result) ?? []);
+  return Object.fromEntries(awaited.map((line) => [waitKey(run, line), earlier.get(waitKey(run, line)) ?? now]));
+}
+
+/** Keys of the waits that have lasted at least `ms`. */
+export const awaitedFor = (run: Run, ms: number, now: number): string[] =>
+  Object.entries(run.deployWaits ?? {}).flatMap(([key, since]) => (now - since >= ms ? [key] : []));
+
+/** Turns a result that would wait past the deadline into a failure that rolls nothing back. */
+export function limitDeployWait(run: Run, result: LineResult, now: number): LineResult {
+  const line = awaitedLine(result);
+  if (line === undefined || !awaitedFor(run, longestDeployWait, now).includes(waitKey(run, line))) return result;
+  const message = `No deployment of ${run.commit.slice(0, 7)} gave the outputs of line ${line} within ${HOURS} hours. Applied changes stay in place.`;
+  const hint = 'Check that the provider builds this commit and that the token can read its deployments, then run `lockkeeper retry`.';
+  return { status: 'skipped', changes: [], outputs: {}, problem: { code: 'WAIT_TIMEOUT', message, hint } };
+}
+
+/** Starts polling and the deadline for a wait that an earlier version stored without them. */
+export async function addDeadlineToStoredWait(ports: BasePorts, run: Run): Promise<void> {
+  if (run.phase !== 'waiting' || run.deployWaits !== undefined) return;
+  const now = ports.clock.now();
+  const deployWaits = deployWaitsOf(run, await readLinesOfRound(ports.table, run), now);
+  if (Object.keys(deployWaits).length > 0) await saveRun(ports, run, { deployWaits, since: new Date(now).toISOString() });
+}

@@ -1,0 +1,118 @@
+import { RetryLater } from '../../errors/retry-later.ts';
+import type { LinePhase } from '../../model/phase/phase.ts';
+import type { LineResult, LineSpec, Run, RunLine } from '../../model/run/run.ts';
+import { absent, all, equal } from '../../ports/condition.ts';
+import type { BasePorts } from '../../runtime/ports.ts';
+import { inBatches } from '../../table/in-batches.ts';
+import { lineKey, openKey } from '../../table/keys.ts';
+import { write } from '../../table/write.ts';
+import { type PhaseLine, queueStep, swapPhase } from './phase.ts';
+import { runLifetime } from './run-log.ts';
+import { claimMargin, freeStep, type RunChange, readRunLines, saveRun } from './run-store.ts';
+
+export interface PhaseEntry {
+  readonly phase: LinePhase;
+  readonly lines: readonly PhaseLine[];
+  /** Other run fields to save with the phase. */
+  readonly change: RunChange;
+  /** The lease's fence, or 0 without a lease. */
+  readonly fence: number;
+  /** Creates any other items that a line needs before it starts. */
+  readonly alsoPut?: (spec: LineSpec) => Promise<void>;
+}
+
+/** Lines written between checks of the remaining time. */
+const batchSize = 16;
+
+/**
+ * Writes the phase's line items, swaps the phase, then queues the ready lines, in that order (P2). If time runs short, saves a cursor, queues
+ * another step and returns undefined.
+ * @throws RetryLater if the run changed meanwhile.
+ */
+export async function enterPhase(ports: BasePorts, run: Run, entry: PhaseEntry): Promise<Run | undefined> {
+  const { phase, fence, change } = entry;
+  const start = run.cursor?.phase === phase && run.cursor.fence === fence ? run.cursor.at : 0;
+  // mutation-point: phase.put-items
+  const next = await putItems(ports, run, entry, start);
+  if (next !== undefined) {
+    const saved = await saveRun(ports, run, { cursor: { at: next, phase, fence } });
+    if (saved) await freeStep(ports, saved);
+    await queueStep(ports, run);
+    return undefined;
+  }
+  // mutation-point: phase.swap
+  const swapped = await swapPhase(ports, run, phase, change);
+  // mutation-point: phase.swap-lost
+  if (!swapped) throw new RetryLater('the run was changed by another step', 0);
+  // mutation-point: phase.wake-if-empty
+  if (entry.lines.length === 0) await queueStep(ports, swapped);
+  return swapped;
+}
+
+/** Writes line items from index `start`. Returns the index to resume at if half the step's time is used. */
+async function putItems(ports: BasePorts, run: Run, { phase, lines, alsoPut }: PhaseEntry, start: number): Promise<number | undefined> {
+  const halfTime = (run.step?.until ?? 0) - claimMargin - ports.timing.functionTimeout / 2;
+  const known = new Map((await readRunLines(ports.table, run.id)).map((line) => [line.spec.id, line]));
+  const dependants = dependantsOf(lines);
+  const ttl = Math.floor(ports.clock.now() / 1000) + runLifetime;
+  for (let at = start; at < lines.length; at += batchSize) {
+    if (at > start && ports.clock.now() >= halfTime) return at;
+    // mutation-point: phase.items-deadline
+    assertClaimCoversWrite(ports, run);
+    await inBatches(lines.slice(at, at + batchSize), async (line) => {
+      const spec = { ...line.spec, dependants: dependants.get(line.spec.id) ?? [] };
+      await putLine(ports, run, spec, phase, known.get(line.spec.id), ttl);
+      await putOpen(ports, run, line, phase, ttl);
+      await alsoPut?.(spec);
+    });
+  }
+  return undefined;
+}
+
+/** Stops a slow step from overwriting the items of a later phase (P1.2). @throws RetryLater if its claim could expire during the write. */
+function assertClaimCoversWrite({ clock, timing }: BasePorts, { id, step }: Run): void {
+  if (step && clock.now() + timing.storeTimeout > step.until) throw new RetryLater(`the step claim of run ${id} is about to expire`, 0);
+}
+
+function dependantsOf(lines: readonly PhaseLine[]): ReadonlyMap<string, readonly string[]> {
+  const dependants = new Map<string, string[]>(lines.map((line) => [line.spec.id, []]));
+  for (const line of lines) for (const needed of line.after) dependants.get(needed)?.push(line.spec.id);
+  return dependants;
+}
+
+async function putLine(ports: BasePorts, run: Run, spec: LineSpec, phase: LinePhase, known: RunLine | undefined, ttl: number): Promise<void> {
+  const key = lineKey(run.id, spec.id);
+  const { round } = run;
+  if (!known) {
+    await write(ports, key, { put: { format: 1, run: run.id, spec, round, phase, attempt: 0, until: 0, ttl } }, absent);
+    return;
+  }
+  // mutation-point: phase.line-exists
+  if (known.round === round && known.phase === phase) return;
+  const applied = phase === 'rolling-back' && known.result && known.round === round ? { applied: withAccount(known, known.result) } : {};
+  const remove = [
+    'result',
+    'pollingSince',
+    'deferredSince',
+    'notBefore',
+    'tool',
+    'again',
+    'tries',
+    'lockWait',
+    ...(phase === 'rolling-back' ? [] : ['applied']),
+  ];
+  // mutation-point: phase.reset-line
+  const change = { set: { spec, round, phase, until: 0, ...applied }, remove };
+  await write(ports, key, change, all(equal('round', known.round), equal('phase', known.phase)));
+}
+
+/** Copies the resolved account into the result, because the rollback spec is built from the ledger and lacks it. */
+function withAccount({ spec }: RunLine, result: LineResult): LineResult {
+  const account = result.account ?? spec.account;
+  return account ? { ...result, account } : result;
+}
+
+async function putOpen(ports: BasePorts, run: Run, line: PhaseLine, phase: LinePhase, ttl: number): Promise<void> {
+  const after = line.after.length > 0 ? { after: new Set(line.after) } : {};
+  await write(ports, openKey(run.id, run.round, phase, line.spec.id), { put: { line: line.spec.id, ttl, ...after } }, absent);
+}

@@ -1,0 +1,30 @@
+import { LockkeeperError } from '../../errors/error.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { BasePorts } from '../../runtime/ports.ts';
+import { latestRuns, latestScans } from './latest-runs.ts';
+import { readRun } from './run-store.ts';
+
+/** Finds a run by id, or a recent run by id prefix. @throws LockkeeperError NOT_FOUND; USAGE if the prefix is ambiguous. */
+export async function findRun(store: Pick<BasePorts, 'table'>, repository: string, wanted: string): Promise<Run> {
+  const exact = await readRun(store.table, wanted);
+  if (exact?.repository.id === repository) return exact;
+  const listed = [...(await latestRuns(store, repository)), ...(await latestScans(store, repository))];
+  const found = listed.filter((run) => run.id.startsWith(wanted));
+  const [run, another] = found;
+  if (run && !another) return run;
+  if (!run) throw runNotFound(wanted, listed);
+  const message = `${found.length} runs begin with ${JSON.stringify(wanted)}: ${found.map(({ id }) => id.slice(0, 12)).join(', ')}.`;
+  throw new LockkeeperError({ code: 'USAGE', message, hint: 'Use a longer run id.' });
+}
+
+/** Plan digests look like run ids, so the error names the right run if the user gave a digest. */
+function runNotFound(wanted: string, runs: readonly Run[]): LockkeeperError {
+  const message = `Run ${JSON.stringify(wanted)} was not found.`;
+  const owner = wanted.length >= 12 ? runs.find(({ question }) => question?.digest.startsWith(wanted.toLowerCase())) : undefined;
+  if (!owner) return new LockkeeperError({ code: 'NOT_FOUND', message });
+  return new LockkeeperError({
+    code: 'NOT_FOUND',
+    message: `${message} That is the plan digest of run ${owner.id.slice(0, 12)}.`,
+    hint: 'Use the run id instead.',
+  });
+}

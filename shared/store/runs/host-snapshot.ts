@@ -1,0 +1,103 @@
+import { createHash } from 'node:crypto';
+import { z } from 'zod';
+import { isRemoval } from '../../model/run/report.ts';
+import type { Run } from '../../model/run/run.ts';
+import { policyPath } from '../../policy/policy-file.ts';
+import type { CodeHost } from '../../ports/code-host.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { saveRun } from './run-store.ts';
+
+/** GitHub data saved at planning time, with the most recently read policy. */
+const seen = z.strictObject({
+  format: z.literal(1),
+  /** The text of the plan file (absent for a removal) and of `lockkeeper.yaml`. */
+  plan: z.string().optional(),
+  policy: z.string().optional(),
+  /** Logins of the commit's author and committer. */
+  authors: z.array(z.string()),
+});
+type HostSnapshot = z.infer<typeof seen>;
+
+/**
+ * Saves what a break-glass approval check needs from GitHub. Local runs need no snapshot. Neither file holds secrets, since plans with literal
+ * secrets are rejected earlier.
+ */
+export async function storeHostSnapshot(ports: Ports, run: Run, source: Pick<HostSnapshot, 'plan' | 'policy'>): Promise<Pick<Run, 'seen'>> {
+  if (ports.stack === 'embedded' || run.plan.object !== undefined) return {};
+  const authors = [...(await ports.codeHost.authorsOf(run.repository, run.commit))];
+  const body = JSON.stringify({ format: 1, ...source, authors } satisfies HostSnapshot);
+  const object = `runs/${run.id}/seen-${run.round}-${run.step?.attempt ?? 0}.json`;
+  await ports.objects.put(object, body, { ifAbsent: true });
+  const stored = await ports.objects.get(object);
+  return { seen: { object, hash: hashOf(stored?.body ?? body), policy: policyHash(source.policy) } };
+}
+
+/** Updates the snapshot's policy, so an approver who was removed before an outage cannot use break-glass. Returns the updated run. */
+export async function updateSnapshotPolicy(ports: Ports, run: Run, read: { readonly text?: string } | undefined): Promise<Run> {
+  if (!run.seen || !read || run.seen.policy === policyHash(read.text)) return run;
+  const before = await readHostSnapshot(ports, run);
+  if (!before) return run;
+  const { policy: _older, ...rest } = before;
+  const body = JSON.stringify({ ...rest, ...(read.text === undefined ? {} : { policy: read.text }) } satisfies HostSnapshot);
+  const hash = hashOf(body);
+  const object = `runs/${run.id}/seen-${hash.slice(0, 32)}.json`;
+  await ports.objects.put(object, body, { ifAbsent: true });
+  const seen = { object, hash, policy: policyHash(read.text) };
+  return (await saveRun(ports, run, { seen })) ?? { ...run, seen };
+}
+
+/** The stored copy. Undefined if there is none or its hash does not match. */
+export async function readHostSnapshot({ objects }: Pick<Ports, 'objects'>, { seen: known }: Run): Promise<HostSnapshot | undefined> {
+  const stored = known && (await objects.get(known.object));
+  return stored && hashOf(stored.body) === known.hash ? seen.parse(JSON.parse(stored.body)) : undefined;
+}
+
+const policyHash = (text: string | undefined): string => (text === undefined ? 'none' : hashOf(text));
+
+const hashOf = (body: string): string => createHash('sha256').update(body).digest('hex');
+
+/**
+ * A code host that responds from the snapshot. It knows no roles or teams, so only approvers listed by name and mapped to an AWS principal
+ * count. Other calls throw `outageError`. Returns undefined if the snapshot is missing or altered.
+ */
+export async function snapshotCodeHost(ports: Ports, run: Run, outageError: unknown): Promise<CodeHost | undefined> {
+  const stored = await readHostSnapshot(ports, run);
+  if (!stored) return undefined;
+  const { plan, policy, authors } = stored;
+  const fails = async (): Promise<never> => {
+    throw outageError;
+  };
+  // For a removal, the pull request was closed or the branch deleted when approval was requested.
+  const removes = isRemoval(run.kind);
+  const files = new Map([
+    ...(plan === undefined ? [] : [[`${run.plan.path}@${run.commit}`, plan] as const]),
+    ...(policy === undefined ? [] : [[`${policyPath}@${snapshotCommit}`, policy] as const]),
+  ]);
+  return {
+    unverified: true,
+    repository: fails,
+    file: async (_repository, path, commit) => {
+      const text = files.get(`${path}@${commit}`);
+      return text === undefined ? undefined : Buffer.from(text);
+    },
+    archive: fails,
+    pullRequest: async (_repository, number) =>
+      number === run.pullRequest ? { number, open: !removes, head: { sha: run.commit, branch: run.branch, fork: false } } : fails(),
+    pullRequestsAt: fails,
+    openPullRequests: fails,
+    mergedPullRequest: fails,
+    // The snapshot cannot show policy changes in the pull request, so that warning is suppressed.
+    mergeBase: async () => 'as-parted',
+    comment: fails,
+    branchTip: async (_repository, branch) => (branch !== run.branch ? fails() : removes ? undefined : run.commit),
+    defaultTip: async () => snapshotCommit,
+    ancestry: fails,
+    permission: async () => 'none',
+    isPerson: async () => false,
+    inTeam: async () => false,
+    authorsOf: async () => authors,
+  };
+}
+
+/** A placeholder commit for the stored policy. */
+const snapshotCommit = 'as-seen';

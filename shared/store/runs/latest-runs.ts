@@ -1,0 +1,26 @@
+import type { Run } from '../../model/run/run.ts';
+import type { BasePorts } from '../../runtime/ports.ts';
+import { readRun } from './run-store.ts';
+
+/** Also limits the search by id prefix. */
+const maxListedRuns = 50;
+
+/** Newest first, excluding scans. */
+export const latestRuns = (store: Pick<BasePorts, 'table'>, repository: string): Promise<Run[]> => listedRuns(store, repository, 'run#');
+
+/** Newest first. */
+export const latestScans = (store: Pick<BasePorts, 'table'>, repository: string): Promise<Run[]> => listedRuns(store, repository, 'scan#');
+
+const maxCheckedScans = 20;
+
+/** Eventually consistent; use for display only. */
+export async function runningScans({ table }: Pick<BasePorts, 'table'>, repository: string): Promise<readonly Pick<Run, 'plan' | 'environment' | 'board'>[]> {
+  const listed = await table.list({ index: 'repo', partition: repository, prefix: 'scan#', newestFirst: true, limit: maxCheckedScans });
+  return (listed as unknown as readonly Run[]).filter(({ phase }) => phase !== 'done');
+}
+
+async function listedRuns({ table }: Pick<BasePorts, 'table'>, repository: string, prefix: string): Promise<Run[]> {
+  const listed = await table.list({ index: 'repo', partition: repository, prefix, newestFirst: true, limit: maxListedRuns });
+  const runs = await Promise.all(listed.map((item) => readRun(table, item['id'] as string)));
+  return runs.filter((run) => run !== undefined);
+}

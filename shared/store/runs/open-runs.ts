@@ -1,0 +1,40 @@
+import { isRemoval } from '../../model/run/report.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { readHead } from '../ledger/head.ts';
+import { readRun } from './run-store.ts';
+
+/** Orders runs by immutable fields, so every step gets the same result. */
+export const isNewer = (one: Run, other: Run): boolean => (one.startedAt === other.startedAt ? one.id > other.id : one.startedAt > other.startedAt);
+
+/**
+ * A dashboard request covers only part of a release, so it supersedes only a run of the same checkbox. A manual removal may still be rejected,
+ * so it supersedes only a run of the same kind. If both runs stay open, applying one makes the other's plan stale.
+ */
+export function canSupersede(newer: Run, older: Run): boolean {
+  const { ticked } = newer.options;
+  if (ticked) return older.options.ticked?.box === ticked.box;
+  // mutation-point: request.superseded-by
+  return !isRemoval(newer.kind) || newer.intent === 'follow' || newer.kind === older.kind;
+}
+
+export async function otherOpenRuns(ports: Ports, run: Run, openRuns: readonly string[]): Promise<Run[]> {
+  const others = await Promise.all(openRuns.filter((id) => id !== run.id).map((id) => readRun(ports.table, id)));
+  return others.flatMap((other) => (other && other.phase !== 'done' ? [other] : []));
+}
+
+/** A newer open run that supersedes this run. */
+export async function newerOpenRun(ports: Ports, run: Run): Promise<Run | undefined> {
+  const head = await readHead(ports.table, runScope(run));
+  return (await otherOpenRuns(ports, run, head?.openRuns ?? [])).find((other) => isNewer(other, run) && canSupersede(other, run));
+}
+
+/** The newest run awaiting approval that this run will supersede. */
+export async function olderAwaitingRun(ports: Ports, run: Run): Promise<Run | undefined> {
+  const head = await readHead(ports.table, runScope(run));
+  const awaiting = (await otherOpenRuns(ports, run, head?.openRuns ?? [])).filter(
+    (other) => other.phase === 'awaiting' && isNewer(run, other) && canSupersede(run, other),
+  );
+  return awaiting.reduce<Run | undefined>((newest, other) => (newest && isNewer(newest, other) ? newest : other), undefined);
+}

@@ -1,0 +1,92 @@
+import type { LineMessage } from '../../../events/line-message.ts';
+import type { LinePhase } from '../../model/phase/phase.ts';
+import type { LineSpec, Run, RunLine } from '../../model/run/run.ts';
+import { present } from '../../ports/condition.ts';
+import type { BasePorts } from '../../runtime/ports.ts';
+import { inBatches } from '../../table/in-batches.ts';
+import { openKey, openPrefix, runPartition } from '../../table/keys.ts';
+import { write } from '../../table/write.ts';
+import { freedStep, type RunChange, saveRun } from './run-store.ts';
+
+export interface PhaseLine {
+  readonly spec: LineSpec;
+  /** Lines of this phase that must be done first. */
+  readonly after: readonly string[];
+}
+
+/** Swaps the phase and queues the ready lines. Returns undefined if another step changed the run first. */
+export async function swapPhase(ports: BasePorts, run: Run, phase: LinePhase, change: RunChange): Promise<Run | undefined> {
+  const now = new Date(ports.clock.now()).toISOString();
+  const swapped = await saveRun(ports, run, { ...change, phase, step: freedStep(run), since: now }, ['cursor']);
+  if (swapped) await queueReady(ports, swapped);
+  return swapped;
+}
+
+/** An unfinished line and the lines it still waits for. */
+interface OpenWork {
+  readonly line: string;
+  readonly after: readonly string[];
+}
+
+export async function readOpenWork(ports: BasePorts, run: Run): Promise<OpenWork[]> {
+  const items = await ports.table.query(runPartition(run.id), openPrefix(run.round, run.phase));
+  return items.map((item) => ({ line: item['line'] as string, after: [...((item['after'] as Set<string> | undefined) ?? [])] }));
+}
+
+async function queueReady(ports: BasePorts, run: Run): Promise<void> {
+  const ready = (await readOpenWork(ports, run)).filter((open) => open.after.length === 0);
+  await queueLines(
+    ports,
+    run,
+    ready.map((open) => open.line),
+  );
+}
+
+export async function queueLines(ports: BasePorts, run: Run, lines: readonly string[], delaySeconds = 0): Promise<void> {
+  // mutation-point: line.queue
+  if (lines.length > 0)
+    await ports.queues.lines(
+      lines.map((line) => lineMessageOf(run, line)),
+      delaySeconds,
+    );
+}
+
+export function lineMessageOf(run: Run, line: string): LineMessage {
+  return { format: 1, run: run.id, round: run.round, phase: run.phase as LinePhase, line, group: run.repository.id };
+}
+
+export async function queueStep(ports: Pick<BasePorts, 'queues'>, run: Pick<Run, 'id' | 'repository'>, delaySeconds = 0): Promise<void> {
+  // mutation-point: step.queue
+  await ports.queues.control({ format: 1, run: run.id, group: run.repository.id }, delaySeconds);
+}
+
+/**
+ * Unblocks and queues a finished line's dependants, deletes its open-work item, and wakes the controller if it was the last. Idempotent: a
+ * redelivered job repeats it (P1.5).
+ */
+export async function completeLine(ports: BasePorts, run: Run, line: RunLine): Promise<void> {
+  const freed = await inBatches(line.spec.dependants, (dependant) => freeDependant(ports, run, line.spec.id, dependant));
+  await queueLines(
+    ports,
+    run,
+    freed.filter((id) => id !== undefined),
+  );
+  // mutation-point: line.close-work
+  await write(ports, openKey(run.id, line.round, line.phase, line.spec.id), { delete: true }, present);
+  const left = await ports.table.query(runPartition(run.id), openPrefix(line.round, line.phase), 1);
+  if (left.length === 0) await queueStep(ports, run);
+}
+
+/** Returns the dependant's id if it is now ready. A missing item means it has finished and must not be recreated. */
+async function freeDependant(ports: BasePorts, run: Run, line: string, dependant: string): Promise<string | undefined> {
+  const key = openKey(run.id, run.round, run.phase, dependant);
+  // mutation-point: line.unblock-dependent
+  const result = await write(ports, key, { drop: { after: [line] } }, present);
+  if (!result.won) return undefined;
+  const item = result.before ?? (await ports.table.get(key));
+  if (!item) return undefined;
+  const after = new Set(item['after'] as Set<string> | undefined);
+  // mutation-point: line.remove-dependency
+  after.delete(line);
+  return after.size === 0 ? dependant : undefined;
+}

@@ -1,0 +1,21 @@
+import type { EncryptedObjectRef } from '../../model/iac/tool-work.ts';
+import type { RunLine } from '../../model/run/run.ts';
+import { always } from '../../ports/condition.ts';
+import type { Table } from '../../ports/table.ts';
+import type { BasePorts } from '../../runtime/ports.ts';
+import { planDiffKey } from '../../table/keys.ts';
+import { write } from '../../table/write.ts';
+import { runLifetime } from './run-log.ts';
+
+/** Files the diffs of a plan's stacks under its digest. The lines' own results are replaced by the apply, and by any later plan of the run. */
+export async function recordPlanDiffs(ports: BasePorts, digest: string, lines: readonly RunLine[]): Promise<void> {
+  const ttl = Math.floor(ports.clock.now() / 1000) + runLifetime;
+  for (const { spec, result } of lines) {
+    const diff = result?.stack?.diff;
+    if (diff) await write(ports, planDiffKey(digest, spec.id), { put: { format: 1, diff, ttl } }, always);
+  }
+}
+
+/** Undefined if it has expired, or the plan was made by a version that kept no diffs. */
+export const readPlanDiff = async (table: Table, digest: string, line: string): Promise<EncryptedObjectRef | undefined> =>
+  (await table.get(planDiffKey(digest, line)))?.['diff'] as EncryptedObjectRef | undefined;

@@ -1,0 +1,78 @@
+import type { Run } from '../../model/run/run.ts';
+import type { Chat, ChatMessage, ChatMessageRef, TimeRange } from '../../ports/chat.ts';
+import { absent, present } from '../../ports/condition.ts';
+import type { Item } from '../../ports/table.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { chatKey } from '../../table/keys.ts';
+import { write } from '../../table/write.ts';
+import { runLifetime } from './run-log.ts';
+
+/** The item `RUN#<id>` / `CHAT#<purpose>`. Without `ts`, the outcome of the post is unknown. */
+export interface PostedMessage {
+  readonly channel: string;
+  readonly ts?: string;
+  /** Start of the last post attempt, epoch ms. */
+  readonly at: number;
+  /** Cards only: hash of the displayed content. */
+  readonly shown?: string;
+  /** Cards only: consecutive failed edits. */
+  readonly tries?: number;
+  /** Cards only: the run that took over the card. */
+  readonly passedTo?: string;
+}
+
+/** The block id used to find a message after a lost response. */
+export const blockIdOf = (run: Pick<Run, 'id'>, purpose: string): string => `lockkeeper:${run.id}:${purpose}`;
+
+export async function readPosted(ports: Pick<Ports, 'table'>, run: Pick<Run, 'id'>, purpose: string): Promise<PostedMessage | undefined> {
+  return postedOf(await ports.table.get(chatKey(run.id, purpose)));
+}
+
+const postedOf = (item: Item | undefined): PostedMessage | undefined => item as unknown as PostedMessage | undefined;
+
+/** A run has one card for all its approval requests. */
+export const cardPurpose = 'card';
+
+export const pendingPost = (ports: Pick<Ports, 'clock'>, run: Pick<Run, 'id'>, channel: string) => {
+  const at = ports.clock.now();
+  return { format: 1, run: run.id, channel, at, ttl: Math.floor(at / 1000) + runLifetime };
+};
+
+const slackClockSkewMs = 60_000;
+
+/** The period in which a post attempt can have reached Slack. Limits the search in busy channels. */
+export const postWindow = ({ timing }: Pick<Ports, 'timing'>, { at }: Pick<PostedMessage, 'at'>): TimeRange => ({
+  since: at - slackClockSkewMs,
+  until: at + timing.functionTimeout + slackClockSkewMs,
+});
+
+/**
+ * Posts a message once. Slack has no idempotency key, so the attempt is recorded first, and after a crash or lost response the channel is
+ * searched by block id before posting again. A post that Slack processes after that search leaves a duplicate, which is never edited but whose
+ * buttons work.
+ */
+export async function postOnce(
+  ports: Ports,
+  chat: Chat,
+  run: Run,
+  purpose: string,
+  channel: string,
+  message: ChatMessage,
+  thread?: string,
+): Promise<ChatMessageRef> {
+  const key = chatKey(run.id, purpose);
+  const known = postedOf(await ports.table.get(key));
+  const begun = known ?? postedOf(await begin());
+  if (begun?.ts !== undefined) return { channel: begun.channel, ts: begun.ts };
+  const lost = begun && (await chat.find(begun.channel, blockIdOf(run, purpose), postWindow(ports, begun), thread));
+  if (begun && !lost) await write(ports, key, { set: { at: ports.clock.now() } }, present);
+  const place = lost ?? (await chat.post(begun?.channel ?? channel, message, thread));
+  await write(ports, key, { set: { channel: place.channel, ts: place.ts } }, present);
+  return place;
+
+  /** Records the attempt. Returns the existing item if another step was first. */
+  async function begin(): Promise<Item | undefined> {
+    const first = await write(ports, key, { put: pendingPost(ports, run, channel) }, absent);
+    return first.won ? undefined : first.found;
+  }
+}

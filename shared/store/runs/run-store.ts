@@ -1,0 +1,114 @@
+import { RetryLater } from '../../errors/retry-later.ts';
+import { parseRun, parseRunLine, type Run, type RunLine } from '../../model/run/run.ts';
+import { all, any, below, equal, lacks, present } from '../../ports/condition.ts';
+import type { Table } from '../../ports/table.ts';
+import type { BasePorts } from '../../runtime/ports.ts';
+import { lineKey, linePrefix, runKey, runPartition } from '../../table/keys.ts';
+import { type Writer, write } from '../../table/write.ts';
+
+// mutation-point: run.read
+export async function readRun(table: Table, id: string): Promise<Run | undefined> {
+  const item = await table.get(runKey(id));
+  return item?.['item'] === 'run' ? parseRun(item) : undefined;
+}
+
+export async function readRunLine(table: Table, run: string, line: string): Promise<RunLine | undefined> {
+  const item = await table.get(lineKey(run, line));
+  return item && parseRunLine(item);
+}
+
+export async function readRunLines(table: Table, run: string): Promise<RunLine[]> {
+  return (await table.query(runPartition(run), linePrefix)).map(parseRunLine);
+}
+
+/** The lines of the current round, in plan order. */
+export async function readLinesOfRound(table: Table, run: Run): Promise<RunLine[]> {
+  const lines = await readRunLines(table, run.id);
+  return lines.filter((line) => line.round === run.round).sort((a, b) => a.spec.order - b.spec.order);
+}
+
+/** `status` and `since` are the keys of the sweep's index. */
+export type RunChange = Partial<Omit<Run, 'id' | 'version'>> & { readonly status?: string; readonly since?: string };
+
+/** Updates a run by compare-and-swap. Returns undefined if another writer changed it first (P2). */
+export async function saveRun(writer: Writer, run: Run, change: RunChange, remove: readonly (keyof Run | 'since')[] = []): Promise<Run | undefined> {
+  const result = await write(
+    writer,
+    runKey(run.id),
+    (writeId) => ({ set: { ...change, version: writeId }, remove }),
+    all(present, equal('version', run.version)),
+  );
+  if (!result.won) return undefined;
+  const kept = Object.fromEntries(Object.entries(run).filter(([name]) => !remove.includes(name as keyof Run)));
+  const { status: _status, since: _since, ...own } = change;
+  return { ...(kept as unknown as Run), ...own, version: result.writeId };
+}
+
+/** Like {@link saveRun}, but throws RetryLater on conflict. */
+export async function saveRunOrRetry(writer: Writer, run: Run, change: RunChange, remove: readonly (keyof Run | 'since')[] = []): Promise<Run> {
+  const saved = await saveRun(writer, run, change, remove);
+  if (!saved) throw new RetryLater(`run ${run.id} was changed by another step`, 0);
+  return saved;
+}
+
+/** A released step claim, keeping the attempt count. */
+export const freedStep = (run: Run): NonNullable<Run['step']> => ({ attempt: run.step?.attempt ?? 0, until: 0 });
+
+/**
+ * Claims the run's next control step by compare-and-swap (P1.1).
+ * @param remove fields to delete in the same write.
+ * @throws RetryLater while another claim is live.
+ */
+export async function claimStep(ports: BasePorts, run: Run, remove: readonly (keyof Run)[] = []): Promise<Run> {
+  const now = ports.clock.now();
+  const free = (run.step?.until ?? 0) + 2 * ports.timing.skew;
+  // mutation-point: step.claim
+  if (run.step && now <= free) throw new RetryLater(`another step of run ${run.id} is running`, (free - now) / 1000, 'claimed');
+  const step = { attempt: (run.step?.attempt ?? 0) + 1, until: now + ports.timing.functionTimeout + claimMargin };
+  return saveRunOrRetry(ports, run, { step }, remove);
+}
+
+/** How long a claim outlives the function that made it, ms (P1.1). */
+export const claimMargin = 5_000;
+
+/** Releases the step claim. Does nothing if the run has changed since. */
+// mutation-point: step.release
+export async function freeStep(writer: Writer, run: Run): Promise<void> {
+  await saveRun(writer, run, { step: freedStep(run) });
+}
+
+/** Claims a line job. Returns `live` with the expiry of another worker's claim, or `moved` if the line is finished or in another round or phase. */
+export async function claimLine(ports: BasePorts, line: RunLine): Promise<{ claimed: RunLine } | { live: number } | 'moved'> {
+  const now = ports.clock.now();
+  const attempt = line.attempt + 1;
+  const until = now + ports.timing.functionTimeout + claimMargin;
+  const sameWork = all(equal('round', line.round), equal('phase', line.phase), lacks('result'), equal('attempt', line.attempt));
+  // mutation-point: line.claim-condition
+  const unclaimed = any(lacks('until'), below('until', now - 2 * ports.timing.skew));
+  const result = await write(ports, lineKey(line.run, line.spec.id), { set: { attempt, until } }, all(sameWork, unclaimed));
+  if (result.won) return { claimed: { ...line, attempt, until } };
+  const found = result.found && parseRunLine(result.found);
+  if (!found || found.result || found.round !== line.round || found.phase !== line.phase) return 'moved';
+  return { live: found.until + 2 * ports.timing.skew };
+}
+
+/** Updates a claimed line (P1.4). Returns false if a later attempt has claimed it. */
+export async function saveLine(
+  writer: Writer,
+  line: RunLine,
+  change: Partial<Pick<RunLine, 'result' | 'applied' | 'sealed' | 'pollingSince' | 'deferredSince' | 'notBefore' | 'until'>>,
+): Promise<boolean> {
+  // mutation-point: line.result-condition
+  const mine = all(equal('attempt', line.attempt), equal('round', line.round), equal('phase', line.phase));
+  return (await write(writer, lineKey(line.run, line.spec.id), { set: change as Record<string, unknown> }, mine)).won;
+}
+
+/** Planning makes no external writes and needs no claim, so the first result wins (P1). */
+export async function savePlannedLine(
+  writer: Writer,
+  line: RunLine,
+  change: Pick<RunLine, 'result' | 'deferredSince' | 'notBefore'> & { sealed?: string },
+): Promise<boolean> {
+  const first = all(equal('round', line.round), equal('phase', line.phase), lacks('result'));
+  return (await write(writer, lineKey(line.run, line.spec.id), { set: { ...change } }, first)).won;
+}

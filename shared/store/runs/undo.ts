@@ -1,0 +1,48 @@
+import { LockkeeperError } from '../../errors/error.ts';
+import { type Entry, isOneTimeEntry, isOrphan } from '../../model/ledger/entry.ts';
+import type { Run, RunOptions } from '../../model/run/run.ts';
+import type { BasePorts } from '../../runtime/ports.ts';
+import { createRun, type NewRun } from './create-run.ts';
+
+interface UndoOptions {
+  readonly busy?: RunOptions['busy'];
+  /** Also restore the values that the run updated. */
+  readonly restore?: boolean | undefined;
+}
+
+/**
+ * Builds a prune that removes only what `run` created. Adopted resources, manual steps and one-time actions are kept, and so are updates
+ * unless `restore` is set. Protected environments require approval.
+ * @throws LockkeeperError RUN_NOT_OVER; USAGE if `run` is not an apply.
+ */
+export function buildUndoRun(run: Run, { busy = 'wait', restore }: UndoOptions = {}): NewRun {
+  const short = run.id.slice(0, 12);
+  if (run.phase !== 'done') {
+    const message = `Run ${short} cannot be undone because it has not ended (${run.phase === 'waiting' ? 'waiting for an event' : run.phase}).`;
+    throw new LockkeeperError({ code: 'RUN_NOT_OVER', message, hint: `Run \`lockkeeper cancel ${short}\` first.` });
+  }
+  if (run.kind !== 'apply') {
+    const message = `Run ${short} is a ${run.kind ?? run.intent} run and created nothing to undo.`;
+    throw new LockkeeperError({ code: 'USAGE', message, hint: 'Run `lockkeeper runs` to find the id of an apply.' });
+  }
+  const { repository, plan, environment, scope, commit, branch, pullRequest } = run;
+  const { name, path } = plan;
+  const options = { busy, confirmed: true, undo: run.id, ...(restore && { restore }) } as const;
+  const where = { repository, plan: { name, path }, environment, scope, commit, branch, ...(pullRequest === undefined ? {} : { pullRequest }) };
+  return { intent: 'prune', ...where, options };
+}
+
+/** Creates and queues an undo run and returns its id. `start` is the command or event id, used to deduplicate. @throws LockkeeperError RUN_NOT_OVER, USAGE. */
+export async function undoRun(
+  ports: Pick<BasePorts, 'table' | 'ids' | 'queues' | 'clock'>,
+  run: Run,
+  { start = ports.ids.fresh(), triggeredBy, ...options }: UndoOptions & { readonly start?: string; readonly triggeredBy?: string | undefined } = {},
+): Promise<string> {
+  return createRun(ports, start, { ...buildUndoRun(run, options), ...(triggeredBy === undefined ? {} : { triggeredBy }) });
+}
+
+/** Selects orphans or, for an undo, the entries that the run created. Replacements from `--recreate` are kept, since the resource existed before that run. */
+export function pruneFilter({ options: { undo } }: Pick<Run, 'options'>): (entry: Entry) => boolean {
+  if (undo === undefined) return isOrphan;
+  return (entry) => entry.run === undo && entry.createdBy !== 'adopted' && entry.replaces?.run !== undo && !isOneTimeEntry(entry);
+}

@@ -1,0 +1,63 @@
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import type { LineReport, RunReport } from '../../model/run/report.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { inBatches } from '../../table/in-batches.ts';
+import { readLinesOfRound } from '../runs/run-store.ts';
+import { type DriftState, readDriftStates } from './drift-state.ts';
+import { updateDriftState } from './update-drift-state.ts';
+
+/**
+ * Clears the drift state of applied and unchanged lines. No new scan is needed, because an apply reads each line just before writing it.
+ * Blocked, accepted and skipped lines keep their findings.
+ */
+export async function clearAppliedDrift(ports: Ports, run: Run, report: RunReport, ledger: readonly LedgerLine[]): Promise<void> {
+  if (!run.watched || report.kind !== 'apply') return;
+  const scope = runScope(run);
+  const clean = new Set(report.lines.filter((line) => isDone(line) && hasReadLiveState(ports, run, line)).map(({ id }) => id));
+  const known = [...(await readDriftStates(ports.table, scope)).values()].filter((one) => clean.has(one.line) && hasFindings(one));
+  if (known.length === 0) return;
+  const wrote = new Map(ledger.map((line) => [line.line, line.lastRun]));
+  const approved = await approvedAddresses(ports, run);
+  await inBatches(known, (one) =>
+    updateDriftState(ports, scope, one.line, one, (before) =>
+      before ? stateAfterApply(before, run, report.finishedAt, wrote.get(one.line), approved) : undefined,
+    ),
+  );
+}
+
+const isDone = ({ status }: LineReport): boolean => status === 'applied' || status === 'unchanged';
+
+/** A tool that plans from its state file reads live state only for a dashboard request. */
+function hasReadLiveState({ registry }: Pick<Ports, 'registry'>, { options }: Run, { adapter, op }: LineReport): boolean {
+  const stack = registry.find(adapter, op)?.stack;
+  return stack === undefined || stack.readsLive || options.ticked !== undefined;
+}
+
+/** A dashboard request changes only these addresses, so other drift on the same lines remains. Undefined for runs that cover whole lines. */
+async function approvedAddresses({ table }: Pick<Ports, 'table'>, run: Run): Promise<ReadonlySet<string> | undefined> {
+  if (!run.options.ticked) return undefined;
+  const lines = await readLinesOfRound(table, run);
+  return new Set(lines.flatMap(({ spec }) => (spec.approved ?? []).map(({ address }) => address)));
+}
+
+function stateAfterApply(
+  before: DriftState,
+  run: Run,
+  at: string,
+  wrote: string | undefined,
+  approved: ReadonlySet<string> | undefined,
+): Omit<DriftState, 'line' | 'version'> | undefined {
+  if (before.at > at) return undefined;
+  const lastRun = wrote ?? before.lastRun;
+  const own = { run: run.id, at, ...(lastRun === undefined ? {} : { lastRun }) };
+  const left = approved === undefined ? [] : (before.drifted ?? []).filter(({ address }) => !approved.has(address));
+  if (left.length === 0) return { ...own, cleanAt: at };
+  const current = new Set(left.map(({ fingerprint }) => fingerprint));
+  const told = (before.told ?? []).filter((one) => current.has(one));
+  const { cleanAt } = before;
+  return { ...own, ...(cleanAt === undefined ? {} : { cleanAt }), drifted: left, ...(told.length > 0 ? { told } : {}) };
+}
+
+const hasFindings = ({ drifted, failed, told }: DriftState): boolean => drifted !== undefined || failed !== undefined || told !== undefined;

@@ -1,0 +1,38 @@
+import type { KnownResource, ScanFailure } from '../../model/scan/scanned-line.ts';
+import type { Item, Table } from '../../ports/table.ts';
+import { assertReadableItem, isText } from '../../table/damaged.ts';
+import { driftFoundPrefix, scopePartition } from '../../table/keys.ts';
+
+/**
+ * A line's known drift, stored as `SCOPE#<scope>` / `DRIFT#<line>` where scans are enabled. It is unfenced and separate from the ledger. An
+ * older scan never overwrites a newer one.
+ */
+export interface DriftState {
+  readonly line: string;
+  /** The run that produced this state. `at` is the time of its observation (ISO 8601). */
+  readonly run: string;
+  readonly at: string;
+  /** When the line was last seen without drift (ISO 8601). */
+  readonly cleanAt?: string;
+  /** Drifted resources from the last successful scan, if any. */
+  readonly drifted?: readonly KnownResource[];
+  /** Fingerprints of current drift that has already been notified. */
+  readonly told?: readonly string[];
+  /** The run that wrote the line last. */
+  readonly lastRun?: string;
+  /** Set if the last scan failed, with the number of consecutive failures and the time of the first. Earlier findings are kept. */
+  readonly failed?: ScanFailure & { readonly times: number; readonly since: string };
+  readonly version: string;
+}
+
+export function parseDriftState(item: Item): DriftState {
+  assertReadableItem(item, `Item ${item.pk} ${item.sk}`, 1, ({ line, run, at, version }) => isText(line) && isText(run) && isText(at) && isText(version));
+  const { pk: _pk, sk: _sk, format: _format, writeId: _writeId, ...found } = item;
+  return found as unknown as DriftState;
+}
+
+/** Returns a scope's drift states by line id. */
+export async function readDriftStates(table: Table, scope: string): Promise<ReadonlyMap<string, DriftState>> {
+  const items = await table.query(scopePartition(scope), driftFoundPrefix);
+  return new Map(items.map((item) => [String(item['line']), parseDriftState(item)]));
+}

@@ -1,0 +1,17 @@
+import type { Run } from '../../model/run/run.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import type { Findings } from './findings.ts';
+
+const findingsKey = (run: string): string => `runs/${run}/findings.json`;
+
+/** Returns undefined until the scan is being finalized. */
+export async function readFindings({ objects }: Pick<Ports, 'objects'>, run: Pick<Run, 'id'>): Promise<Findings | undefined> {
+  const stored = await objects.get(findingsKey(run.id));
+  return stored && (JSON.parse(stored.body) as Findings);
+}
+
+/** The first write wins. Returns the findings that are stored. */
+export async function storeFindings(ports: Pick<Ports, 'objects'>, findings: Findings): Promise<Findings> {
+  const stored = await ports.objects.put(findingsKey(findings.run), JSON.stringify(findings), { ifAbsent: true });
+  return stored.stored ? findings : ((await readFindings(ports, { id: findings.run })) ?? findings);
+}

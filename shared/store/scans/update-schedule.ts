@@ -1,0 +1,63 @@
+import type { Policy } from '../../model/config/policy.ts';
+import { environmentPolicy } from '../../policy/policy.ts';
+import type { Repository } from '../../ports/code-host.ts';
+import { absent, equal } from '../../ports/condition.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { scanKey } from '../../table/keys.ts';
+import { type Writer, write } from '../../table/write.ts';
+import { parseScanSchedule, type ScanSchedule, scanStatus } from './schedule.ts';
+
+export async function readScanSchedule(writer: Pick<Writer, 'table'>, repository: string, environment: string): Promise<ScanSchedule | undefined> {
+  const item = await writer.table.get(scanKey(repository, environment));
+  return item && parseScanSchedule(item);
+}
+
+/**
+ * Creates or updates scan schedules from the policy. A new schedule is due immediately, and a shorter interval counts from now. A disabled
+ * schedule is deleted when it is next due. Local runs have no scheduled scans.
+ */
+export async function syncScanSchedules(ports: Pick<Ports, 'table' | 'ids' | 'clock' | 'codeHost'>, repository: Repository, policy: Policy): Promise<void> {
+  if (!ports.codeHost.deliveries) return;
+  for (const environment of Object.keys(policy.environments)) {
+    const { drift } = environmentPolicy(policy, environment);
+    if (drift.enabled) await syncSchedule(ports, repository, environment, drift.scheduleMs);
+  }
+}
+
+async function syncSchedule(ports: Parameters<typeof syncScanSchedules>[0], repository: Repository, environment: string, scheduleMs: number): Promise<void> {
+  const now = ports.clock.now();
+  const known = await readScanSchedule(ports, repository.id, environment);
+  if (!known) return createSchedule(ports, repository, environment, scheduleMs, startOfSecond(now));
+  const { owner, name, defaultBranch } = known.repository;
+  const same = owner === repository.owner && name === repository.name && defaultBranch === repository.defaultBranch;
+  if (same && known.scheduleMs === scheduleMs) return;
+  const next = new Date(Math.min(Date.parse(known.next), now + scheduleMs)).toISOString();
+  // If this write loses a race, the next policy read repeats it.
+  await updateSchedule(ports, known, { repository: { ...repository }, scheduleMs, next, since: next });
+}
+
+/** Schedule times have one-second precision, so round down to be due in the current second. */
+const startOfSecond = (at: number): string => new Date(Math.floor(at / 1000) * 1000).toISOString();
+
+async function createSchedule(writer: Writer, repository: Repository, environment: string, scheduleMs: number, at: string): Promise<void> {
+  const times = { scheduleMs, next: at, began: at, status: scanStatus, since: at };
+  const put = (version: string) => ({ put: { format: 1, repository: { ...repository }, environment, ...times, plans: [], version } });
+  await write(writer, scanKey(repository.id, environment), put, absent);
+}
+
+/** Compare-and-swap. Returns false if the item was changed or deleted. */
+async function updateSchedule(writer: Writer, known: ScanSchedule, set: Record<string, unknown>): Promise<boolean> {
+  const key = scanKey(known.repository.id, known.environment);
+  return (await write(writer, key, (version) => ({ set: { ...set, version } }), equal('version', known.version))).won;
+}
+
+export const advanceScanSchedule = (
+  writer: Writer,
+  known: ScanSchedule,
+  next: string,
+  set: Partial<Pick<ScanSchedule, 'plans' | 'scheduleMs'>> = {},
+): Promise<boolean> => updateSchedule(writer, known, { ...set, next, since: next });
+
+export async function deleteScanSchedule(writer: Writer, { repository, environment, version }: ScanSchedule): Promise<void> {
+  await write(writer, scanKey(repository.id, environment), { delete: true }, equal('version', version));
+}

@@ -1,0 +1,31 @@
+import type { ToolJobResult } from '../../iac/jobs/stop-job.ts';
+import { createdAddresses } from '../../iac/values/compare-changes.ts';
+import { type AbandonedJob, type ToolRecord, truncateAddresses } from '../../model/iac/tool-record.ts';
+
+/** Summarizes a job whose run never collected its result. Returns undefined for plan jobs and jobs that never ran the tool. */
+export function summarizeAbandonedJob({ run, token, purpose }: ToolRecord, ended: ToolJobResult, at: number): AbandonedJob | undefined {
+  if (purpose === 'plan' || ('lost' in ended && ended.lost === 'not-begun')) return undefined;
+  const left = { run, token, at };
+  if ('lost' in ended) return { ...left, did: ended.lost as AbandonedJob['did'] };
+  const { outcome } = ended;
+  const state = outcome.did === 'planned' ? {} : outcome.state ? { state: outcome.state } : {};
+  const truncate = (addresses: readonly string[] | undefined) => addresses && truncateAddresses(addresses);
+  if (outcome.did === 'planned') return { ...left, did: outcome.did };
+  if (outcome.did === 'applied') {
+    const made = truncate(createdAddresses(outcome.changes)) ?? [];
+    return { ...left, did: outcome.did, ...state, ...(made.length > 0 ? { done: made, made } : {}) };
+  }
+  // Count every planned create, because a failed one may have left a partial resource.
+  const made = truncate(createdAddresses(outcome.planned?.changes ?? [])) ?? [];
+  const [done, notDone] = [truncate(outcome.done), truncate(outcome.notDone)];
+  return {
+    ...left,
+    did: 'failed',
+    cause: outcome.cause,
+    ...(outcome.unsavedState === undefined ? {} : { unsavedState: true }),
+    ...state,
+    ...(done ? { done } : {}),
+    ...(notDone ? { notDone } : {}),
+    ...(made.length > 0 ? { made } : {}),
+  };
+}

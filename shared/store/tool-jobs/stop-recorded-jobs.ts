@@ -1,0 +1,51 @@
+import { RetryLater } from '../../errors/retry-later.ts';
+import { stopGraceFor, stopToolJob } from '../../iac/jobs/stop-job.ts';
+import type { ToolRecord } from '../../model/iac/tool-record.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { Objects } from '../../ports/objects.ts';
+import type { ToolRunner } from '../../ports/tool-runner.ts';
+import type { EncryptionKey } from '../../secrets/keys.ts';
+import { inBatches } from '../../table/in-batches.ts';
+import type { Writer } from '../../table/write.ts';
+import { saveLedgerLine } from '../ledger/ledger-line.ts';
+import { summarizeAbandonedJob } from './abandoned-job.ts';
+import { storeUnsavedState } from './unsaved-state.ts';
+
+/** The optional ports are absent when no tool runner is configured. */
+export interface StopJobsPorts extends Writer {
+  readonly clock: Clock;
+  readonly timing: { readonly leaseTtl: number };
+  readonly tools?: ToolRunner;
+  readonly objects?: Objects;
+  readonly keys?: { readonly sealing: EncryptionKey };
+}
+
+/**
+ * Stops the unfinished tool jobs recorded on these ledger lines and saves their results under the given fence (P9).
+ * @throws RetryLater while a job is still running; LedgerMoved.
+ */
+export async function stopRecordedJobs(ports: StopJobsPorts, scope: string, fence: number, lines: readonly LedgerLine[]): Promise<void> {
+  const waits = await inBatches(lines, (line) => stopOne(ports, scope, fence, line));
+  const longest = Math.max(0, ...waits);
+  // mutation-point: tool-job.wait-for-end
+  if (longest > 0) throw new RetryLater('waiting for an abandoned tool job to stop', longest);
+}
+
+/**
+ * Attributes the ledger write to the run that started the job, so that plans based on the earlier contents become stale.
+ * @returns seconds to wait, or 0 if the job has ended.
+ */
+async function stopOne(ports: StopJobsPorts, scope: string, fence: number, line: LedgerLine): Promise<number> {
+  const { tools, objects, keys, clock } = ports;
+  if (!tools || !objects || !keys) return 30;
+  const record = line.external as ToolRecord;
+  const now = clock.now();
+  const ended = await stopToolJob({ tools, objects, keys }, record, now, stopGraceFor(ports.timing));
+  // Back off, because the queue dead-letters a message after a limited number of deliveries.
+  if ('atWork' in ended) return Math.min(120, Math.max(5, Math.ceil(ended.forMs / 1000)));
+  await storeUnsavedState({ ...ports, objects, keys }, line.line, record, ended);
+  const left = summarizeAbandonedJob(record, ended, now);
+  await saveLedgerLine(ports, scope, { fence, deadline: now }, record.run, line, { external: { ...record, ended: now }, ...(left ? { left } : {}) });
+  return 0;
+}

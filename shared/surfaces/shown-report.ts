@@ -1,7 +1,0 @@
-import type { RunReport } from '../run/report.ts';
-
-/** A report for display on GitHub or in Slack. */
-export interface ShownReport extends RunReport {
-  /** The installation name for suggested commands. Shown as `<stack>` if absent. */
-  readonly stack?: string;
-}

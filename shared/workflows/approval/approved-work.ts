@@ -1,0 +1,81 @@
+import { removalGate } from '../../approvals/removal-gate.ts';
+import { closeEarly } from '../../lifecycle/finish/close-early.ts';
+import { supersedeOlderRuns, supersedeOpenRuns } from '../../lifecycle/finish/supersede.ts';
+import { loadPlanOrEndRun, protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
+import { effectsByLine, loadRequestedPlan } from '../../lifecycle/prepare/load-requested-plan.ts';
+import { prepareLines } from '../../lifecycle/prepare/prepare-lines.ts';
+import { verifyLedgerComplete } from '../../lifecycle/prepare/verify-ledger.ts';
+import type { Effect } from '../../model/approval/effect.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import type { Tenure } from '../../model/ledger/tenure.ts';
+import { isRemoval } from '../../model/run/report.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { type Head, saveHead } from '../../store/ledger/head.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { planForApproval } from '../release/plan-for-approval.ts';
+import { planRemoval, removeApproved, selectForRemoval } from '../release/prepare-removal.ts';
+
+/** The parts of the approval check that differ between an apply and a removal. */
+export interface ApprovedWork {
+  readonly policy: Policy;
+  /** The protected environments that the run writes to. */
+  readonly protects: readonly string[];
+  /** Hash of the plan file, which must match the approved plan. Removals have none. */
+  readonly hash?: string;
+  /** Plans every line again for a recheck. */
+  plan(run: Run, protects: readonly string[]): Promise<void>;
+  /** Supersedes older runs and updates the tombstone before the first write. */
+  takeScope(held: { readonly tenure: Tenure; readonly head: Head; readonly decided: boolean }): Promise<void>;
+  /** Stores the approved effects on the lines. Returns false if the step ran out of time; the next step continues. */
+  prepare(run: Run, tenure: Tenure, approved: ReadonlyMap<string, readonly Effect[]>): Promise<boolean>;
+}
+
+/** Ends the run and returns undefined if its plan or policy cannot be read. */
+export const loadApprovedWork = (ports: Ports, run: Run): Promise<ApprovedWork | undefined> =>
+  (isRemoval(run.kind) ? loadApprovedRemoval : loadApprovedApply)(ports, run);
+
+async function loadApprovedApply(ports: Ports, run: Run): Promise<ApprovedWork | undefined> {
+  const ticked = run.options.ticked ? await loadRequestedPlan(ports, run) : undefined;
+  const loaded = run.options.ticked ? ticked?.loaded : await loadPlanOrEndRun(ports, run);
+  if (!loaded) return undefined;
+  return {
+    policy: loaded.policy,
+    protects: protectedEnvironments(ports, run, loaded),
+    hash: loaded.hash,
+    plan: (again, protects) => planForApproval(ports, again, loaded, protects, ticked && effectsByLine(ticked.effects)),
+    async takeScope({ tenure, head, decided }) {
+      // A manual run with no changes supersedes nothing. An event-driven run always defines the scope's desired state.
+      if (decided || run.intent === 'follow') await supersedeOlderRuns(ports, run);
+      if (head.tombstone) await saveHead(ports, runScope(run), tenure, head, {}, ['tombstone']);
+    },
+    prepare(saved, tenure, approved) {
+      const warnings = [...loaded.warnings, ...(saved.warnings ?? []).filter(({ code }) => code === 'DRIFT_GONE')];
+      return prepareLines(ports, saved, loaded, { kind: 'apply', warnings, gated: true, approved }, tenure);
+    },
+  };
+}
+
+/** A removal uses only the ledger, read and validated under the lease. A destroy writes its tombstone before its first delete (P5). */
+async function loadApprovedRemoval(ports: Ports, run: Run): Promise<ApprovedWork | undefined> {
+  await verifyLedgerComplete(ports, run);
+  const ledger = await readLedger(ports.table, runScope(run));
+  const gate = await removalGate(ports, run, selectForRemoval(run, ledger));
+  if (gate.is !== 'asked') {
+    // Approvals cannot be validated without the policy, and a run that requested approval may not continue without one.
+    await closeEarly(ports, run, 'failed', 'The policy file cannot be read.', gate.is === 'refused' ? gate.problem : undefined);
+    return undefined;
+  }
+  return {
+    policy: gate.policy,
+    protects: gate.protects,
+    plan: (again, protects) => planRemoval(ports, again, ledger, { ...gate, protects }),
+    async takeScope({ tenure, head }) {
+      if (run.kind !== 'destroy') return;
+      await supersedeOpenRuns(ports, run, head.openRuns);
+      await saveHead(ports, runScope(run), tenure, head, { tombstone: { run: run.id, at: new Date(ports.clock.now()).toISOString() } });
+    },
+    prepare: (saved, tenure, approved) => removeApproved(ports, saved, ledger, tenure, approved),
+  };
+}

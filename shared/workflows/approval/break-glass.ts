@@ -1,0 +1,52 @@
+import { releaseAndWake } from '../../lifecycle/control/release.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { limitHostWait, longestHostOutage } from '../../runtime/wait-limits.ts';
+import { allowsBreakGlass, clearOutage, extendOutage, outageProbeSeconds, watchCodeHost } from '../../store/runs/host-outage.ts';
+import { snapshotCodeHost, updateSnapshotPolicy } from '../../store/runs/host-snapshot.ts';
+import { queueStep } from '../../store/runs/phase.ts';
+import { freedStep, readRun, saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { checkApproval } from './check-approval.ts';
+
+/**
+ * Runs the approval check and handles GitHub outages. During an outage the run releases its lease and polls, so its message is not
+ * dead-lettered. After a long outage, break-glass applies: the check uses the snapshot stored with the approval request and counts only
+ * approvers mapped to an AWS principal. The receipt then marks the branch head as unverified and an alarm fires.
+ * Local runs read from git and report its errors directly.
+ */
+export async function checkApprovalOrBreakGlass(ports: Ports, run: Run): Promise<void> {
+  if (ports.stack === 'embedded') return checkApproval(ports, run);
+  const watched = watchCodeHost(ports);
+  try {
+    await checkApproval(watched.world, run);
+  } catch (error) {
+    if (watched.isOutage(error)) return handleOutage(ports, await updateSnapshotPolicy(ports, run, watched.policy()), error);
+    if (watched.hasResponded()) await clearOutage(ports, run);
+    throw error;
+  }
+  if (watched.hasResponded()) await clearOutage(ports, run);
+}
+
+async function handleOutage(ports: Ports, run: Run, error: unknown): Promise<void> {
+  const away = extendOutage(run, ports.clock.now());
+  const snapshot = allowsBreakGlass(away) ? await snapshotCodeHost(ports, run, error) : undefined;
+  if (snapshot && (await checkAgainstSnapshot(ports, run, snapshot, error))) return;
+  const now = await readRun(ports.table, run.id);
+  // Another step changed the run and will continue it.
+  if (now?.phase !== 'guarding' || now.version !== run.version) return;
+  limitHostWait(run.id, away.since + longestHostOutage, ports.clock.now());
+  const waiting = await saveRunOrRetry(ports, now, { away, step: freedStep(now), status: 'open', since: new Date(ports.clock.now()).toISOString() });
+  await releaseAndWake(ports, waiting);
+  await queueStep(ports, waiting, outageProbeSeconds);
+}
+
+/** Returns false if the snapshot lacks something the check needs; the run then waits for GitHub. */
+async function checkAgainstSnapshot(ports: Ports, run: Run, codeHost: Ports['codeHost'], away: unknown): Promise<boolean> {
+  try {
+    await checkApproval({ ...ports, codeHost }, run);
+  } catch (error) {
+    if (error === away) return false;
+    throw error;
+  }
+  return true;
+}

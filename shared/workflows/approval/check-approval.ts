@@ -1,0 +1,83 @@
+import { closeEarly } from '../../lifecycle/finish/close-early.ts';
+import { checkStillCurrent } from '../../lifecycle/prepare/check-commit.ts';
+import { takeLease } from '../../lifecycle/prepare/take-lease.ts';
+import { isWrite } from '../../model/approval/effect.ts';
+import { findPlanDocument, isLedgerUnchanged, type PlanDocument } from '../../model/approval/plan-document.ts';
+import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { publishStart } from '../../reporting/publish/publish.ts';
+import { showApproved } from '../../reporting/publish/slack-card.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { closeApprovalRequest } from '../../store/approvals/approval-request.ts';
+import { isStale, recordStale } from '../../store/approvals/stale-plans.ts';
+import { dropNotes, ensureHead, type Head } from '../../store/ledger/head.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { type ApprovedWork, loadApprovedWork } from './approved-work.ts';
+import { type ConsumedApproval, consumeApproval, endIfRejectedMeanwhile, logBreakGlass } from './consume-approval.ts';
+import { beginRecheck, needsRecheck } from './recheck.ts';
+import { replan } from './replan.ts';
+
+/**
+ * The approval check: ensures that only the approved plan is applied (P7). Under the lease it checks, in order: this round's `plan.stale`
+ * record, the branch and scope head, the decisions, the plan document's digest, the ledger state and, if policy requires a recheck, live
+ * state. A stale plan is planned again and needs a new approval.
+ */
+export async function checkApproval(ports: Ports, run: Run): Promise<void> {
+  if (run.stopping?.cause === 'superseded') return closeEarly(ports, run, 'superseded', 'A newer run superseded this run.', run.stopping.problem);
+  const held = await takeLease(ports, run);
+  if (!held) return;
+  // mutation-point: approval.stale-check
+  if (await isStale(ports, run)) return replan(ports, run);
+  const head = await ensureHead(ports, runAddress(run), held.tenure);
+  const outdated = await checkStillCurrent(ports, run, head);
+  if (outdated) return closeEarly(ports, run, outdated.is, outdated.why);
+  const going = await loadApprovedWork(ports, run);
+  if (!going) return;
+  const honoured = await consumeApproval(ports, run, held.tenure, going);
+  if (!honoured) return;
+  const plan = await findPlanDocument(ports.objects, honoured.digest, going.hash);
+  if (!plan.document) return closeEarly(ports, run, 'failed', plan.problem.message, plan.problem);
+  // mutation-point: approval.state-digest
+  if (!isLedgerUnchanged(plan.document.state, await readLedger(ports.table, runScope(run)), run.id)) {
+    // mutation-point: approval.record-stale
+    await recordStale(ports, run, 'guard', 'state');
+    // mutation-point: approval.replan
+    return replan(ports, run);
+  }
+  if (needsRecheck(run, going, honoured, held.tenure)) return beginRecheck(ports, run, honoured, held.tenure, going);
+  await startApprovedLines(ports, run, { ...held, head, going }, honoured, plan.document);
+}
+
+interface CheckedScope {
+  readonly tenure: Tenure;
+  readonly tookOver?: string;
+  readonly head: Head;
+  readonly going: ApprovedWork;
+}
+
+/** Queues the lines with their approved effects. The task token is completed last, because a large plan takes several steps. */
+async function startApprovedLines(
+  ports: Ports,
+  run: Run,
+  { tenure, tookOver, head, going }: CheckedScope,
+  honoured: ConsumedApproval,
+  document: PlanDocument,
+): Promise<void> {
+  await going.takeScope({ tenure, head, decided: honoured.decisions.length > 0 });
+  await dropNotes(ports, runScope(run), head.notes);
+  await closeApprovalRequest(ports, { ...honoured, run: run.id });
+  await publishStart(ports, run);
+  await logBreakGlass(ports, run, honoured);
+  const saved = await saveRunOrRetry(ports, run, { honoured, ...(tookOver === undefined ? {} : { tookOver }) });
+  if (await endIfRejectedMeanwhile(ports, saved, run.honoured, going.policy)) return;
+  await showApproved(
+    ports,
+    saved,
+    honoured.decisions.map(({ person }) => person.name),
+  );
+  const approved = new Map(document.lines.map((line) => [line.id, line.effects.filter(isWrite)]));
+  const entered = await going.prepare(saved, tenure, approved);
+  if (entered && saved.guard) await ports.machine.succeed(saved.guard.token, { next: 'done' });
+}

@@ -1,0 +1,109 @@
+import { evaluateApprovalRequest, lockCountedDecisions } from '../../approvals/evaluate-request.ts';
+import type { Problem } from '../../errors/error.ts';
+import { releaseAndWake } from '../../lifecycle/control/release.ts';
+import { requestApprovalOutput } from '../../lifecycle/control/task-tokens.ts';
+import { approvalExpiredProblem, endAwaitingRun } from '../../lifecycle/finish/end-awaiting.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import type { Tenure } from '../../model/ledger/tenure.ts';
+import { approvalRequestOf, type Run } from '../../model/run/run.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { readDecisions } from '../../store/approvals/decision.ts';
+import { findActiveFreeze } from '../../store/freezes/active-freeze.ts';
+import { queueStep } from '../../store/runs/phase.ts';
+import { logEvent } from '../../store/runs/run-log.ts';
+import { freedStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { recheckDashboardRequest } from './recheck-request.ts';
+import { replan } from './replan.ts';
+
+export type ConsumedApproval = NonNullable<Run['honoured']>;
+
+/**
+ * Validates the decisions once, under the lease. Later expiry does not stop a running apply; only a resume checks expiry again (P7). Returns
+ * undefined if the run may not proceed and has ended or returned to waiting for approval.
+ */
+export async function consumeApproval(
+  ports: Ports,
+  run: Run,
+  tenure: Tenure,
+  { policy, protects: protectedNow }: { readonly policy: Policy; readonly protects: readonly string[] },
+): Promise<ConsumedApproval | undefined> {
+  const question = approvalRequestOf(run);
+  const consumed = run.honoured?.q === question.q ? run.honoured : undefined;
+  const protects = [...new Set([...(run.protects ?? []), ...protectedNow])].sort();
+  const now = ports.clock.now();
+  // The check can repeat after a recheck or a crash. Nothing is written until the lines start.
+  const begun = consumed !== undefined && (consumed.begun === true || consumed.round !== run.round);
+  if (consumed && !begun && consumed.decisions.length > 0) {
+    // mutation-point: approval.freeze-after-consume
+    if (await findActiveFreeze(ports, { ...run, protects })) return returnToAwaiting(ports, run, protects);
+  }
+  if (consumed && !begun && run.options.ticked && consumed.decisions.length === 0) {
+    // The environment became protected after the dashboard request, so approval is now required.
+    if (protects.length > 0 && (run.protects ?? []).length === 0) return replanForApproval(ports, run);
+    if (protects.length === 0 && !(await recheckDashboardRequest(ports, run, policy))) return undefined;
+  }
+  // mutation-point: approval.expiry
+  const stillValid = consumed && (consumed.round === run.round || consumed.decisions.length === 0 || consumed.expiresAt > now);
+  if (stillValid) return { ...consumed, fence: tenure.fence, round: run.round, ...(begun && { begun }) };
+  // A consumed approval cannot be withdrawn, but it can expire.
+  if (consumed) return end(ports, run, 'expired', consumed.decisions, approvalExpiredProblem(run));
+  const { verdict, counted } = await evaluateApprovalRequest(ports, { ...run, protects }, policy);
+  // mutation-point: approval.rejected
+  if (verdict === 'reject') return end(ports, run, 'rejected', await lockCountedDecisions(ports, run, counted));
+  if (question.expiresAt <= now)
+    return end(ports, run, 'expired', counted, verdict && approvalExpiredProblem(run, await findActiveFreeze(ports, { ...run, protects })));
+  // mutation-point: approval.approved-and-unfrozen
+  if (verdict === undefined || (await findActiveFreeze(ports, { ...run, protects }))) return returnToAwaiting(ports, run, protects);
+  const head = ports.codeHost.unverified ? ({ head: 'unverified' } as const) : {};
+  return { ...question, decisions: await lockCountedDecisions(ports, run, counted), fence: tenure.fence, round: run.round, ...head };
+}
+
+/** Logs a break-glass approval. Call before saving the consumed approval on the run, so a crash cannot skip the alarm. */
+export async function logBreakGlass(ports: Ports, run: Run, honoured: ConsumedApproval): Promise<void> {
+  if (honoured.head === undefined || (run.honoured?.q === honoured.q && run.honoured.head !== undefined)) return;
+  // A CloudWatch alarm matches this text.
+  ports.log.error('the glass was broken', { run: run.id, environment: run.environment, scope: run.scope });
+  await logEvent(ports, run, 'glass broken', { detail: honoured.digest });
+}
+
+/**
+ * Reads the decisions again after the consumed approval is saved, to catch a rejection that arrived during the check. Later rejecters can see
+ * that the run has started. Skipped for rounds that resume after a wait.
+ * @returns whether the run was ended.
+ */
+export async function endIfRejectedMeanwhile(ports: Ports, run: Run, consumed: Run['honoured'], policy: Policy): Promise<boolean> {
+  const question = approvalRequestOf(run);
+  if (run.honoured?.decisions.length === 0 || (consumed?.q === question.q && consumed.round !== run.honoured?.round)) return false;
+  const answers = await readDecisions(ports.table, { ...question, run: run.id });
+  // mutation-point: approval.late-rejection
+  if (!answers.some(({ verdict }) => verdict === 'reject')) return false;
+  const { verdict, counted } = await evaluateApprovalRequest(ports, run, policy);
+  if (verdict !== 'reject') return false;
+  await end(ports, run, 'rejected', await lockCountedDecisions(ports, run, counted));
+  return true;
+}
+
+async function replanForApproval(ports: Ports, run: Run): Promise<undefined> {
+  await replan(ports, run);
+  return undefined;
+}
+
+async function end(ports: Ports, run: Run, status: 'rejected' | 'expired', answers: ConsumedApproval['decisions'], problem?: Problem): Promise<undefined> {
+  await endAwaitingRun(ports, run, status, { answers, ...(problem && { problem }) });
+  return undefined;
+}
+
+/**
+ * Parks the run again because an environment is frozen or no valid approval remains (an approver lost access, or another environment became
+ * protected). The plan is unchanged, so the same request is reopened and its decisions are validated again later. Saves `protects` so that
+ * `processApprovalRequest` reaches the same verdict; otherwise the run would bounce between the two phases.
+ */
+async function returnToAwaiting(ports: Ports, run: Run, protects: readonly string[]): Promise<undefined> {
+  const since = new Date(approvalRequestOf(run).expiresAt).toISOString();
+  const parked = { phase: 'awaiting' as const, status: 'awaiting', since, step: freedStep(run), protects };
+  const asked = await saveRunOrRetry(ports, run, parked, ['honoured', 'recheck', 'cursor']);
+  await releaseAndWake(ports, asked);
+  if (asked.guard) await ports.machine.succeed(asked.guard.token, requestApprovalOutput(ports, asked));
+  await queueStep(ports, asked);
+  return undefined;
+}

@@ -1,0 +1,101 @@
+import { problemOf } from '../../errors/error.ts';
+import { requestApprovalOutput } from '../../lifecycle/control/task-tokens.ts';
+import { closeEarly } from '../../lifecycle/finish/close-early.ts';
+import { registerOpenRun, supersededProblem, supersedeOlderRuns } from '../../lifecycle/finish/supersede.ts';
+import { checkStillCurrent, type OutdatedVerdict } from '../../lifecycle/prepare/check-commit.ts';
+import { approvalRequestOf, type Run } from '../../model/run/run.ts';
+import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { wakeDashboardRequests } from '../../reporting/dashboard/finish-request.ts';
+import { inheritCard } from '../../reporting/publish/inherit-card.ts';
+import { publish } from '../../reporting/publish/publish.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { limitHostWait } from '../../runtime/wait-limits.ts';
+import { closeApprovalRequest, openApprovalRequest, reopenApprovalRequest } from '../../store/approvals/approval-request.ts';
+import { readHead } from '../../store/ledger/head.ts';
+import { deleteRunSecrets } from '../../store/runs/delete-secrets.ts';
+import { outageProbeSeconds, watchCodeHost } from '../../store/runs/host-outage.ts';
+import { queueStep } from '../../store/runs/phase.ts';
+import { readCurrentReport } from '../../store/runs/read-report.ts';
+import { logEvent } from '../../store/runs/run-log.ts';
+import { freeStep, readRun } from '../../store/runs/run-store.ts';
+
+/**
+ * Publishes the plan, supersedes older runs and stores the approval request. The request is written last, so its existence proves the other
+ * steps are done (P2). Returns false if the run was outdated and has ended, or if GitHub is unavailable and the step will be retried.
+ */
+export async function publishApprovalRequest(ports: Ports, run: Run): Promise<boolean> {
+  const { q, digest, expiresAt } = approvalRequestOf(run);
+  const outdated = await checkOutdatedOrOutage(ports, run);
+  if (outdated === 'away') return retryAfterOutage(ports, run);
+  if (outdated) {
+    await closeEarly(ports, run, outdated.is, outdated.why);
+    return false;
+  }
+  await publish(ports, run, await readCurrentReport(ports, run));
+  await deleteRunSecrets(ports, run, 'plan');
+  await inheritCard(ports, run);
+  await supersedeOlderRuns(ports, run);
+  await logEvent(ports, run, 'asked', { detail: digest });
+  const askedAt = new Date(ports.clock.now()).toISOString();
+  const shown = run.report === undefined ? {} : { report: run.report };
+  await openApprovalRequest(ports, { run: run.id, q, digest, askedAt, expiresAt, ...shown }, runAddress(run));
+  await wakeDashboardRequests(ports, run);
+  return closeUnlessAwaiting(ports, run);
+}
+
+/** Reopens a request that the approval check closed before parking the run again. */
+export async function reopenForDecisions(ports: Ports, run: Run): Promise<boolean> {
+  const { q, digest } = approvalRequestOf(run);
+  await reopenApprovalRequest(ports, { q, digest, run: run.id }, runAddress(run));
+  return closeUnlessAwaiting(ports, run);
+}
+
+/** If the run ended or proceeded while the request was being written, closes the request. Returns whether it is still open. */
+async function closeUnlessAwaiting(ports: Ports, run: Run): Promise<boolean> {
+  const { q, digest } = approvalRequestOf(run);
+  const now = await readRun(ports.table, run.id);
+  if (now && now.phase !== 'done' && now.question?.q === q && now.question.digest === digest && now.honoured?.q !== q) return true;
+  await closeApprovalRequest(ports, { q, digest, run: run.id });
+  return false;
+}
+
+/** A GitHub outage only delays the request. Local git errors are thrown. */
+async function checkOutdatedOrOutage(ports: Ports, run: Run): Promise<OutdatedVerdict | 'away' | undefined> {
+  const watched = watchCodeHost(ports);
+  try {
+    return await checkOutdated(watched.world, run);
+  } catch (error) {
+    if (ports.stack === 'embedded' || !watched.isOutage(error)) throw error;
+    ports.log.warn('approval request delayed because GitHub is unavailable', { run: run.id, code: problemOf(error).code });
+    return 'away';
+  }
+}
+
+async function retryAfterOutage(ports: Ports, run: Run): Promise<false> {
+  limitHostWait(run.id, approvalRequestOf(run).expiresAt, ports.clock.now());
+  await freeStep(ports, run);
+  await queueStep(ports, run, outageProbeSeconds);
+  return false;
+}
+
+/** The commit may have been superseded during planning, and events can arrive out of order. */
+async function checkOutdated(ports: Ports, run: Run): Promise<OutdatedVerdict | undefined> {
+  const outdated = await checkStillCurrent(ports, run, await readHead(ports.table, runScope(run)));
+  if (outdated) return outdated;
+  const newer = await registerOpenRun(ports, run);
+  return newer && { is: 'superseded', why: supersededProblem(newer).message };
+}
+
+/** Moves the state machine to RequestApproval, starting an execution if needed. Idempotent. */
+export async function enterApprovalState(ports: Ports, run: Run): Promise<void> {
+  // The execution waits in Guard after a failed recheck, and in Replan after a replan.
+  for (const waiting of [run.replan, run.guard]) {
+    if (waiting !== undefined && (await ports.machine.succeed(waiting.token, requestApprovalOutput(ports, run))) === 'done') return;
+  }
+  await startExecution(ports, run);
+}
+
+export function startExecution(ports: Ports, run: Run): Promise<'started' | 'exists'> {
+  const { expiresSeconds } = requestApprovalOutput(ports, run);
+  return ports.machine.start(run.execution as string, { enter: 'ask', run: run.id, group: run.repository.id, expiresSeconds });
+}

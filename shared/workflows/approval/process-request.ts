@@ -1,0 +1,139 @@
+import type { Approvals, DecisionOutcome } from '../../approvals/evaluate-decisions.ts';
+import { evaluateApprovalRequest, lockCountedDecisions } from '../../approvals/evaluate-request.ts';
+import { problemOf } from '../../errors/error.ts';
+import { approvalExpiredProblem, endAwaitingRun } from '../../lifecycle/finish/end-awaiting.ts';
+import { supersededProblem } from '../../lifecycle/finish/supersede.ts';
+import { checkStillCurrent } from '../../lifecycle/prepare/check-commit.ts';
+import type { Freeze } from '../../model/approval/freeze.ts';
+import { approvalRequestOf, isCancelled, type Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { recordRequesterApprovals } from '../../reporting/dashboard/requesters.ts';
+import { publish } from '../../reporting/publish/publish.ts';
+import { showCard } from '../../reporting/publish/slack-card.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { type ApprovalRequest, readApprovalRequest, storeToken } from '../../store/approvals/approval-request.ts';
+import { releaseDecisions } from '../../store/approvals/decision.ts';
+import { announceStalePlans } from '../../store/approvals/stale-plans.ts';
+import { findActiveFreeze } from '../../store/freezes/active-freeze.ts';
+import { readHead } from '../../store/ledger/head.ts';
+import { allowsBreakGlass, clearOutage, extendOutage, isProbeDue, outageProbeSeconds, type WatchedHost, watchCodeHost } from '../../store/runs/host-outage.ts';
+import { snapshotCodeHost, updateSnapshotPolicy } from '../../store/runs/host-snapshot.ts';
+import { newerOpenRun } from '../../store/runs/open-runs.ts';
+import { queueStep } from '../../store/runs/phase.ts';
+import { readCurrentReport } from '../../store/runs/read-report.ts';
+import { freedStep, freeStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { publishApprovalRequest, reopenForDecisions, startExecution } from './open-request.ts';
+
+/**
+ * The control step of a run waiting for approval. Stores the task token first, then evaluates decisions and expiry. With enough approvals it
+ * completes the token, or starts the approval check itself if no task is waiting (P7). GitHub errors leave the request open for the sweep to
+ * retry.
+ */
+export async function processApprovalRequest(ports: Ports, parked: Run, task?: { token: string; entered: string }): Promise<void> {
+  const { q, digest, expiresAt } = approvalRequestOf(parked);
+  const found = await readApprovalRequest(ports.table, digest, parked.id, q);
+  // mutation-point: request.store-token
+  const question = task && found ? await storeToken(ports, found, task.token, task.entered) : found;
+  // mutation-point: request.stop-check
+  if (parked.stopping) return endAwaitingRun(ports, parked, isCancelled(parked) ? 'cancelled' : parked.stopping.cause === 'died' ? 'failed' : 'superseded');
+  // Create the request if a crash after the phase swap prevented it.
+  if (!question) return (await publishApprovalRequest(ports, parked)) ? processApprovalRequest(ports, parked, task) : undefined;
+  if (parked.options.ticked) await recordRequesterApprovals(ports, parked, { q, digest });
+  const newer = await newerOpenRun(ports, parked);
+  // mutation-point: request.newer-run
+  if (newer) return endAwaitingRun(ports, parked, 'superseded', { problem: supersededProblem(newer) });
+  const watched = watchCodeHost(ports);
+  const { run, verdict, counted, approvals } = await evaluateOrTrackOutage(ports, parked, watched);
+  // mutation-point: request.rejected
+  if (verdict === 'reject') return endAwaitingRun(ports, run, 'rejected', { answers: await lockCountedDecisions(ports, run, counted) });
+  const freeze = await findActiveFreeze(ports, run);
+  // An approved plan waits out a freeze without needing a new approval.
+  const waits = verdict === undefined || freeze !== undefined;
+  // mutation-point: request.expiry
+  if (waits && expiresAt <= ports.clock.now()) {
+    const kept = verdict === undefined ? {} : { problem: approvalExpiredProblem(run, freeze) };
+    return endAwaitingRun(ports, run, 'expired', { answers: await lockCountedDecisions(ports, run, counted), ...kept });
+  }
+  // Skip this for approved plans (the approval check does it) and new requests (just done).
+  const outdated = waits && !task ? await ignoreHostErrors(ports, run, () => checkOutdated(watched.world, run)) : undefined;
+  if (watched.hasResponded()) await clearOutage(ports, run);
+  // A newer commit supersedes this run only once it requests approval, which may never happen (P7).
+  if (outdated && !outdated.newer)
+    return endAwaitingRun(ports, run, outdated.is, { problem: { code: outdated.is === 'stale' ? 'STALE' : 'SUPERSEDED', message: outdated.why } });
+  // mutation-point: request.continue-without-token
+  if (!waits && !(await signalApproved(ports, run, question))) return startCheckWithoutToken(ports, run);
+  // A restarted local emulator has lost its executions. Starting an existing one does nothing.
+  if (waits && !task) await startExecution(ports, run);
+  if (!waits) return freeStep(ports, run);
+  if (question.state === 'closed' && !(await reopenForDecisions(ports, run))) return freeStep(ports, run);
+  // mutation-point: request.release-decisions
+  await releaseDecisions(ports, { q, digest, run: run.id }, run.step?.attempt ?? 0);
+  if (run.round > 1) await announceStalePlans(ports, run);
+  const published = await publishApprovalProgress(ports, run, approvals, freeze);
+  await showCard(ports, published);
+  return freeStep(ports, published);
+}
+
+/** Evaluates the decisions. During a GitHub outage, polls every minute until break-glass is allowed, then evaluates AWS principals against the snapshot. */
+async function evaluateOrTrackOutage(
+  ports: Ports,
+  parked: Run,
+  watched: WatchedHost,
+): Promise<Pick<DecisionOutcome, 'verdict' | 'counted' | 'approvals'> & { readonly run: Run }> {
+  let outageError: unknown;
+  const evaluation = await ignoreHostErrors(ports, parked, () =>
+    evaluateApprovalRequest(watched.world, parked).catch((error: unknown) => {
+      if (watched.isOutage(error)) outageError = error;
+      throw error;
+    }),
+  );
+  const run = await updateSnapshotPolicy(ports, parked, watched.policy());
+  if (evaluation) return { run, ...evaluation };
+  if (outageError === undefined || ports.stack === 'embedded') return { run, counted: [] };
+  const now = ports.clock.now();
+  const away = extendOutage(run, now);
+  const noted = await saveRunOrRetry(ports, run, { away });
+  if (!allowsBreakGlass(away) && isProbeDue(run, now)) await queueStep(ports, noted, outageProbeSeconds);
+  const codeHost = allowsBreakGlass(away) ? await snapshotCodeHost(ports, noted, outageError) : undefined;
+  if (!codeHost) return { run: noted, counted: [] };
+  const { verdict, counted } = await evaluateApprovalRequest({ ...ports, codeHost }, noted);
+  return { run: noted, counted, ...(verdict === undefined ? {} : { verdict }) };
+}
+
+/** Publishes partial approvals and any blocking freeze when they change. */
+async function publishApprovalProgress(ports: Ports, run: Run, approvals: Approvals | undefined, freeze: Freeze | undefined): Promise<Run> {
+  const { q } = approvalRequestOf(run);
+  const published = run.approvals?.q === q ? run.approvals.by : [];
+  const shown = run.frozen?.q === q ? run.frozen : undefined;
+  if (String(approvals?.by ?? published) === String(published) && freeze?.until === shown?.until && freeze?.reason === shown?.reason) return run;
+  const { frozen: _ended, ...thawed } = run;
+  const next = { ...(approvals && { approvals: { q, ...approvals } }), ...(freeze && { frozen: { ...freeze, q } }) };
+  await publish(ports, run, await readCurrentReport(ports, { ...thawed, ...next }));
+  return saveRunOrRetry(ports, run, next, freeze ? [] : ['frozen']);
+}
+
+const checkOutdated = async (ports: Ports, run: Run) => checkStillCurrent(ports, run, await readHead(ports.table, runScope(run)));
+
+/** Returns undefined on a code host error. */
+async function ignoreHostErrors<T>(ports: Ports, run: Run, call: () => Promise<T>): Promise<T | undefined> {
+  try {
+    return await call();
+  } catch (error) {
+    const { code, message } = problemOf(error);
+    if (code !== 'CODE_HOST' && code !== 'GIT_FAILED' && !code.startsWith('PROVIDER_')) throw error;
+    ports.log.warn('approval request delayed because GitHub is unavailable', { run: run.id, code, why: ports.redactor.mask(message) });
+    return undefined;
+  }
+}
+
+/** Sends the execution to the Guard state. Returns false if no task is waiting. */
+async function signalApproved(ports: Ports, run: Run, { token }: ApprovalRequest): Promise<boolean> {
+  if (token === undefined) return (await startExecution(ports, run)) === 'started';
+  return (await ports.machine.succeed(token, { next: 'guard' })) === 'done';
+}
+
+async function startCheckWithoutToken(ports: Ports, run: Run): Promise<void> {
+  const since = new Date(ports.clock.now()).toISOString();
+  await saveRunOrRetry(ports, run, { phase: 'guarding', status: 'open', since, step: freedStep(run) });
+  await queueStep(ports, run);
+}

@@ -1,0 +1,95 @@
+import type { Problem } from '../../errors/error.ts';
+import { releaseAndWake } from '../../lifecycle/control/release.ts';
+import { takeLease } from '../../lifecycle/prepare/take-lease.ts';
+import { findChangedValues } from '../../model/approval/differences.ts';
+import { findPlanDocument, ledgerVersions, type PlanDocument } from '../../model/approval/plan-document.ts';
+import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { requiresRecheck } from '../../policy/policy.ts';
+import { isStack } from '../../runtime/line-call.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { closeApprovalRequest } from '../../store/approvals/approval-request.ts';
+import { compareReplanned, recordStale } from '../../store/approvals/stale-plans.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { queueStep } from '../../store/runs/phase.ts';
+import { planStateKey } from '../../store/runs/plan-state.ts';
+import { logEvent } from '../../store/runs/run-log.ts';
+import { freedStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { type ApprovedWork, loadApprovedWork } from './approved-work.ts';
+import { type ConsumedApproval, endIfRejectedMeanwhile, logBreakGlass } from './consume-approval.ts';
+
+/**
+ * A recheck plans every line again under the lease, in its own round, before anything is applied. If the changes match, the run returns to the
+ * approval check. Otherwise it records `plan.stale` and requests approval for the new plan.
+ * A passed recheck is not repeated under the same lease grant, or when the run resumes after a wait (P2).
+ */
+export function needsRecheck(run: Run, { policy }: Pick<ApprovedWork, 'policy'>, { decisions, q }: ConsumedApproval, tenure: Tenure): boolean {
+  const { recheck } = run;
+  const done = recheck?.q === q && recheck.holds === true && (recheck.round < run.round || recheck.fence === tenure.fence);
+  // mutation-point: approval.recheck
+  return decisions.length > 0 && !done && requiresRecheck(policy, run.protects ?? [run.environment]);
+}
+
+/** Consumes the approval whatever the recheck finds. From here on, only `cancel` stops the run. */
+export async function beginRecheck(ports: Ports, run: Run, honoured: ConsumedApproval, tenure: Tenure, going: ApprovedWork): Promise<void> {
+  await closeApprovalRequest(ports, { ...honoured, run: run.id });
+  const round = run.round + 1;
+  const recheck = { q: honoured.q, round, fence: tenure.fence };
+  await logBreakGlass(ports, run, honoured);
+  const begun = await saveRunOrRetry(ports, run, { phase: 'preparing', round, recheck, honoured: { ...honoured, round } }, ['cursor']);
+  if (await endIfRejectedMeanwhile(ports, begun, run.honoured, going.policy)) return;
+  await logEvent(ports, begun, 'rechecking', { detail: honoured.digest });
+  await inspectAgain(ports, begun, going);
+}
+
+/** Resumes an interrupted recheck. If the lease was lost meanwhile, the approval check starts over. */
+export async function resumeRecheck(ports: Ports, run: Run): Promise<void> {
+  const held = await takeLease(ports, run);
+  if (!held) return;
+  if (held.tenure.fence !== run.recheck?.fence) return returnToApprovalCheck(ports, run, {});
+  const going = await loadApprovedWork(ports, run);
+  if (going) await inspectAgain(ports, run, going);
+}
+
+async function inspectAgain(ports: Ports, run: Run, going: ApprovedWork): Promise<void> {
+  const state = ledgerVersions(await readLedger(ports.table, runScope(run)));
+  await ports.objects.put(planStateKey(run), JSON.stringify(state), { ifAbsent: true });
+  await going.plan(run, run.protects ?? [run.environment]);
+}
+
+async function returnToApprovalCheck(ports: Ports, run: Run, change: Pick<Run, 'recheck'> | object): Promise<void> {
+  const since = new Date(ports.clock.now()).toISOString();
+  await saveRunOrRetry(ports, run, { ...change, phase: 'guarding', status: 'open', since, step: freedStep(run) });
+  await queueStep(ports, run);
+}
+
+/** Undefined if the recheck passed; otherwise the run that needs a new approval, or an error. */
+export type RecheckResult = { readonly run: Run } | { readonly problem: Problem } | undefined;
+
+/** Stacks apply a saved plan and, unlike other lines, do not compare values just before writing. The recheck compares their values instead. */
+function haveStackValuesChanged(ports: Ports, approved: PlanDocument, fresh: PlanDocument): boolean {
+  const stacks = new Set(fresh.lines.filter((line) => isStack(ports, line)).flatMap(({ effects }) => effects.map(({ address }) => address)));
+  return stacks.size > 0 && findChangedValues(approved, fresh).some(({ address }) => stacks.has(address));
+}
+
+/**
+ * Compares the fresh plan with the approved plan by address and action; each line compares values before it writes. If they match, the
+ * approved plan runs. Otherwise records `plan.stale`, discards the approval and releases the lease.
+ */
+export async function evaluateRecheck(ports: Ports, run: Run, document: PlanDocument, digest: string): Promise<RecheckResult> {
+  const { honoured, recheck } = run as Run & { honoured: ConsumedApproval; recheck: NonNullable<Run['recheck']> };
+  const approved = await findPlanDocument(ports.objects, honoured.digest);
+  if (!approved.document) return { problem: approved.problem };
+  const found = compareReplanned(approved.document, document, digest);
+  if (!found.differs && !haveStackValuesChanged(ports, approved.document, document)) {
+    await returnToApprovalCheck(ports, run, { recheck: { ...recheck, holds: true } });
+    return undefined;
+  }
+  // The stale record belongs to the approved round, not the recheck round.
+  await recordStale(ports, { ...run, round: run.round - 1 }, 'guard', 'drift', found);
+  const saved = await saveRunOrRetry(ports, run, {}, ['honoured', 'recheck', 'cursor']);
+  await logEvent(ports, saved, 'plan.stale', { detail: honoured.digest });
+  await releaseAndWake(ports, saved);
+  return { run: saved };
+}

@@ -1,0 +1,102 @@
+import { compareWithRequested, staleRequestProblem } from '../../approvals/compare-requested.ts';
+import { decryptSecretsAndOutputs } from '../../engine/values/run-secrets.ts';
+import type { Problem } from '../../errors/error.ts';
+import { closeEarly } from '../../lifecycle/finish/close-early.ts';
+import { endRun } from '../../lifecycle/finish/end-run.ts';
+import { finalizeAs, hasApplied } from '../../lifecycle/finish/finalize-early.ts';
+import { findPlanDocument, type PlanDocument, wouldWrite } from '../../model/approval/plan-document.ts';
+import { isRechecking, type Run, type RunLine } from '../../model/run/run.ts';
+import { recordPlanOnDashboard } from '../../reporting/dashboard/record-plan.ts';
+import { publish } from '../../reporting/publish/publish.ts';
+import { buildAndStorePlan } from '../../reporting/report/build-plan-document.ts';
+import { buildReport, roundStatus } from '../../reporting/report/build-report.ts';
+import { maskLines } from '../../reporting/report/mask-lines.ts';
+import { planInputs } from '../../reporting/report/plan-inputs.ts';
+import { storeRequestReport } from '../../reporting/report/request-report.ts';
+import { blockConflictingLines } from '../../reporting/report/resource-conflicts.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { announceStalePlans, compareReplanned, completeStale, readStaleRecords } from '../../store/approvals/stale-plans.ts';
+import { countManagedResources } from '../../store/ledger/managed.ts';
+import { queueStep } from '../../store/runs/phase.ts';
+import { recordPlanDiffs } from '../../store/runs/plan-diffs.ts';
+import { storeReport } from '../../store/runs/reports.ts';
+import { freedStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { enterApprovalState, publishApprovalRequest } from './open-request.ts';
+import { evaluateRecheck } from './recheck.ts';
+
+/**
+ * Builds the plan document and requests approval (P7). A plan with blocked or failed lines ends the run. A plan with no changes goes straight
+ * to the approval check.
+ */
+export async function finishPlanning(ports: Ports, run: Run, planned: readonly RunLine[]): Promise<void> {
+  await decryptSecretsAndOutputs(ports, run, planned); // Registers secrets with the redactor before anything is stored.
+  const lines = blockConflictingLines(await maskLines(ports, planned));
+  const since = staleRequestProblem(run, lines);
+  if (since) return closeEarly(ports, run, 'stale', since.message, since);
+  if (roundStatus(run, lines) === 'failed') return endFailedPlan(ports, run, lines);
+  const plan = await buildAndStorePlan(ports, run, lines);
+  const { ticked } = run.options;
+  const dashboardCheck = ticked && (await compareWithRequested(ports, ticked, plan.document));
+  if (dashboardCheck && 'moved' in dashboardCheck) return closeEarly(ports, run, 'stale', dashboardCheck.moved.message, dashboardCheck.moved);
+  if (!isRechecking(run)) return requestApproval(ports, run, lines, plan, dashboardCheck?.left);
+  const rechecked = await evaluateRecheck(ports, run, plan.document, plan.digest);
+  if (rechecked === undefined) return;
+  if ('problem' in rechecked) return closeEarly(ports, run, 'failed', rechecked.problem.message, rechecked.problem);
+  await requestApproval(ports, rechecked.run, lines, plan);
+}
+
+async function requestApproval(
+  ports: Ports,
+  run: Run,
+  lines: readonly RunLine[],
+  { document, digest }: { readonly document: PlanDocument; readonly digest: string },
+  left?: Problem,
+): Promise<void> {
+  const corrupt = await recordReplanResult(ports, run, document, digest);
+  if (corrupt) return closeEarly(ports, run, 'failed', corrupt.message, corrupt);
+  await announceStalePlans(ports, run);
+  await recordPlanDiffs(ports, digest, lines);
+  // mutation-point: request.number
+  const q = (run.question?.q ?? 0) + 1;
+  // In an unprotected environment the dashboard request authorizes the run. The approval check validates it.
+  const needsNoApproval = !wouldWrite(document) || (run.options.ticked !== undefined && run.protects?.length === 0);
+  const expiresAt = (needsNoApproval ? run.options.ticked?.expiresAt : undefined) ?? ports.clock.now() + (run.expiresMs ?? 0);
+  const question = { q, digest, expiresAt };
+  const step = freedStep(run);
+  const warningUpdate = left === undefined ? {} : { warnings: [...(run.warnings ?? []).filter(({ code }) => code !== left.code), left] };
+  if (needsNoApproval) {
+    const honoured = { q, digest, expiresAt, decisions: [], fence: 0, round: run.round };
+    await saveRunOrRetry(ports, run, { phase: 'guarding', question, honoured, status: 'open', step, ...warningUpdate });
+    return queueStep(ports, run);
+  }
+  const execution = run.execution ?? `${run.id}-${run.round}`;
+  const report = await storeRequestReport(ports, run, question, lines);
+  await recordPlanOnDashboard(ports, run, lines);
+  const since = new Date(expiresAt).toISOString();
+  const parked = await saveRunOrRetry(ports, run, { phase: 'awaiting', question, execution, status: 'awaiting', since, step, report, ...warningUpdate });
+  if (await publishApprovalRequest(ports, parked)) await enterApprovalState(ports, parked);
+}
+
+/** Fails the run without requesting approval. Changes approved in earlier rounds are kept and get a receipt. */
+async function endFailedPlan(ports: Ports, run: Run, lines: readonly RunLine[]): Promise<void> {
+  if (await hasApplied(ports, run)) return finalizeAs(ports, run, 'failed');
+  const stops = await readStaleRecords(ports, run.id);
+  const managed = await countManagedResources(ports, run);
+  const report = ports.redactor.maskJson(
+    buildReport(run, { status: 'failed', lines, inputs: planInputs(ports, lines), managed, finishedAt: iso(ports), stops }),
+  );
+  await publish(ports, run, report);
+  await endRun(ports, run, report, await storeReport(ports, report));
+}
+
+/** Completes the `plan.stale` records. Returns a problem if the approved plan cannot be read for comparison. */
+async function recordReplanResult(ports: Ports, run: Run, document: PlanDocument, digest: string): Promise<Problem | undefined> {
+  const before = (await readStaleRecords(ports, run.id)).find((stop) => stop.replanned === null)?.approved;
+  if (!before) return undefined;
+  const approved = await findPlanDocument(ports.objects, before);
+  if (!approved.document) return approved.problem;
+  await completeStale(ports, run, compareReplanned(approved.document, document, digest));
+  return undefined;
+}
+
+const iso = (ports: Ports): string => new Date(ports.clock.now()).toISOString();

@@ -1,0 +1,96 @@
+import { ownerText } from '../../engine/inspect/ownership-conflict.ts';
+import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
+import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { Recovery } from '../../model/run/report.ts';
+import { absent, all, type Condition, equal, lacks, present } from '../../ports/condition.ts';
+import type { Item, Key } from '../../ports/table.ts';
+import type { Deadline } from '../../runtime/deadline.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { isAbandoned, readClaim, takeClaim } from '../../store/lease/claim.ts';
+import { LedgerConflict } from '../../store/ledger/ledger-line.ts';
+import type { LatestReceipt } from '../../store/receipts/receipt.ts';
+import { headKey, ledgerKey, type ScopeAddress, scopeKey } from '../../table/keys.ts';
+import { write } from '../../table/write.ts';
+import type { ItemState } from './survey.ts';
+
+type Outcome = Recovery['lines'][number];
+
+export interface RecoveryContext {
+  readonly world: Ports;
+  readonly run: string;
+  readonly at: ScopeAddress;
+  readonly tenure: Tenure;
+  readonly guard: Deadline;
+}
+
+/**
+ * Previews the recovery of one line, listing resources that now have another owner. Writes nothing.
+ * @param by the run that may already have restored the line before a crash.
+ */
+export async function previewLineRecovery(
+  { world: ports, at }: Pick<RecoveryContext, 'world' | 'at'>,
+  line: LedgerLine,
+  found: ItemState<LedgerLine>,
+  by?: string,
+): Promise<Outcome> {
+  if (found.is === 'there' && found.value.lastRun !== by) return keptLineOutcome(found.value);
+  const scope = scopeKey(at);
+  const foreign: Outcome['foreign'][number][] = [];
+  for (const entry of line.entries.filter((one) => !isOneTimeEntry(one))) {
+    const claim = await readClaim(ports, entry);
+    const ours = !claim || (claim.scope === scope && claim.line === line.line) || (await isAbandoned(ports, claim, entry));
+    if (!ours) foreign.push({ label: entry.label, owner: ownerText(claim) });
+  }
+  const taken = new Set(foreign.map(({ label }) => label));
+  return { line: line.line, does: 'restore', resources: line.entries.map(({ label }) => label).filter((label) => !taken.has(label)), foreign };
+}
+
+export const keptLineOutcome = ({ line, entries }: LedgerLine): Outcome => ({ line, does: 'keep', resources: entries.map(({ label }) => label), foreign: [] });
+
+/**
+ * Restores a missing or damaged ledger line: claims first, then the item (P4). A crash in between leaves claims without entries, which can be
+ * taken again. A readable line is current and is never overwritten. Manual steps and one-time actions need no claim.
+ * @throws LedgerConflict if the item was written concurrently.
+ */
+export async function recoverLine(job: RecoveryContext, line: LedgerLine, found: ItemState<LedgerLine>): Promise<Outcome> {
+  if (found.is === 'there') return previewLineRecovery(job, line, found, job.run);
+  const { world: ports, run, at, tenure, guard } = job;
+  const scope = scopeKey(at);
+  const entries: Entry[] = [];
+  const foreign: Outcome['foreign'][number][] = [];
+  for (const entry of line.entries) {
+    if (isOneTimeEntry(entry)) {
+      entries.push(entry);
+      continue;
+    }
+    guard.beforeWrite(ports.timing.storeTimeout);
+    const claim = await takeClaim(ports, entry, scope, line.line);
+    if (claim.ours) entries.push(entry);
+    else foreign.push({ label: entry.label, owner: ownerText(claim.owner) });
+  }
+  guard.beforeWrite(ports.timing.storeTimeout);
+  const content = { ...line, entries, format: 1, fence: tenure.fence, lastRun: run };
+  await put(job, ledgerKey(scope, line.line), content, found);
+  return { line: line.line, does: 'restore', resources: entries.map(({ label }) => label), foreign };
+}
+
+/** Restores the head's history, tombstone and successor from a receipt. Open runs and pending events are not in receipts and cannot be restored. */
+export async function recoverHead(job: RecoveryContext, receipt: LatestReceipt, found: ItemState<unknown>): Promise<void> {
+  const { history, kind, run, finishedAt, supersededBy } = receipt;
+  if (found.is === 'there') return;
+  const { world: ports, at, tenure, guard } = job;
+  const listed = { repo: at.repository, order: `scope#${at.scope}#${at.plan}#${at.environment}`, address: { ...at } };
+  const destroyed = receipt.tombstone ?? (kind === 'destroy' ? { run, at: finishedAt } : undefined);
+  const tombstone = destroyed ? { tombstone: destroyed } : {};
+  const superseded = supersededBy === undefined ? {} : { supersededBy: { scope: supersededBy, run, round: 0, at: finishedAt, told: true } };
+  guard.beforeWrite(ports.timing.storeTimeout);
+  await put(job, headKey(scopeKey(at)), { ...listed, format: 1, history, fence: tenure.fence, ...tombstone, ...superseded }, found);
+}
+
+async function put({ world: ports }: RecoveryContext, key: Key, content: Record<string, unknown>, found: ItemState<unknown>): Promise<void> {
+  const when: Condition = found.is === 'damaged' ? all(present, unchangedSinceRead(found.item)) : absent;
+  const { won } = await write(ports, key, (writeId) => ({ put: { ...content, version: writeId } }), when);
+  if (!won) throw new LedgerConflict(`${key.sk} was changed concurrently`);
+}
+
+const unchangedSinceRead = ({ writeId }: Item): Condition => (typeof writeId === 'string' ? equal('writeId', writeId) : lacks('writeId'));

@@ -1,0 +1,119 @@
+import { type Problem, problemOf } from '../../errors/error.ts';
+import { RetryLater } from '../../errors/retry-later.ts';
+import { closeEarly } from '../../lifecycle/finish/close-early.ts';
+import { endRun } from '../../lifecycle/finish/end-run.ts';
+import { leaseHeld } from '../../lifecycle/prepare/take-lease.ts';
+import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { Recovery } from '../../model/run/report.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { buildReport } from '../../reporting/report/build-report.ts';
+import { deadline } from '../../runtime/deadline.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { grantLease } from '../../store/lease/lease.ts';
+import { finalizedBy, type Head, readHead, saveHead } from '../../store/ledger/head.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { countManagedResources } from '../../store/ledger/managed.ts';
+import { receiptKey, storeReceipt } from '../../store/receipts/chain.ts';
+import type { Receipt } from '../../store/receipts/receipt.ts';
+import { storeReport } from '../../store/runs/reports.ts';
+import { logEvent } from '../../store/runs/run-log.ts';
+import { inBatches } from '../../table/in-batches.ts';
+import { scopePath } from '../../table/keys.ts';
+import { findReadableReceipt, type ReadableReceipt } from './readable-receipt.ts';
+import { keptLineOutcome, previewLineRecovery, type RecoveryContext, recoverHead, recoverLine } from './rebuild-items.ts';
+import { type Survey, surveyScope } from './survey.ts';
+
+/**
+ * Rebuilds a scope's lost table items from its newest readable receipt. Without confirmation this is a dry run. With it, recovery takes the
+ * lease with a fence above all recorded ones and writes its own receipt.
+ */
+export async function recover(ports: Ports, run: Run): Promise<void> {
+  try {
+    const good = await findReadableReceipt(ports.objects, scopePath(runAddress(run)));
+    await (run.options.confirmed ? rebuild(ports, run, good) : previewRecovery(ports, run, good));
+  } catch (error) {
+    const problem = problemOf(error);
+    if (!['NOT_FOUND', 'RECEIPT_CORRUPT', 'RECEIPT_VERSION'].includes(problem.code)) throw error;
+    await closeEarly(ports, run, 'failed', problem.message, problem);
+  }
+}
+
+async function previewRecovery(ports: Ports, run: Run, good: ReadableReceipt): Promise<void> {
+  const surviving = await surveyScope(ports.table, runScope(run));
+  const lines = await inBatches(linesToRecover(good, surviving), (line) =>
+    previewLineRecovery({ world: ports, at: runAddress(run) }, line, surviving.lines.get(line.line) ?? { is: 'gone' }),
+  );
+  const recovery: Recovery = { dry: true, ...recoveryOf(good, surviving), lines: [...lines, ...linesNotInReceipt(good, surviving)] };
+  const report = buildReport(withChainWarning(run, good), {
+    status: 'complete',
+    lines: [],
+    managed: await countManagedResources(ports, run),
+    finishedAt: iso(ports),
+    recovery,
+  });
+  await endRun(ports, run, report, await storeReport(ports, ports.redactor.maskJson(report)));
+}
+
+async function rebuild(ports: Ports, run: Run, good: ReadableReceipt): Promise<void> {
+  const scope = runScope(run);
+  const { fence } = await surveyScope(ports.table, scope);
+  const grant = await grantLease(ports, scope, run.id, { floor: Math.max(good.receipt.fence, fence) });
+  if (!grant.granted) return closeEarly(ports, run, 'failed', 'Another run holds the lease on this scope.', leaseHeld(grant.lease));
+  const surviving = await surveyScope(ports.table, scope);
+  const guard = deadline(ports.clock, run.step?.until ?? 0, grant.tenure.deadline);
+  const job: RecoveryContext = { world: ports, run: run.id, at: runAddress(run), tenure: grant.tenure, guard };
+  await recoverHead(job, good.receipt, surviving.head);
+  const lines: Recovery['lines'][number][] = [];
+  for (const line of linesToRecover(good, surviving)) lines.push(await recoverLine(job, line, surviving.lines.get(line.line) ?? { is: 'gone' }));
+  const recovery: Recovery = { dry: false, ...recoveryOf(good, surviving), lines: [...lines, ...linesNotInReceipt(good, surviving)] };
+  await record(ports, run, good, grant.tenure, recovery);
+}
+
+/** Links the recovery's receipt to the newest version, even a damaged one. Throws without a receipt if the ledger is still unreadable. */
+async function record(ports: Ports, run: Run, good: ReadableReceipt, tenure: Tenure, recovery: Recovery): Promise<void> {
+  const [scope, path] = [runScope(run), scopePath(runAddress(run))];
+  const ledger = await readLedger(ports.table, scope);
+  const head = await readHead(ports.table, scope);
+  if (!head) throw new RetryLater('the restored scope head is missing', 1);
+  const managed = ledger.reduce((count, line) => count + line.entries.length, 0);
+  const report = ports.redactor.maskJson(
+    buildReport(withChainWarning(run, good), { status: 'complete', lines: [], managed, finishedAt: iso(ports), recovery }),
+  );
+  const stored = await storeReceipt(ports, { path, scope, overDamaged: true }, { ...report, fence: tenure.fence, ledger, ...headFieldsOf(head) });
+  if (stored === 'lost') throw new RetryLater('the lease expired', 1);
+  const key = receiptKey(path, run.id, run.round);
+  await saveHead(ports, scope, tenure, head, { ...finalizedBy(head, run.id, tenure.fence), receipt: key });
+  await logEvent(ports, run, 'settled', { detail: `recovered from the receipt of run ${good.receipt.run}` });
+  await endRun(ports, run, report, key);
+}
+
+/** Head fields to copy into the receipt, so that a later recovery can restore them. */
+function headFieldsOf({ history, tombstone, supersededBy }: Head): Pick<Receipt, 'history' | 'tombstone' | 'supersededBy'> {
+  return { history, ...(tombstone ? { tombstone } : {}), ...(supersededBy?.told ? { supersededBy: supersededBy.scope } : {}) };
+}
+
+/** Skips lines that were empty in the receipt and have since been deleted. */
+const linesToRecover = ({ receipt }: ReadableReceipt, { lines }: Survey) => receipt.ledger.filter(({ line, entries }) => entries.length > 0 || lines.has(line));
+
+const recoveryOf = ({ receipt, skipped }: ReadableReceipt, { head }: Survey): Pick<Recovery, 'from' | 'skipped' | 'head'> => ({
+  from: { run: receipt.run, round: receipt.round, at: receipt.finishedAt, fence: receipt.fence },
+  skipped,
+  head: head.is === 'there' ? 'keep' : 'restore',
+});
+
+/** Lines missing from the receipt are kept if readable, and reported as lost if damaged. */
+function linesNotInReceipt({ receipt }: ReadableReceipt, { lines }: Survey): Recovery['lines'] {
+  const known = new Set(receipt.ledger.map(({ line }) => line));
+  return [...lines].flatMap(([line, found]): Recovery['lines'] => {
+    if (known.has(line)) return [];
+    return found.is === 'there' ? [keptLineOutcome(found.value)] : [{ line, does: 'lost', resources: [], foreign: [] }];
+  });
+}
+
+function withChainWarning(run: Run, { broken }: ReadableReceipt): Run {
+  const warning: Problem[] = broken === undefined ? [] : [{ code: 'RECEIPT_CORRUPT', message: `The receipt chain is broken: ${broken}.` }];
+  return { ...run, kind: 'recover', warnings: [...(run.warnings ?? []), ...warning] };
+}
+
+const iso = (ports: Ports): string => new Date(ports.clock.now()).toISOString();

@@ -1,0 +1,76 @@
+import type { LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
+import { prepareLines } from '../../lifecycle/prepare/prepare-lines.ts';
+import { transferBeforePlanning } from '../../lifecycle/transfer/transfer-before-plan.ts';
+import type { Effect } from '../../model/approval/effect.ts';
+import { ledgerVersions } from '../../model/approval/plan-document.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { approversOfAll, channelsOf, environmentPolicy, expiresOf, quorumOf, slackOf } from '../../policy/policy.ts';
+import { publishStart } from '../../reporting/publish/publish.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { storeHostSnapshot } from '../../store/runs/host-snapshot.ts';
+import { planStateKey } from '../../store/runs/plan-state.ts';
+import { setRunKind } from '../../store/runs/run-kind.ts';
+
+/**
+ * Plans an apply that requires approval, without a lease. The ledger is read before any inspection, so later changes make the plan stale (P7).
+ * @param requestedEffects the effects of a dashboard request, by line. Such a run skips ownership transfer.
+ */
+export async function prepareForApproval(
+  ports: Ports,
+  initial: Run,
+  loaded: LoadedPlan,
+  protects: readonly string[],
+  requestedEffects?: ReadonlyMap<string, readonly Effect[]>,
+): Promise<void> {
+  const run = await setRunKind(ports, initial, 'apply', undefined);
+  if (!requestedEffects) await transferBeforePlanning(ports, run);
+  const state = ledgerVersions(await readLedger(ports.table, runScope(run)));
+  await ports.objects.put(planStateKey(run), JSON.stringify(state), { ifAbsent: true });
+  await publishStart(ports, run);
+  await planForApproval(ports, run, loaded, protects, requestedEffects);
+}
+
+/** Queues every line for planning and stores the approval settings. */
+export async function planForApproval(
+  ports: Ports,
+  run: Run,
+  loaded: LoadedPlan,
+  protects: readonly string[],
+  requestedEffects?: ReadonlyMap<string, readonly Effect[]>,
+): Promise<void> {
+  await prepareLines(ports, run, loaded, {
+    kind: 'apply',
+    warnings: loaded.warnings,
+    gated: true,
+    ...(requestedEffects ? { approved: requestedEffects } : {}),
+    ...approvalSettings(ports, loaded.policy, protects, run),
+    ...(await storeHostSnapshot(ports, run, loaded.source)),
+  });
+}
+
+/** Combines the approval settings of the protected environments; the shortest expiry wins. Local runs need only one approval. */
+export function approvalSettings(
+  { stack }: Pick<Ports, 'stack'>,
+  policy: Policy,
+  protects: readonly string[],
+  run: Pick<Run, 'environment' | 'leaseTtlMs'>,
+): Pick<Run, 'protects' | 'expiresMs' | 'approvers' | 'required' | 'allowSelf' | 'channels' | 'slack' | 'leaseTtlMs'> {
+  const expires = protects.map((environment) => expiresOf(policy, environment));
+  const approvers = approversOfAll(policy, protects);
+  const channels = channelsOf(policy, protects);
+  const slack = slackOf(policy, protects);
+  // Keep the first round's lease duration, since the lease may already be held.
+  const leaseTtlMs = run.leaseTtlMs ?? environmentPolicy(policy, run.environment).leaseTtlMs;
+  const optional = { ...(approvers && { approvers }), ...(slack && { slack }), ...(leaseTtlMs !== undefined && { leaseTtlMs }) };
+  return {
+    protects,
+    ...(expires.length > 0 && { expiresMs: Math.min(...expires) }),
+    ...optional,
+    ...(channels && { channels }),
+    ...quorumOf(policy, protects),
+    ...(stack === 'embedded' && { required: 1 }),
+  };
+}

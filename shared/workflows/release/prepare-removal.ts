@@ -1,0 +1,96 @@
+import type { ProtectedRemoval } from '../../approvals/removal-gate.ts';
+import { hasRestored, withRestoreRedeploys } from '../../engine/restore/redeploy.ts';
+import { restoredByUndo } from '../../engine/restore/selection.ts';
+import { problemOf } from '../../errors/error.ts';
+import { releaseAndWake } from '../../lifecycle/control/release.ts';
+import { destroyLines } from '../../lifecycle/prepare/destroy-lines.ts';
+import { stacksOfRemoval } from '../../lifecycle/prepare/prepare-stacks.ts';
+import { storeRemovalSecrets } from '../../lifecycle/prepare/store-secrets.ts';
+import type { Effect } from '../../model/approval/effect.ts';
+import { ledgerVersions } from '../../model/approval/plan-document.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { enterPhase } from '../../store/runs/enter-phase.ts';
+import { storeHostSnapshot } from '../../store/runs/host-snapshot.ts';
+import { planStateKey } from '../../store/runs/plan-state.ts';
+import { setRunKind } from '../../store/runs/run-kind.ts';
+import { logEvent } from '../../store/runs/run-log.ts';
+import { pruneFilter } from '../../store/runs/undo.ts';
+import { approvalSettings } from './plan-for-approval.ts';
+
+/** The ledger entries to remove: all for a destroy, orphans for a prune, and for an undo those the run created (or updated, with `--restore`). */
+export function selectForRemoval(
+  { kind, intent, options }: Pick<Run, 'intent' | 'options'> & { readonly kind?: Run['kind'] },
+  ledger: readonly LedgerLine[],
+): LedgerLine[] {
+  const isPrune = (kind ?? intent) === 'prune';
+  const lines = isPrune && options.only !== undefined ? ledger.filter(({ line }) => line === options.only) : ledger;
+  const [removes, restores] = [pruneFilter({ options }), restoredByUndo({ options })];
+  return lines
+    .map((line) => (isPrune ? { ...line, entries: line.entries.filter((entry) => removes(entry) || restores(entry)) } : line))
+    .filter(({ entries }) => entries.length > 0);
+}
+
+/** Plans a removal that requires approval (P7). Snapshots the ledger that was read under the lease, then releases the lease while approvers decide. */
+export async function prepareRemovalForApproval(
+  ports: Ports,
+  initial: Run,
+  kind: 'destroy' | 'prune',
+  ledger: readonly LedgerLine[],
+  gate: ProtectedRemoval,
+): Promise<void> {
+  const run = await setRunKind(ports, initial, kind, undefined);
+  await ports.objects.put(planStateKey(run), JSON.stringify(ledgerVersions(ledger)), { ifAbsent: true });
+  await releaseAndWake(ports, run);
+  await planRemoval(ports, run, ledger, gate);
+}
+
+/** Queues every line for planning. Planning writes nothing, so the lines need no order. */
+export async function planRemoval(
+  ports: Ports,
+  run: Run,
+  ledger: readonly LedgerLine[],
+  { policy, text, protects }: Pick<ProtectedRemoval, 'policy' | 'text' | 'protects'>,
+): Promise<void> {
+  const selected = selectForRemoval(run, ledger);
+  const entries = selected.flatMap((line) => line.entries);
+  const stacks = await stacksOfRemoval(ports, run, selected, policy);
+  await storeRemovalSecrets(ports, run, ledger, entries, stacks.tools);
+  const lines = await stacks.give(destroyLines(selected).map(({ spec }) => ({ spec, after: [] })));
+  const seen = await storeHostSnapshot(ports, run, text === undefined ? {} : { policy: text }).catch(skipSnapshotIfCommitGone);
+  const change = { gated: true, ...approvalSettings(ports, policy, protects, run), ...seen, ...stacks.sources } as const;
+  const entered = await enterPhase(ports, run, { phase: 'planning', lines, change, fence: 0 });
+  if (entered) await logEvent(ports, entered, 'prepared', { detail: `${entries.length} resources, approval required` });
+}
+
+/** If GitHub no longer has the commit, approval is still requested but break-glass is unavailable. */
+function skipSnapshotIfCommitGone(error: unknown): Record<string, never> {
+  if (!['CODE_HOST', 'PROVIDER_NOT_FOUND'].includes(problemOf(error).code)) throw error;
+  return {};
+}
+
+/**
+ * Queues the approved removals, dependants first. A line without approved effects deletes nothing. Returns false if time ran out and another
+ * step continues.
+ */
+export async function removeApproved(
+  ports: Ports,
+  run: Run,
+  ledger: readonly LedgerLine[],
+  { fence }: Tenure,
+  approved: ReadonlyMap<string, readonly Effect[]>,
+): Promise<boolean> {
+  const selected = selectForRemoval(run, ledger);
+  const entries = selected.flatMap((line) => line.entries);
+  const stacks = await stacksOfRemoval(ports, run, selected);
+  // The redeploy of what an earlier round restored needs credentials too.
+  const restored = ledger.filter((line) => hasRestored(run, line)).flatMap((line) => line.entries);
+  await storeRemovalSecrets(ports, run, ledger, [...entries, ...restored], stacks.tools);
+  const lines = await stacks.give(destroyLines(selected).map(({ spec, after }) => ({ spec: { ...spec, approved: approved.get(spec.id) ?? [] }, after })));
+  const jobs = withRestoreRedeploys(run, lines, ledger, restoredByUndo(run));
+  const entered = await enterPhase(ports, run, { phase: 'applying', lines: jobs, change: stacks.sources, fence });
+  if (entered) await logEvent(ports, entered, entered.tookOver ? 'took over' : 'prepared', { detail: `${entries.length} resources` });
+  return entered !== undefined;
+}

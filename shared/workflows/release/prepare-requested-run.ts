@@ -1,0 +1,23 @@
+import { closeEarly } from '../../lifecycle/finish/close-early.ts';
+import { checkScopeHistory } from '../../lifecycle/prepare/check-commit.ts';
+import { protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
+import { effectsByLine, loadRequestedPlan } from '../../lifecycle/prepare/load-requested-plan.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { findActiveFreeze, frozenProblem } from '../../store/freezes/active-freeze.ts';
+import { readHead } from '../../store/ledger/head.ts';
+import { prepareForApproval } from './plan-for-approval.ts';
+
+/** Prepares a run started from the dashboard. It is planned first even in unprotected environments, because it may apply only the requested changes. */
+export async function prepareRequestedRun(ports: Ports, run: Run): Promise<void> {
+  const requested = await loadRequestedPlan(ports, run);
+  if (!requested) return;
+  const { loaded, effects } = requested;
+  const protects = [...new Set([...(run.protects ?? []), ...protectedEnvironments(ports, run, loaded)])].sort();
+  const freeze = run.round === 1 ? await findActiveFreeze(ports, { ...run, protects }) : undefined;
+  if (freeze) return closeEarly(ports, run, 'failed', 'The environment is frozen.', frozenProblem(freeze));
+  const past = await checkScopeHistory(ports, run, await readHead(ports.table, runScope(run)));
+  if (past) return closeEarly(ports, run, past.is, past.why);
+  await prepareForApproval(ports, run, loaded, protects, effectsByLine(effects));
+}

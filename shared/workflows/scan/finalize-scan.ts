@@ -1,0 +1,132 @@
+import type { Problem } from '../../errors/error.ts';
+import { endRun } from '../../lifecycle/finish/end-run.ts';
+import { loadMaskedLines } from '../../lifecycle/finish/finalize.ts';
+import { sortEffects } from '../../model/approval/effect.ts';
+import { storeEffects } from '../../model/approval/effects-document.ts';
+import type { DriftItem } from '../../model/ledger/drift.ts';
+import type { Run, RunLine } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { unmatchedResourceNames } from '../../model/scan/ignored.ts';
+import { buildLineFinding } from '../../reporting/drift/line-finding.ts';
+import { publishFindings } from '../../reporting/drift/publish-findings.ts';
+import { buildReport, roundStatus } from '../../reporting/report/build-report.ts';
+import { findOrphans } from '../../reporting/report/orphans.ts';
+import { planInputs } from '../../reporting/report/plan-inputs.ts';
+import { blockConflictingLines } from '../../reporting/report/resource-conflicts.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { isLive, readLease } from '../../store/lease/lease.ts';
+import { readHead } from '../../store/ledger/head.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { storeReport } from '../../store/runs/reports.ts';
+import { readDriftStates } from '../../store/scans/drift-state.ts';
+import type { Findings, LineFinding } from '../../store/scans/findings.ts';
+import { readFindings, storeFindings } from '../../store/scans/store-findings.ts';
+
+/**
+ * Stores and publishes a scan's report and findings. Takes no lease and changes neither the ledger nor the receipt chain (I4). Safe to repeat:
+ * the first stored findings are the ones published.
+ */
+export async function finalizeScan(ports: Ports, run: Run): Promise<void> {
+  const { lines: planned } = await loadMaskedLines(ports, run);
+  const lines = blockConflictingLines(planned);
+  const beside = await orphansBeside(ports, run, lines);
+  const status = roundStatus(run, lines);
+  const finishedAt = new Date(ports.clock.now()).toISOString();
+  const report = ports.redactor.maskJson(buildReport(run, { status, lines, inputs: planInputs(ports, lines), managed: 0, finishedAt, drift: beside }));
+  const findings = (await readFindings(ports, run)) ?? (await storeFindings(ports, await buildFindings(ports, run, lines, finishedAt, report.drift)));
+  await publishFindings(ports, run, findings);
+  const key = await storeReport(ports, report);
+  await endRun(ports, run, report, key);
+}
+
+/** Publishes the error of a scan that could not start. Earlier findings are kept. */
+export async function publishScanFailure(ports: Ports, run: Run, problem: Problem): Promise<void> {
+  const findings = { ...scanMetadata(run, new Date(ports.clock.now()).toISOString()), lines: [], beside: [], problem };
+  await publishFindings(ports, run, (await readFindings(ports, run)) ?? (await storeFindings(ports, findings)));
+}
+
+/** Skipped for partial scans and scans that overlapped a run, where managed resources would look like orphans. */
+async function orphansBeside(ports: Ports, run: Run, lines: readonly RunLine[]): Promise<readonly DriftItem[]> {
+  const scope = runScope(run);
+  if (isPartial(run)) return [];
+  const ledger = await readLedger(ports.table, scope);
+  const lease = await readLease(ports, scope);
+  const settled = (await readHead(ports.table, scope))?.settled?.fence ?? 0;
+  if (isLive(lease, ports.clock.now() - 2 * ports.timing.skew) || settled !== (run.asOf?.fence ?? 0)) return [];
+  return findOrphans(ledger, lines).drift;
+}
+
+const isPartial = ({ options }: Run): boolean => options.scan?.lines !== undefined;
+
+function scanMetadata(run: Run, endedAt: string): Omit<Findings, 'lines' | 'beside'> {
+  const { id, repository, plan, environment, scope, commit, startedAt, options } = run;
+  return {
+    run: id,
+    repository,
+    plan: plan.name,
+    environment,
+    scope,
+    commit,
+    by: options.scan?.by ?? 'person',
+    startedAt,
+    endedAt,
+    asOf: run.asOf ?? { fence: 0, at: startedAt },
+    ...(isPartial(run) ? { partial: true as const } : {}),
+  };
+}
+
+async function buildFindings(ports: Ports, run: Run, scannedLines: readonly RunLine[], endedAt: string, beside: readonly DriftItem[]): Promise<Findings> {
+  const scope = runScope(run);
+  const known = await readDriftStates(ports.table, scope);
+  const ledger = new Map((await readLedger(ports.table, scope)).map((line) => [line.line, line]));
+  const selection = run.options.scan?.lines;
+  const found = scannedLines
+    .filter(({ spec }) => selection === undefined || selection.includes(spec.id))
+    .map((line) => buildLineFinding({ run, line, known: known.get(line.spec.id), ledger: ledger.get(line.spec.id) }));
+  const native = found.filter(({ stack }) => stack === undefined);
+  const pending = await storeCheckboxEffects(ports, native, (one) => one.pending === true, true);
+  const drifted = await storeCheckboxEffects(ports, native, (one) => one.drifted !== undefined && one.pending !== true, false);
+  const unmatched = isPartial(run)
+    ? []
+    : unmatchedResourceNames(
+        scannedLines.map(({ spec, result }) => ({ rules: spec.ignores ?? [], seen: result?.scanned?.looked === 'yes' ? result.scanned.resources : undefined })),
+      );
+  const outside = beside.filter(({ kind }) => kind === 'unmanaged' || kind === 'orphan');
+  return {
+    ...scanMetadata(run, endedAt),
+    lines: await Promise.all(found.map((line) => withStackCheckbox(ports, line))),
+    ...(pending ? { apply: pending } : {}),
+    ...(drifted ? { repair: drifted } : {}),
+    ...(unmatched.length > 0 ? { unmatched } : {}),
+    beside: outside,
+  };
+}
+
+type ResourceFilter = (resource: LineFinding['resources'][number]) => boolean;
+
+/** Stores the effects behind one dashboard checkbox. */
+async function storeCheckboxEffects(
+  { objects }: Ports,
+  found: readonly LineFinding[],
+  include: ResourceFilter,
+  includeActions: boolean,
+): Promise<Findings['apply']> {
+  const lines = found
+    .map(({ id, resources, ...line }) => ({
+      id,
+      effects: [...resources.filter(include).flatMap(({ effect }) => effect ?? []), ...(includeActions ? line.deeds : [])],
+    }))
+    .filter(({ effects }) => effects.length > 0);
+  const digest = await storeEffects(objects, lines);
+  return digest === undefined ? undefined : { digest, lines };
+}
+
+/** A stack's checkbox covers all its effects, because the tool cannot apply a subset. The stack-level effect is not tied to a saved plan. */
+async function withStackCheckbox({ objects }: Ports, line: LineFinding): Promise<LineFinding> {
+  const { id, stack, resources } = line;
+  const head = stack?.look?.head;
+  if (!stack || !head || line.looked !== 'yes') return line;
+  const lines = [{ id, effects: sortEffects([head, ...resources.flatMap(({ effect }) => effect ?? [])]) }];
+  const digest = await storeEffects(objects, lines);
+  return digest === undefined ? line : { ...line, stack: { ...stack, box: { digest, lines } } };
+}

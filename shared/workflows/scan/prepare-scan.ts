@@ -1,0 +1,58 @@
+import { closeEarly } from '../../lifecycle/finish/close-early.ts';
+import { loadPlanOrEndRun, protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
+import { prepareLines } from '../../lifecycle/prepare/prepare-lines.ts';
+import { predecessorOf } from '../../lifecycle/transfer/predecessor.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { withDependencies } from '../../plan/with-dependencies.ts';
+import { environmentPolicy } from '../../policy/policy.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { readHead } from '../../store/ledger/head.ts';
+import { saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { syncScanSchedules } from '../../store/scans/update-schedule.ts';
+import { scopeKey } from '../../table/keys.ts';
+import { publishScanFailure } from './finalize-scan.ts';
+
+/**
+ * Prepares a scan as a plan without a lease, for the selected lines and their dependencies. Uses the current policy, so an automatic scan ends
+ * early if scans have since been disabled.
+ */
+export async function prepareScan(ports: Ports, initial: Run): Promise<void> {
+  let run = initial;
+  const head = await readHead(ports.table, runScope(run));
+  const asOf = run.asOf ?? { fence: head?.settled?.fence ?? 0, at: run.startedAt };
+  const loaded = await loadPlanOrEndRun(ports, run, (problem) =>
+    publishScanFailure(ports, { ...run, asOf, ...(run.options.scan?.by === 'person' ? {} : { watched: true }) }, problem),
+  );
+  if (!loaded) return;
+  const { scan } = run.options;
+  const { drift, slack } = environmentPolicy(loaded.policy, run.environment);
+  if (scan?.by !== 'person' && !drift.enabled)
+    return closeEarly(ports, run, 'superseded', `The policy on ${run.repository.defaultBranch} no longer enables drift scans for ${run.environment}.`);
+  await syncScanSchedules(ports, run.repository, loaded.policy);
+  const wanted = scan?.lines ?? configuredLines(loaded.policy, run);
+  // Store the selection, so that the findings are treated as partial.
+  if (scan && wanted && !scan.lines) run = await saveRunOrRetry(ports, run, { options: { ...run.options, scan: { ...scan, lines: wanted } } });
+  const lines = wanted === undefined ? loaded.lines : withDependencies(loaded.lines, wanted);
+  const predecessor = await predecessorOf(ports, run);
+  const protects = protectedEnvironments(ports, run, loaded);
+  await prepareLines(
+    ports,
+    run,
+    { ...loaded, lines },
+    {
+      kind: 'drift',
+      warnings: loaded.warnings,
+      asOf,
+      ...(slack ? { slack } : {}),
+      ...(drift.notify ? {} : { silent: true as const }),
+      ...(predecessor ? { predecessor: scopeKey(predecessor) } : {}),
+      ...(protects.length > 0 ? { protects } : {}),
+    },
+  );
+}
+
+/** A scan requested by a user ignores `drift.lines`. */
+const configuredLines = (policy: Policy, { environment, options }: Run): readonly string[] | undefined =>
+  options.scan?.by === 'person' ? undefined : environmentPolicy(policy, environment).drift.lines;

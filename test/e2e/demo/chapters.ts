@@ -1,0 +1,39 @@
+import type { Chapter } from './chapter.ts';
+import { again } from './steps/again.ts';
+import { closing } from './steps/closing.ts';
+import { consoleEdit } from './steps/console.ts';
+import { deployment } from './steps/deployment.ts';
+import { drift } from './steps/drift.ts';
+import { moved } from './steps/moved.ts';
+import { neighbour } from './steps/neighbour.ts';
+import { opening } from './steps/opening.ts';
+import { production } from './steps/production.ts';
+import { refusal } from './steps/refusal.ts';
+import { stack } from './steps/stack.ts';
+import { takeover } from './steps/takeover.ts';
+import { unchanged } from './steps/unchanged.ts';
+
+/** The story, in the order in which it is told. */
+export const chapters: readonly Chapter[] = [
+  opening,
+  again,
+  unchanged,
+  consoleEdit,
+  deployment,
+  neighbour,
+  refusal,
+  takeover,
+  closing,
+  production,
+  moved,
+  drift,
+  stack,
+];
+
+/** The chapters of these names with all that they begin with, in order; the whole story for none. */
+export function chosen(names: readonly string[]): readonly Chapter[] {
+  if (names.length === 0) return chapters;
+  const wanted = new Set(names);
+  for (const chapter of chapters.toReversed()) if (wanted.has(chapter.name)) for (const name of chapter.after) wanted.add(name);
+  return chapters.filter((chapter) => wanted.has(chapter.name));
+}

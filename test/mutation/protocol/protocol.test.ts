@@ -1,0 +1,37 @@
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { isDeepStrictEqual, promisify } from 'node:util';
+import { beforeAll, expect, test } from 'vitest';
+import { variants } from '../../simulation/model/variants.ts';
+import { gateMutants } from '../gate-mutants.ts';
+import { coreMutants, protocolMutants } from './protocol.ts';
+import { simulate } from './simulate.ts';
+
+const simulated = protocolMutants.flatMap(({ caughtBy, ...mutant }) => ('suite' in caughtBy ? [] : [{ ...mutant, caughtBy }]));
+const delegated = protocolMutants.flatMap(({ caughtBy, ...mutant }) => ('suite' in caughtBy ? [{ ...mutant, ...caughtBy }] : []));
+
+let violations: Record<string, readonly string[]>;
+beforeAll(async () => {
+  const args = ['--disable-warning=ExperimentalWarning', join(import.meta.dirname, 'run.ts')];
+  const { stdout } = await promisify(execFile)(process.execPath, args, { maxBuffer: 2 ** 26 });
+  violations = JSON.parse(stdout) as typeof violations;
+}, 600_000);
+
+test('all 52 core safeguards have a mutant', () => {
+  expect(coreMutants).toHaveLength(52);
+});
+
+test.each([...new Map(simulated.map(({ caughtBy }) => [JSON.stringify(caughtBy), caughtBy]))])('%s passes without a mutant', async (_label, target) => {
+  expect(await simulate(target)).toEqual([]);
+});
+
+test.each(simulated.map(({ name, breaks }) => [name, breaks]))('%s: violates %s', (name, invariant) => {
+  expect(violations[name]).toContainEqual(expect.stringMatching(`^${invariant}: `));
+  // An edit that only crashes the product proves nothing. A case may still throw because the mutant left its script.
+  expect(violations[name]).not.toContainEqual(expect.stringMatching(/^thrown: (a job failed|\w+Error:)/));
+});
+
+test.each(delegated)('$name: the $suite suite has the same mutant for $breaks', ({ suite, edits, breaks }) => {
+  const counterpart = (suite === 'gate' ? gateMutants : variants).find((mutant) => isDeepStrictEqual(mutant.edits, edits));
+  expect(String(counterpart?.breaks)).toMatch(new RegExp(`\\b${breaks}\\b`));
+});

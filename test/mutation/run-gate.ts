@@ -1,0 +1,29 @@
+/** Runs each gate mutant's test with and without its edits and prints the failures as JSON. Usage: `node test/mutation/run-gate.ts [mutant name]`. */
+import { findTaggedFiles } from '../tags.ts';
+import { gateMutants } from './gate-mutants.ts';
+import { createGraphLoader } from './graphs.ts';
+
+/** The test's failure message with and without the mutant, or undefined if it passed. */
+export interface GateResult {
+  readonly mutated: string | undefined;
+  readonly baseline: string | undefined;
+}
+
+const shim = 'test/mutation/vitest-shim.ts';
+const load = createGraphLoader([...gateMutants.map(({ edits }) => edits), []], { vitest: shim });
+const baselineGraph = gateMutants.length;
+
+async function runTest(graph: number, tag: string): Promise<string | undefined> {
+  for (const file of findTaggedFiles(tag)) await load(graph, file);
+  const { runTaggedTests } = await load<typeof import('./vitest-shim.ts')>(graph, shim);
+  return runTaggedTests(tag);
+}
+
+const [only] = process.argv.slice(2);
+const results: Record<string, GateResult> = {};
+for (const [graph, { name, test }] of gateMutants.entries()) {
+  if (only !== undefined && only !== name) continue;
+  results[name] = { mutated: await runTest(graph, test), baseline: await runTest(baselineGraph, test) };
+}
+if (Object.keys(results).length === 0) throw new Error(`Unknown mutant: ${only}`);
+console.log(JSON.stringify(results));

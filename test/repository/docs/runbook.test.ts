@@ -1,0 +1,93 @@
+/** Runs the runbook's log searches, with the real grep, over what the handlers write to stdout. */
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import type { APIGatewayProxyEventV2, Context, SQSEvent } from 'aws-lambda';
+import { beforeAll, expect, test, vi } from 'vitest';
+import { lambdaHandler } from '../../../functions/runtime/chain.ts';
+import { handleInteraction } from '../../../functions/slack-interaction/interaction.ts';
+import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { drain, jobsOf, timing } from '../../aws/deployed-bench.ts';
+import { type Jobs, recordOf } from '../../support/house/mail.ts';
+import { askedRun, knowPeople, throughAws, wake, writeAnswer } from '../../support/ports/people.ts';
+import { openWorkbench, type Workbench } from '../../support/ports/workbench.ts';
+
+const runbook = readFileSync(new URL('../../../docs/runbook.md', import.meta.url), 'utf8');
+const searches = [...runbook.matchAll(/^logs (\w+) \| (grep .*)$/gm)].map(([, group = '', command = '']) => ({ group, command }));
+const changes = [{ id: 'a', things: { x: '1' } }];
+const groups = { control: 'RunController', lines: 'LineWorker', dead: 'DeadLetter' } as const;
+
+/** Lambda writes these itself after a time-out and after running out of memory. */
+const reports = [
+  'REPORT RequestId: 1\tDuration: 100000.00 ms\tMemory Size: 512 MB\tStatus: timeout\n',
+  'REPORT RequestId: 2\tDuration: 2100.00 ms\tMemory Size: 512 MB\tStatus: error\tError Type: Runtime.OutOfMemory\n',
+];
+const written: string[] = [];
+/** Each invocation here has its log group's name as its request id. */
+const contextOf = (group: string): Context => ({ awsRequestId: group }) as Context;
+const logOf = (group: string): string => [...written.filter((line) => JSON.parse(line).requestId === group), ...reports].join('');
+const search = (group: string, command: string): string => spawnSync('sh', ['-c', command], { input: logOf(group), encoding: 'utf8' }).stdout;
+
+/** The queue jobs inside the chain. `broken` names one whose table reads throw. */
+function chained(bench: Workbench, broken: () => keyof Jobs | undefined = () => undefined): Jobs {
+  const get = (): Promise<never> => Promise.reject(new Error('the planted cause'));
+  const job =
+    (of: keyof Jobs): Jobs['control'] =>
+    (handBack) =>
+    (event) =>
+      lambdaHandler((_event: SQSEvent, context) => {
+        const jobs = jobsOf(bench, (_of, { table }) => ({ log: context.log, table: broken() === of ? { ...table, get } : table }));
+        return jobs[of](handBack)(event, context);
+      })(event, contextOf(groups[of]));
+  return { control: job('control'), lines: job('lines'), dead: job('dead') };
+}
+
+async function deadLetter(of: 'control' | 'lines'): Promise<void> {
+  const bench = openWorkbench('deployed', { timing });
+  bench.pull(7, 'one', changes);
+  const id = await bench.command({ commit: 'one' });
+  const jobs = chained(bench, () => (bench.memory.peek(`RUN#${id}`, 'META')?.['stopping'] ? undefined : of));
+  await drain(bench, jobs);
+  const record = recordOf({ queue: 'control', message: { format: 1, run: id, group: '1' }, at: 0 }, 1, 'unreadable');
+  await jobs[of](async () => undefined)({ Records: [{ ...record, body: '{' }] }, contextOf(groups[of]));
+}
+
+async function breakGlass(): Promise<void> {
+  const bench = openWorkbench('deployed', { timing });
+  knowPeople(bench, ['ada'], ['ada'], 1);
+  bench.code.people.set('ada', 'write');
+  const run = await askedRun(bench, changes);
+  bench.code.onAsk = () => {
+    throw new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message: 'GitHub is down' });
+  };
+  await writeAnswer(bench, run, 'approve', throughAws('ada'));
+  await wake(bench, run);
+  await drain(bench, chained(bench));
+}
+
+async function failedClick(): Promise<void> {
+  const world = { ...openWorkbench().world(), signingSecret: () => Promise.reject(new Error('the planted cause')) };
+  const headers = { 'x-slack-signature': `v0=${'0'.repeat(64)}`, 'x-slack-request-timestamp': String(world.clock.now() / 1000) };
+  const event = { headers, body: 'payload=1' } as unknown as APIGatewayProxyEventV2;
+  await lambdaHandler((_event, { log }) => handleInteraction({ ...world, log }, event))(event, contextOf('SlackInteraction'));
+}
+
+beforeAll(async () => {
+  const stdout = vi.spyOn(process.stdout, 'write').mockImplementation((line) => written.push(String(line)) > 0);
+  await deadLetter('control');
+  await deadLetter('lines');
+  await breakGlass();
+  await failedClick();
+  stdout.mockRestore();
+});
+
+test.each(searches)('logs $group | $command finds each of its terms', ({ group, command }) => {
+  const found = search(group, command);
+  expect(found).not.toBe('');
+  for (const term of /-E '([^']*)'/.exec(command)?.[1]?.split('|') ?? []) expect(found).toContain(term);
+});
+
+test('the searches after a dead letter show the cause and the message id', () => {
+  const causes = searches.filter(({ command }) => command.includes('a job failed'));
+  expect(causes.map(({ group }) => group)).toEqual(['RunController', 'LineWorker']);
+  for (const { group, command } of causes) expect(search(group, command)).toMatch(/"messageId":"m-\d+".*"why":"the planted cause"/);
+});

@@ -1,0 +1,65 @@
+import { spawnSync } from 'node:child_process';
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, describe, expect, it } from 'vitest';
+
+const root = join(import.meta.dirname, '../../..');
+const readme = '# x\n\n```\nnpm ci && npm start\n```\n\n```\nnpm ci && npm test\n```\n';
+const folders: string[] = [];
+afterEach(() => {
+  for (const folder of folders.splice(0)) rmSync(folder, { recursive: true });
+});
+
+/** Runs `.ci/run` in a folder of its own with an npm that notes what it is asked, says `summary` for the tests, and fails `failing`. */
+function ci({ failing = 'nothing', summary = ' Tests  56 passed (56)', text = readme } = {}): { status: number | null; asked: string[]; last: string } {
+  const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-ci-'));
+  folders.push(folder);
+  for (const name of ['.ci', 'bin', 'test/localstack']) mkdirSync(join(folder, name), { recursive: true });
+  copyFileSync(join(root, '.ci/run'), join(folder, '.ci/run'));
+  writeFileSync(join(folder, 'README.md'), text);
+  const script = (path: string, body: string): void => writeFileSync(join(folder, path), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
+  const summaries = `case "$*" in test) echo ' Test Files  9 passed (9)'; echo '${summary}';; *:full) echo ' Tests  100 passed | 1 skipped (101)';; esac`;
+  script('bin/npm', `echo "$* CI=$CI" >>"${folder}/asked"\n${summaries}\n[ "$*" != "${failing}" ]`);
+  script('.ci/tools', 'npm tools');
+  script('.ci/cold-start', 'npm cold-start');
+  script('test/localstack/ministack.sh', '"$@" on MiniStack');
+  const { status, stdout } = spawnSync(join(folder, '.ci/run'), {
+    cwd: tmpdir(),
+    encoding: 'utf8',
+    env: { HOME: folder, PATH: `${folder}/bin:${process.env['PATH']}` },
+  });
+  const asked = readFileSync(join(folder, 'asked'), 'utf8').trim().split('\n');
+  return { status, asked, last: stdout.trimEnd().split('\n').at(-1) ?? '' };
+}
+
+describe('.ci/run', () => {
+  it("runs the README's two commands and every other check, from any folder, and counts tests and steps", () => {
+    const { status, asked, last } = ci();
+    const inOrder = ['tools', 'ci', 'start', 'ci', 'test', 'run test:full'];
+    const sideBySide = ['cold-start', 'run bench -- --check', 'run lint', 'run synth', 'run test:live on MiniStack', 'run test:ministack', 'run types'];
+    expect([...asked.slice(0, inOrder.length), ...asked.slice(inOrder.length).sort()]).toEqual(
+      [...inOrder, ...sideBySide].map((command) => `${command} CI=true`),
+    );
+    expect({ status, last }).toEqual({ status: 0, last: '168 passed, 0 failed' });
+  });
+
+  it.each(['run test:full', 'run lint', 'cold-start'])('goes on after a failure of %s and ends with a failing status', (failing) => {
+    const { status, last } = ci({ failing });
+    expect({ status, last }).toEqual({ status: 1, last: '167 passed, 1 failed' });
+  });
+
+  it('counts failing tests beside the step they fail', () => {
+    const { status, last } = ci({ failing: 'test', summary: ' Tests  2 failed | 54 passed (56)' });
+    expect({ status, last }).toEqual({ status: 1, last: '165 passed, 3 failed' });
+  });
+
+  it('fails when a suite fails before it counts anything', () => {
+    const { status, last } = ci({ failing: 'test', summary: 'no such file' });
+    expect({ status, last }).toEqual({ status: 1, last: '111 passed, 1 failed' });
+  });
+
+  it('fails when the README no longer names a command as it is run here', () => {
+    expect(ci({ text: '# x\n\n`npm install && npm start`\n' }).last).toBe('167 passed, 1 failed');
+  });
+});

@@ -1,0 +1,92 @@
+/** Each tick ends applied, refused with a message, taken back by a person, or still in the body. */
+
+import { formatCheckformatCheckboxMarker, parseCheckboxes } from '../../../shared/model/dashboard/marker.ts';
+import { bodyNow, ticksNow } from '../../../shared/reporting/dashboard/dashboard-bench.fixture.ts';
+import { type DashboardRequest, isActiveRequest } from '../../../shared/store/dashboard/dashboard-request.ts';
+import { runsOf } from './house.ts';
+import { issueOf, type MadeTick, type Stage } from './stage.ts';
+
+/** @param heard every webhook has been told at last. */
+export function ticksEnded(stage: Stage, tally: Record<string, number>, heard: boolean): string[] {
+  const { bench } = stage.house;
+  const known = ticksNow(bench);
+  const ticked = new Set(parseCheckboxes(bodyNow(bench)).flatMap(({ marker, ticked }) => (ticked ? [formatCheckformatCheckboxMarker(marker)] : [])));
+  const runs = runsOf(bench);
+  const ours = writtenByUs(stage);
+  const said = [...bench.code.comments.values()];
+
+  function endOf(tick: MadeTick): string | undefined {
+    const same = known.filter((one) => formatCheckformatCheckboxMarker(one) === tick.text && one.by?.login === tick.login);
+    const answers = same.filter((one) => one.at === tick.at || (one.at <= tick.at && one.last !== undefined && one.last >= tick.at));
+    for (const item of answers) {
+      const end = endOfItem(item);
+      if (end !== undefined) return end;
+    }
+    if (ticked.has(tick.text)) return 'in the body';
+    if (stage.unticks.some(({ text, save }) => text === tick.text && save > tick.save)) return 'taken back';
+    if (!ours.has(tick.text)) return 'no box of ours';
+    if (!heard && !tick.heard) return 'not heard of';
+    return undefined;
+  }
+
+  function endOfItem(item: DashboardRequest): string | undefined {
+    if (isActiveRequest(item)) return ticked.has(formatCheckformatCheckboxMarker(item)) || deploying(item) ? 'in the body' : undefined;
+    if (item.state === 'withdrawn') return undefined;
+    // A bot is told nothing.
+    const { say } = item;
+    const told = say !== undefined && (item.by?.type !== 'User' || said.some((body) => body.includes(`- @${item.by?.login}: `) && body.includes(say)));
+    if (item.state !== 'done') return told ? 'refused' : undefined;
+    if (item.box === 'rescan') return 'applied';
+    const run = runs.find(({ id }) => id === item.started);
+    if (run?.outcome === 'complete' || run?.outcome === 'partial') return 'applied';
+    if (run?.phase === 'awaiting' || run?.phase === 'waiting') return 'asked about';
+    return told ? 'refused' : undefined;
+  }
+
+  /** A row shows no box while its run rests. */
+  const deploying = ({ started }: DashboardRequest): boolean => runs.some(({ id, phase }) => id === started && (phase === 'awaiting' || phase === 'waiting'));
+
+  const lost = stage.ticks.flatMap((tick) => {
+    const end = endOf(tick);
+    if (end !== undefined) tally[end] = (tally[end] ?? 0) + 1;
+    return end === undefined
+      ? [
+          `[lost-request] a tick is lost: ${tick.login}'s of ${tick.text} at ${tick.at} (save ${tick.save}; before: ${JSON.stringify(tick.before)}); known: ${JSON.stringify(known.filter((one) => formatCheckboxMarker(one) === tick.text).map(({ by, at, state, say }) => ({ by: by?.login, at, state, say: say?.slice(0, 60) })))}; its run: ${JSON.stringify(runs.filter(({ id }) => known.some((one) => formatCheckboxMarker(one) === tick.text && one.started === id)).map(({ id, phase, outcome, problem, options }) => ({ id: id.slice(0, 8), phase, outcome, problem, ticked: options.ticked !== undefined })))}`,
+        ]
+      : [];
+  });
+  return [...lost, ...startedTwice(stage), ...nobodysTicks(stage, known), ...withoutASay(known), ...answeredBefore(stage, known)];
+}
+
+/** The boxes that we ever wrote, as the host has them: what somebody wrote themselves may come to nothing without a word. */
+const writtenByUs = (stage: Stage): ReadonlySet<string> =>
+  new Set(issueOf(stage).edits.flatMap(({ by, body }) => (by?.ours ? parseCheckboxes(body ?? '').map(({ marker }) => formatCheckformatCheckboxMarker(marker)) : [])));
+
+function startedTwice({ house: { bench } }: Stage): string[] {
+  const by = Map.groupBy(
+    runsOf(bench).filter(({ options }) => options.ticked !== undefined),
+    ({ options }) => options.ticked?.tick,
+  );
+  return [...by].flatMap(([tick, runs]) => (runs.length > 1 ? [`[duplicate-run] started twice: ${tick} has ${runs.length} runs`] : []));
+}
+
+/** Every tick that the table knows, with a name, is one that this person's save made. */
+function nobodysTicks({ ticks }: Stage, known: readonly DashboardRequest[]): string[] {
+  return known
+    .filter(({ by }) => by !== undefined)
+    .filter((one) => !ticks.some((made) => made.text === formatCheckboxMarker(one) && made.login === one.by?.login))
+    .map((one) => `[phantom-request] nobody's tick: ${one.by?.login} never ticked ${formatCheckboxMarker(one)} (${one.state})`);
+}
+
+/** Whoever may not push, or is no person, has started nothing and decided nothing. */
+const withoutASay = (known: readonly DashboardRequest[]): string[] =>
+  known
+    .filter(({ by, started }) => started !== undefined && (by?.login === 'sam' || by?.type === 'Bot'))
+    .map((one) => `[unauthorized] ${one.by?.login} had no say: ${formatCheckboxMarker(one)}`);
+
+/** A box that had been answered when a page with it was saved is none that the row shows. */
+const answeredBefore = ({ ticks }: Stage, known: readonly DashboardRequest[]): string[] =>
+  ticks
+    .filter(({ before }) => before.is === 'answered')
+    .filter((tick) => known.some((one) => one.state === 'done' && formatCheckboxMarker(one) === tick.text && one.by?.login === tick.login && one.at === tick.at))
+    .map((tick) => `[late-request] the box had been answered when ${tick.login} saved it at ${tick.at}: ${tick.text}`);

@@ -1,0 +1,48 @@
+import { spawn } from 'node:child_process';
+import { describe, expect, test } from 'vitest';
+import { dashboardMutants } from '../../mutation/dashboard-mutants.ts';
+import { play } from './interleave.ts';
+
+const root = new URL('../../../', import.meta.url);
+
+/** All of them are played by `node test/simulation/interleaving/weave.ts`. */
+const here = 150;
+const long = 300_000;
+
+test(`of ${here} interleavings of ticks, edits, scans and runs, each tick ends once, and the body says what the table says (R2.20, R2.21, I4, I7, I10, I11)`, {
+  timeout: long,
+}, async () => {
+  const tally: Record<string, number> = {};
+  for (let seed = 0; seed < here; seed += 1) {
+    const { broken, trace, tally: ends } = await play(seed);
+    expect(broken, `${trace.join('\n')}\ntell it again: node test/simulation/interleaving/weave.ts --seed ${seed}`).toEqual([]);
+    for (const [end, times] of Object.entries(ends)) tally[end] = (tally[end] ?? 0) + times;
+  }
+  expect(tally['applied']).toBeGreaterThan(here / 4);
+  expect(tally['refused']).toBeGreaterThan(here / 4);
+  expect(tally['taken back']).toBeGreaterThan(0);
+});
+
+/** What the interleavings say of a mutant, in a process of its own: the first that breaks something ends it. */
+async function saidOf(mutant: string, from: number): Promise<string> {
+  const child = spawn(process.execPath, ['--import', './test/mutation/register.ts', 'test/simulation/interleaving/weave.ts', '--from', String(from)], {
+    cwd: root,
+    env: { ...process.env, LOCKKEEPER_MUTANT: mutant },
+    stdio: ['ignore', 'pipe', 'ignore'],
+  });
+  const parts: Buffer[] = [];
+  child.stdout.on('data', (part: Buffer) => void parts.push(part));
+  await new Promise((resolve) => child.on('close', resolve));
+  return Buffer.concat(parts).toString();
+}
+
+describe('the oracle bites', () => {
+  test.each(dashboardMutants.map(({ name, codes, firstSeed = 0 }) => [name, codes, firstSeed] as const))('%s', { timeout: long }, async (name, codes, from) => {
+    const said = await saidOf(name, from);
+    expect(
+      codes.filter((code) => said.includes(`[${code}]`)),
+      said,
+    ).not.toEqual([]);
+    expect(said).toMatch(/node \S+ --seed \d+/);
+  });
+});

@@ -1,0 +1,192 @@
+/**
+ * The gate with one thing of it taken out, the beginning from which the model finds it, and what it finds broken. Each edit is made by the
+ * loader of `test/mutation` while the file is loaded.
+ */
+import { keyDecisionByRunOnly, storeTokenAfterDecisions, useNewStaleKey } from '../../mutation/common-edits.ts';
+import { dropCondition, type Edit, insertBefore, replace, setCondition, setValue, skip } from '../../mutation/edits.ts';
+import { apart, type Budget, nothing, type Setting, settingOf } from './settings.ts';
+
+export interface Variant {
+  readonly name: string;
+  readonly edits: readonly Edit[];
+  readonly setting: Setting;
+  /** The invariant that it breaks, as the model names it. */
+  readonly breaks: RegExp;
+}
+
+const from = (budget: Partial<Budget>, more: Partial<Setting> = {}): Setting => settingOf('a variant', { ...nothing, ...budget }, more);
+const sideBySide: Partial<Setting> = { commits: { one: apart('2', '3') } };
+
+/** Its second line waits for the deployment of its commit. */
+const waits: Partial<Setting> = {
+  begins: 'waiting',
+  commits: {
+    one: [
+      { id: 'a', things: { x: '2' } },
+      { id: 'b', things: { y: { from: 'a.url' } }, depends_on: ['a'] },
+    ],
+  },
+};
+const arriving: Setting = from({ answers: 1, stills: 1, minutes: 1 }, { begins: 'asking', faulty: 'control' });
+
+/** What else finds a decision that was given while a token was on its way: whoever hears it goes on without one, and the schedule looks. */
+const netsAway: readonly Edit[] = [replace('request.continue-without-token', 'return $target()', '{{step.release}}'), setValue('sweep.awaiting', '0')];
+
+export const variants: readonly Variant[] = [
+  {
+    name: 'model: decisions are looked at before the token is stored, and nothing makes up for it',
+    edits: [...storeTokenAfterDecisions, ...netsAway],
+    setting: arriving,
+    breaks: /^P7: .*\[approved-waits\]/,
+  },
+  {
+    name: 'model: decisions are looked at before the token is stored',
+    edits: storeTokenAfterDecisions,
+    setting: arriving,
+    breaks: /^I11:/,
+  },
+  {
+    name: 'model: a decision holds for a run that waits, however long',
+    edits: [replace('approval.expiry', '$_.expiresAt > $target', '0')],
+    setting: from({ deployments: 1, days: 1 }, waits),
+    breaks: /^P7: .*\[expired\]/,
+  },
+  {
+    name: 'model: effects are not compared',
+    edits: [setValue('effects.compare', 'true')],
+    setting: from({ answers: 1, edits: 1 }),
+    breaks: /^I7:/,
+  },
+  {
+    name: 'model: effects must be equal',
+    edits: [setValue('effects.compare', '$0.length === $1.length && $$')],
+    setting: from({ answers: 1, deaths: 1, minutes: 1 }, { faulty: 'lines' }),
+    breaks: /^P7: .*\[false-stale\]/,
+  },
+  {
+    name: 'model: the state is not compared',
+    edits: [skip('approval.state-digest')],
+    setting: from({ answers: 1, records: 1 }),
+    breaks: /^I12:/,
+  },
+  {
+    name: 'model: a decision is keyed by the run alone',
+    edits: keyDecisionByRunOnly,
+    setting: from({ answers: 1, records: 1 }),
+    breaks: /^I7:/,
+  },
+  {
+    name: 'model: a decision is keyed by the digest alone',
+    edits: [setValue('decision.key-prefix', "() => 'DECISION#'")],
+    setting: from({ answers: 1, again: 1 }),
+    breaks: /^(I7:|P7: .*\[false-rejection\])/,
+  },
+  {
+    name: 'model: the guard takes any answer',
+    edits: [replace('approval.approved-and-unfrozen', '$_ === undefined', 'false'), skip('approval.rejected'), setCondition('approval.late-rejection', 'true')],
+    setting: from({ answers: 2 }),
+    breaks: /^I7:/,
+  },
+  {
+    name: 'model: nobody hears who rejects meanwhile',
+    edits: [setCondition('approval.late-rejection', 'true')],
+    setting: from({ answers: 2, stills: 1 }, { faulty: 'control' }),
+    breaks: /^I7:/,
+  },
+  {
+    name: 'model: what is honoured can be taken back',
+    edits: [dropCondition('decision.withdraw-condition', 'honoured')],
+    setting: from({ answers: 1, withdrawals: 1, stills: 1 }, { faulty: 'control' }),
+    breaks: /^I7:/,
+  },
+  {
+    name: 'model: a line does not look whether its run was cancelled',
+    edits: [setCondition('apply.stop-check', "$$ && $$.cause !== 'cancelled'")],
+    setting: from({ answers: 1, cancels: 1 }),
+    breaks: /^P7: .*\[write-after-stop\]/,
+  },
+  {
+    name: 'model: the guard does not look for a freeze',
+    edits: [replace('approval.approved-and-unfrozen', '$_ || $target', 'false')],
+    setting: from({ answers: 1, freezes: 1 }),
+    breaks: /^P7: .*\[frozen\]/,
+  },
+  {
+    name: 'model: what is honoured and not let go yet is frozen by nobody',
+    edits: [skip('approval.freeze-after-consume')],
+    setting: from({ freezes: 1 }, { recheck: true, begins: 'approved' }),
+    breaks: /^P7: .*\[frozen\]/,
+  },
+  {
+    name: 'model: question and round are one number',
+    edits: [setValue('request.number', '$1.round')],
+    setting: from({ answers: 1, records: 1, edits: 1 }, { recheck: true }),
+    breaks: /^I12:/,
+  },
+  {
+    name: 'model: one is enough',
+    edits: [replace('approvers.quorum', '$_ >= $_', 'true')],
+    setting: from({ answers: 2 }, { required: 2 }),
+    breaks: /^I7:/,
+  },
+  {
+    name: 'model: whoever wrote it approves it',
+    edits: [skip('approvers.no-self-approval')],
+    setting: from({ answers: 1 }, { people: ['ann', 'bob', 'mona'] }),
+    breaks: /^I7:/,
+  },
+  {
+    name: 'model: the stop is recorded after planning again',
+    edits: [insertBefore('approval.record-stale', 'await {{replan.start}}($0, $1);'), setValue('approval.replan', 'undefined')],
+    setting: from({ answers: 1, records: 1, deaths: 1 }, { faulty: 'control' }),
+    breaks: /^P7: .*\[unrecorded-stale\]/,
+  },
+  {
+    name: 'model: a stop under an id of its own',
+    edits: useNewStaleKey,
+    setting: from({ answers: 1, records: 1 }),
+    breaks: /^I12:/,
+  },
+  {
+    name: 'model: the old question stays open',
+    edits: [skip('replan.close-request')],
+    setting: from({ answers: 1, records: 1 }),
+    breaks: /^P2:/,
+  },
+  {
+    name: 'model: a stop wins over a line that failed',
+    edits: [replace('phase.failure-beats-stale', '$stale && $_ && $_', '$stale')],
+    setting: from({ answers: 1, edits: 1, refusals: 1, stills: 1 }, { ...sideBySide, faulty: 'lines' }),
+    breaks: /^P7: .*\[replan-after-failure\]/,
+  },
+  {
+    name: 'model: a line does not look for the stop',
+    edits: [skip('apply.stale-check')],
+    setting: from({ answers: 1, edits: 1 }, sideBySide),
+    breaks: /^P7: .*\[write-after-stop\]/,
+  },
+  {
+    name: 'model: an end leaves its question open',
+    edits: [skip('request.close-on-end'), skip('request.close-on-finalize')],
+    setting: from({ answers: 1 }),
+    breaks: /^I11:/,
+  },
+  {
+    name: 'model: nobody is told that nobody was told',
+    edits: [replace('request.continue-without-token', 'return $target()', '{{step.release}}')],
+    setting: from({ answers: 1, days: 1 }),
+    breaks: /^(P7: .*\[approved-waits\]|I11:)/,
+  },
+];
+
+/**
+ * What is taken out, and the model finds nothing broken: another safeguard holds. `because` says which.
+ */
+export const survivors: readonly (Omit<Variant, 'breaks'> & { readonly because: string })[] = [
+  {
+    name: 'model: nobody goes on without a token, and the schedule does not look at what is parked',
+    edits: netsAway,
+    setting: arriving,
+    because: 'the token is stored before decisions are looked for: whoever comes second finds the other',
+  },
+];
