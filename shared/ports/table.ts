@@ -54,5 +54,5 @@ export interface Table {
 
 /** A write got no response. It may have taken effect, or may still do so. */
 export class ResponseLost extends Error {
-  override readonly name = 'AnswerLost';
+  override readonly name = 'ResponseLost';
 }

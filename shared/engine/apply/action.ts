@@ -6,13 +6,11 @@ import type { Identity } from '../../model/ledger/identity.ts';
 import type { ActionOp, ResourceChange, StoredRequest } from '../../model/op/op.ts';
 import type { LineResult } from '../../model/run/run.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
-import { recordOneTimeEntry } from '../../store/ledger/record-one-time.ts';
-import type { ApplyContext } from '../inspect/apply-context.ts';
+import type { ApplyContext, InspectContext } from '../inspect/context.ts';
 import { effectOf, givenOutputs } from '../inspect/effects.ts';
 import { hideSecrets, secretInKey, shownChanges } from '../inspect/inspect.ts';
-import type { InspectContext } from '../inspect/inspect-context.ts';
 import { findOneTimeEntry } from './manual-step.ts';
-import { buildOneTimeEntry } from './one-time-entry.ts';
+import { buildOneTimeEntry, recordOneTimeEntry } from './one-time-entry.ts';
 
 /** The state of a one-time action, taken from the ledger without calling the provider. */
 export interface ActionEvaluation {

@@ -17,26 +17,24 @@ import { enterLease } from '../../store/lease/lease.ts';
 import { lockHolder } from '../../store/lease/parent-lock.ts';
 import { createLedgerLine, readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { nothingToAdopt } from '../inspect/adoption.ts';
-import type { ApplyContext } from '../inspect/apply-context.ts';
 import { type ExternalOutputs, pollLineOutputs } from '../inspect/await-external.ts';
+import type { ApplyContext, EvaluatedResource } from '../inspect/context.ts';
 import { isUnselectedLine, unselectedNote, unselectedResult } from '../inspect/dashboard-selection.ts';
 import { nothingToAccept } from '../inspect/drift-acceptance.ts';
 import { ignoredNote } from '../inspect/ignored-drift.ts';
 import { shownChanges, withPendingCreates } from '../inspect/inspect.ts';
-import type { EvaluatedResource } from '../inspect/inspect-context.ts';
 import { fingerprintOnceOutputs, recordedOnceOutputs } from '../inspect/once-outputs.ts';
 import { parentOf } from '../inspect/parent.ts';
 import { findUnmanagedAfterApply } from '../inspect/unmanaged.ts';
 import { decryptLineOutputs } from '../values/encrypted-outputs.ts';
 import { findFailedEvent, findFailedInput, type LineDependency, readDependencies, resolveLine } from '../values/inputs.ts';
+import { emptyResult, leaseLost, planStale } from '../values/job-outcomes.ts';
 import { storeOutputs } from '../values/outputs.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { withheldOutputs } from '../values/secret-in-identity.ts';
 import { applyAction } from './action.ts';
 import { type ApplyOutcome, applyLine, driftOf } from './apply-line.ts';
 import { applyStep } from './apply-step.ts';
-
-const emptyResult = { changes: [], outputs: {} } as const;
 
 /** Applies one claimed line and returns the job's result. */
 export async function runApplyJob(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {
@@ -52,14 +50,7 @@ export async function runApplyJob(ports: WorkerPorts, run: Run, line: RunLine, s
 
   const scope = runScope(run);
   const entry = await enterLease(ports, scope, run.id);
-  if (!entry.ours)
-    return {
-      result: {
-        ...emptyResult,
-        status: 'skipped',
-        problem: { code: 'LOCK_LOST', message: `Run ${entry.lease?.holder ?? 'unknown'} took over the lease on this scope.` },
-      },
-    };
+  if (!entry.ours) return leaseLost(entry.lease?.holder);
   const params = resolveLine(ports, run, line, needs.lines, secrets);
   const refused = checkInputsReady(params, secrets.failures, needs.lines);
   if (refused) return { result: readOnly && refused.status !== 'blocked' ? unselectedResult : { ...emptyResult, ...refused } };
@@ -204,8 +195,7 @@ function reuseOnceOutputs({ world: ports, run, line, op }: ApplyContext, secrets
 /** Skips a line whose changes no longer match the approval, and marks the run for replanning (P7). */
 async function markStale({ world: ports, run, line }: ApplyContext): Promise<JobOutcome> {
   await recordStale(ports, run, line.spec.id, 'drift');
-  const message = `The changes to line ${line.spec.id} no longer match what was approved.`;
-  return { result: { ...emptyResult, status: 'skipped', moved: true, problem: { code: 'PLAN_STALE', message } } };
+  return planStale(`The changes to line ${line.spec.id} no longer match what was approved.`);
 }
 
 /** Requeues the job. Polling has a time limit, and a provider's request to pause is stored so that other jobs respect it too. */

@@ -9,11 +9,10 @@ import { takeClaim } from '../../store/lease/claim.ts';
 import { endAcceptance } from '../../store/overrides/acceptance.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
 import { recordShownAdoptions } from '../inspect/adoption.ts';
-import type { ApplyContext } from '../inspect/apply-context.ts';
+import type { ApplyContext, EvaluatedResource, Inspection } from '../inspect/context.ts';
 import { recordShownDrift } from '../inspect/drift-acceptance.ts';
 import { effectsOf, givenOutputs } from '../inspect/effects.ts';
 import { entryFor, inspect, reconciles, registerOutputs } from '../inspect/inspect.ts';
-import type { EvaluatedResource, Inspection } from '../inspect/inspect-context.ts';
 import { fingerprintOnceOutputs, hasOnceInputs, onceInputs, onceValues } from '../inspect/once-outputs.ts';
 import { ownedByOther } from '../inspect/ownership-conflict.ts';
 import { underParentLock } from '../inspect/parent.ts';
@@ -22,8 +21,7 @@ import { rotationNote } from '../inspect/rotation.ts';
 import { withheldIds } from '../values/secret-in-identity.ts';
 import { inheritEntry } from './inherit.ts';
 import { dropIntent } from './intents.ts';
-import { recordIntents } from './record-intents.ts';
-import { saveEntries } from './save-entries.ts';
+import { recordIntents, saveEntries } from './record-intents.ts';
 
 /** `later`: the provider is still working or asked for a retry. `moved`: the changes no longer match the approval. */
 export type ApplyOutcome =

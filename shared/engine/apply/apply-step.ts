@@ -3,12 +3,11 @@ import type { Entry } from '../../model/ledger/entry.ts';
 import type { ManualOp } from '../../model/op/op.ts';
 import type { LineResult } from '../../model/run/run.ts';
 import { compareFingerprints } from '../../secrets/fingerprint.ts';
-import { recordOneTimeEntry } from '../../store/ledger/record-one-time.ts';
 import { consumeOverride } from '../../store/overrides/override.ts';
-import type { ApplyContext } from '../inspect/apply-context.ts';
+import type { ApplyContext } from '../inspect/context.ts';
 import { effectOf, givenOutputs } from '../inspect/effects.ts';
 import { evaluateStep, pendingStep, type StepEvaluation, todoOf } from './manual-step.ts';
-import { buildOneTimeEntry } from './one-time-entry.ts';
+import { buildOneTimeEntry, recordOneTimeEntry } from './one-time-entry.ts';
 
 /** `moved`: the step's current instructions were not approved. */
 export type StepOutcome = LineResult | 'moved';

@@ -2,8 +2,7 @@ import { type Entry, type LedgerLine, writtenEnvironments } from '../../model/le
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import { moveClaim } from '../../store/lease/claim.ts';
 import { LedgerConflict, readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import type { ApplyContext } from '../inspect/apply-context.ts';
-import type { EvaluatedResource } from '../inspect/inspect-context.ts';
+import type { ApplyContext, EvaluatedResource } from '../inspect/context.ts';
 import type { OwnershipState } from '../inspect/ownership.ts';
 
 /**

@@ -8,8 +8,8 @@ import type { WorkerPorts } from '../../runtime/ports.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { dropClaim, readClaim, takeClaim } from '../../store/lease/claim.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import type { EvaluatedResource } from '../inspect/context.ts';
 import { matchesIntent } from '../inspect/evaluate-resource.ts';
-import type { EvaluatedResource } from '../inspect/inspect-context.ts';
 import type { Attempt } from '../inspect/parent.ts';
 import { storableIdAndLabel } from '../values/secret-in-identity.ts';
 

@@ -12,7 +12,7 @@ import { compareFingerprints, type Fingerprint, fingerprint } from '../../secret
 import { readLedger, readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { isUnused, type Override, readOverride } from '../../store/overrides/override.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
-import type { InspectContext } from '../inspect/inspect-context.ts';
+import type { InspectContext } from '../inspect/context.ts';
 
 export interface StepEvaluation {
   readonly step: Step;

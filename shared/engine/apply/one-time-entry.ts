@@ -1,7 +1,11 @@
-import type { Entry } from '../../model/ledger/entry.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
+import { identityHash } from '../../model/ledger/identity.ts';
+import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
-import type { ApplyContext } from '../inspect/apply-context.ts';
+import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import type { Writer } from '../../table/write.ts';
+import type { ApplyContext } from '../inspect/context.ts';
 
 /** A completed manual step or one-time action. */
 export interface OneTimeRecord extends Pick<Entry, 'manual' | 'action'> {
@@ -34,3 +38,30 @@ export function buildOneTimeEntry(
     ...kind,
   };
 }
+
+export interface LedgerWriteContext {
+  readonly writer: Writer;
+  readonly scope: string;
+  readonly tenure: Tenure;
+  readonly run: string;
+}
+
+/**
+ * Records a manual step or one-time action, replacing any earlier record of it. It belongs to one scope, so it needs no claim. After a rename,
+ * the entry is removed from the old line second; `takenFrom` lets a retry finish the move after a crash.
+ * @param from the line that held the entry before a rename.
+ */
+export async function recordOneTimeEntry(at: LedgerWriteContext, line: LedgerLine, updated: Entry, from?: LedgerLine): Promise<LedgerLine> {
+  const saved = await saveLedgerLine(at.writer, at.scope, at.tenure, at.run, line, {
+    entries: upsertEntry(line.entries, from ? { ...updated, takenFrom: from.line } : updated),
+  });
+  if (from) await saveLedgerLine(at.writer, at.scope, at.tenure, at.run, from, { entries: from.entries.filter((entry) => !isSame(entry, updated)) });
+  return saved;
+}
+
+function upsertEntry(entries: readonly Entry[], updated: Entry): Entry[] {
+  const known = entries.some((entry) => isSame(entry, updated));
+  return known ? entries.map((entry) => (isSame(entry, updated) ? updated : entry)) : [...entries, updated];
+}
+
+const isSame = (a: Identity, b: Identity): boolean => identityHash(a) === identityHash(b);

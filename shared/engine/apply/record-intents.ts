@@ -1,16 +1,16 @@
 import { LockkeeperError } from '../../errors/error.ts';
-import { type Entry, isIntent } from '../../model/ledger/entry.ts';
-import { withoutRestoreState } from '../../model/ledger/previous-value.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import { isIntent } from '../../model/ledger/entry.ts';
+import { identityHash } from '../../model/ledger/identity.ts';
+import { withinSize, withoutRestoreState } from '../../model/ledger/previous-value.ts';
 import type { LiveResource } from '../../model/op/op.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
-import { maxLineBytes } from '../../store/ledger/ledger-line.ts';
-import type { ApplyContext } from '../inspect/apply-context.ts';
+import { maxLineBytes, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import type { ApplyContext, EvaluatedResource, Inspection } from '../inspect/context.ts';
 import { matchesPendingWrite } from '../inspect/evaluate-resource.ts';
 import { entryFor, redeployMark } from '../inspect/inspect.ts';
-import type { EvaluatedResource, Inspection } from '../inspect/inspect-context.ts';
 import { previousToKeep } from '../inspect/keep-previous.ts';
 import { captureOriginal } from './original-value.ts';
-import { saveEntries } from './save-entries.ts';
 
 /** Records writes in the ledger before they are sent: an intent for each create, and the expected fingerprint for each update. */
 export async function recordIntents(job: ApplyContext, inspection: Inspection, writes: readonly EvaluatedResource[]): Promise<ApplyContext> {
@@ -67,4 +67,23 @@ function refuseTooLarge({ line, ledger }: ApplyContext, intents: readonly Entry[
   if (size <= maxLineBytes) return;
   const message = `Line ${line.spec.id} needs ${Math.ceil(size / 1024)} KB to record ${entries.length} resources. The limit is ${maxLineBytes / 1024} KB per line.`;
   throw new LockkeeperError({ code: 'LINE_TOO_LARGE', message });
+}
+
+/** Merges entries into the line's ledger item by identity, keeping their order of creation. */
+export async function saveEntries(job: ApplyContext, entries: readonly Entry[]): Promise<LedgerLine> {
+  const changed = new Map(entries.map((entry) => [identityHash(entry), entry]));
+  const kept = job.ledger.entries.map((entry) => take(changed, identityHash(entry)) ?? entry);
+  const { adapter, op, needs } = job.line.spec;
+  return saveLedgerLine(job.world, job.scope, job.tenure, job.run.id, job.ledger, {
+    entries: withinSize([...kept, ...changed.values()], maxLineBytes),
+    adapter,
+    op,
+    needs,
+  });
+}
+
+function take<V>(map: Map<string, V>, key: string): V | undefined {
+  const value = map.get(key);
+  map.delete(key);
+  return value;
 }

@@ -1,8 +1,8 @@
 import type { Code } from '../../errors/codes.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Outputs } from '../../model/op/op.ts';
+import type { InspectContext } from './context.ts';
 import { registerOutputs } from './inspect.ts';
-import type { InspectContext } from './inspect-context.ts';
 
 /**
  * Outputs including those from completed external events. `failed`: an event will never complete. `unasked`: the provider was unavailable and

@@ -1,9 +1,9 @@
 import { resolveAddresses } from '../../model/approval/effect.ts';
 import type { LineResult, Run, RunLine } from '../../model/run/run.ts';
+import type { EvaluatedResource, InspectContext } from './context.ts';
 import { isRefusedForDrift } from './drift-acceptance.ts';
 import { addressOf, givenOutputs } from './effects.ts';
 import { type Evidence, evaluateResource, type Verdict } from './evaluate-resource.ts';
-import type { EvaluatedResource, InspectContext } from './inspect-context.ts';
 
 /** Whether a dashboard request selected nothing in this line. Such a line is read only for its outputs. */
 export const isUnselectedLine = (run: Pick<Run, 'options'>, { spec }: Pick<RunLine, 'spec'>): boolean =>

@@ -6,8 +6,8 @@ import { bindAcceptance, type DriftedResource, endAcceptance, isAcceptRun } from
 import { type ObservedResources, storeObserved } from '../../store/overrides/observed.ts';
 import { runLifetime } from '../../store/runs/run-log.ts';
 import { storableIdAndLabel } from '../values/secret-in-identity.ts';
+import type { EvaluatedResource, InspectContext, Inspection } from './context.ts';
 import type { Evidence, Verdict } from './evaluate-resource.ts';
-import type { EvaluatedResource, InspectContext, Inspection } from './inspect-context.ts';
 
 export const isRefusedForDrift = (verdict: Verdict): boolean => verdict.do === 'refuse' && verdict.problem.code === 'DRIFT_CHANGED';
 

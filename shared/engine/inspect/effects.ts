@@ -4,7 +4,7 @@ import type { LiveResource, ResourceChange } from '../../model/op/op.ts';
 import { hashOfValue, outputsOf } from '../../model/op/value.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
-import type { EvaluatedResource, InspectContext, Inspection } from './inspect-context.ts';
+import type { EvaluatedResource, InspectContext, Inspection } from './context.ts';
 import { pendingReplacement } from './replace.ts';
 
 export type EffectContext = Pick<InspectContext, 'world' | 'op' | 'call'>;

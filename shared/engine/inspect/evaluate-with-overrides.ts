@@ -4,10 +4,10 @@ import { identityHash } from '../../model/ledger/identity.ts';
 import { acceptanceCovers, type DriftedResource } from '../../store/overrides/acceptance.ts';
 import { adoptionCovers, isAdoptRun } from '../../store/overrides/adoption.ts';
 import { isOverrideActive, type Override, readOverride } from '../../store/overrides/override.ts';
+import type { InspectContext } from './context.ts';
 import { driftSnapshotOf, isRefusedForDrift } from './drift-acceptance.ts';
 import { type Evidence, evaluateResource, type Verdict } from './evaluate-resource.ts';
 import { applyIgnoreRules } from './ignored-drift.ts';
-import type { InspectContext } from './inspect-context.ts';
 
 /** A line's verdicts, and the override that changed them, if any. */
 export interface OverriddenVerdicts {

@@ -13,13 +13,13 @@ import { registerOutput } from '../values/encrypted-outputs.ts';
 import { revealListedValues } from '../values/reveal.ts';
 import { secretInIdentity, storableIdAndLabel } from '../values/secret-in-identity.ts';
 import { isAdoption, nothingToAdopt } from './adoption.ts';
+import type { EvaluatedResource, InspectContext, Inspection } from './context.ts';
 import { isUnselectedLine, restrictToSelection } from './dashboard-selection.ts';
 import { nothingToAccept } from './drift-acceptance.ts';
 import { mergeDriftProblems } from './drift-problem.ts';
 import type { Evidence, Verdict } from './evaluate-resource.ts';
 import { evaluateWithOverrides } from './evaluate-with-overrides.ts';
 import { planHasChanged } from './ignored-drift.ts';
-import type { EvaluatedResource, InspectContext, Inspection } from './inspect-context.ts';
 import { restoreStateOf } from './keep-previous.ts';
 import {
   onceInputs,

@@ -9,9 +9,8 @@ import { outputsIn } from '../../plan/references.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { encryptValue } from '../values/encrypted-value.ts';
 import { storableIdAndLabel } from '../values/secret-in-identity.ts';
-import type { ApplyContext } from './apply-context.ts';
+import type { ApplyContext, EvaluatedResource, InspectContext, Inspection } from './context.ts';
 import { matchesPendingWrite } from './evaluate-resource.ts';
-import type { EvaluatedResource, InspectContext, Inspection } from './inspect-context.ts';
 
 /** The previous value for the intent of an update. A run's first capture stays: a later attempt may already see the new value. */
 export function previousToKeep(job: ApplyContext, reading: Reading<unknown>, resource: EvaluatedResource, pendingSince: number): Pick<Entry, 'previous'> {

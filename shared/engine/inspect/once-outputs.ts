@@ -9,7 +9,7 @@ import { splitReference } from '../../plan/references.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../../secrets/keys.ts';
-import type { EvaluatedResource, InspectContext } from './inspect-context.ts';
+import type { EvaluatedResource, InspectContext } from './context.ts';
 
 /**
  * Once-only outputs are values, such as generated passwords, that a provider returns only on create. The producer's entry stores their

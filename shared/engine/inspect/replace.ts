@@ -3,8 +3,7 @@ import { identityHash } from '../../model/ledger/identity.ts';
 import type { LiveResource, ResourceChange } from '../../model/op/op.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import type { ApplyContext } from './apply-context.ts';
-import type { EvaluatedResource, InspectContext } from './inspect-context.ts';
+import type { ApplyContext, EvaluatedResource, InspectContext } from './context.ts';
 
 /**
  * `lockkeeper recreate` replaces a resource in one run: mark the entry, delete the resource, turn the entry into an intent, then create as

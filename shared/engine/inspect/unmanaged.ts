@@ -3,8 +3,7 @@ import { canonicalJson } from '../../json/canonical-json.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LineSpec } from '../../model/run/run.ts';
-import type { ApplyContext } from './apply-context.ts';
-import type { InspectContext, Inspection } from './inspect-context.ts';
+import type { ApplyContext, InspectContext, Inspection } from './context.ts';
 import { readOwnership } from './ownership.ts';
 
 /** Per line: how many unmanaged resources to report, and how many candidates to check for an owner. */

@@ -12,31 +12,29 @@ import { maxLineBytes, readLedgerLine } from '../../store/ledger/ledger-line.ts'
 import { acceptedNote, driftOf } from '../apply/apply-line.ts';
 import { isAdoption, nothingToAdopt, recordShownAdoptions } from '../inspect/adoption.ts';
 import { type ExternalOutputs, pollLineOutputs } from '../inspect/await-external.ts';
+import type { InspectContext, Inspection } from '../inspect/context.ts';
 import { isUnselectedLine, unselectedNote, unselectedResult } from '../inspect/dashboard-selection.ts';
 import { nothingToAccept, recordShownDrift } from '../inspect/drift-acceptance.ts';
 import { acceptedDriftOf, effectsOf, readOnlyEffectsOf } from '../inspect/effects.ts';
 import { unrestorableWarning } from '../inspect/evaluate-resource.ts';
 import { ignoredNote, listIgnoredAddresses } from '../inspect/ignored-drift.ts';
 import { inspect, secretInKey, shownChanges, withPendingCreates } from '../inspect/inspect.ts';
-import type { InspectContext, Inspection } from '../inspect/inspect-context.ts';
 import { rollbackNotes } from '../inspect/keep-previous.ts';
 import { recordedOnceOutputs } from '../inspect/once-outputs.ts';
 import { parentOf } from '../inspect/parent.ts';
-import { changesWithPendingNames, effectsWithPendingNames } from '../inspect/pending-names.ts';
-import { namesOf, namesWithPlaceholders } from '../inspect/resource-names.ts';
 import { rotationNote } from '../inspect/rotation.ts';
-import { buildScannedLine, withDriftAsUpdates } from '../inspect/scan-result.ts';
 import { findUnmanaged } from '../inspect/unmanaged.ts';
 import { withPlannedRedeploy } from '../redeploy/promotions.ts';
 import { hasOpenToolJob, planStack, waitingStack } from '../stacks/plan.ts';
 import { readUnselectedStack } from '../stacks/read-only.ts';
 import { findFailedInput, readDependencies, resolveLine } from '../values/inputs.ts';
+import { emptyResult } from '../values/job-outcomes.ts';
 import { storeOutputs } from '../values/outputs.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { withheldOutputs } from '../values/secret-in-identity.ts';
 import { planAction, planStep } from './plan-one-time.ts';
-
-const emptyResult = { changes: [], outputs: {} } as const;
+import { changesWithPendingNames, effectsWithPendingNames, namesOf, namesWithPlaceholders } from './planned-names.ts';
+import { buildScannedLine, withDriftAsUpdates } from './scan-result.ts';
 
 /** Planning must not write to a provider. An attempt to do so is a bug in the op. */
 export const readOnlyGuard: WriteGuard = {

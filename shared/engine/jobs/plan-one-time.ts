@@ -2,11 +2,10 @@ import type { ActionOp, ManualOp, ResourceChange } from '../../model/op/op.ts';
 import { type LineResult, needsEffects } from '../../model/run/run.ts';
 import { evaluateAction } from '../apply/action.ts';
 import { evaluateStep, todoOf } from '../apply/manual-step.ts';
+import type { InspectContext } from '../inspect/context.ts';
 import { effectOf } from '../inspect/effects.ts';
 import { secretInKey, shownChanges } from '../inspect/inspect.ts';
-import type { InspectContext } from '../inspect/inspect-context.ts';
-
-const emptyResult = { changes: [], outputs: {} } as const;
+import { emptyResult } from '../values/job-outcomes.ts';
 
 /** Plans a manual step: `todo` with its instructions, or unchanged if it is done. The instructions are part of the approval. */
 export async function planStep(job: InspectContext, manual: ManualOp): Promise<LineResult> {

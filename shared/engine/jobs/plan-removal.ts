@@ -13,11 +13,10 @@ import { spareLiveResources } from '../restore/promoted.ts';
 import { danglingValues } from '../restore/report.ts';
 import { restoredByUndo } from '../restore/selection.ts';
 import { isStackEntry, planStackRemoval } from '../stacks/undo.ts';
+import { emptyResult } from '../values/job-outcomes.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { readOnlyGuard } from './plan-job.ts';
 import { removalFilter } from './undo-job.ts';
-
-const emptyResult = { changes: [], outputs: {} } as const;
 
 /** Plans the removal of one line for approval, from the ledger and live state. Writes to neither, and needs no claim because it is safe to run twice (P1). */
 export async function planRemovalLine(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {

@@ -25,9 +25,8 @@ import { type EntryFilter, restoredByRollback, restoredByUndo } from '../restore
 import { hasBegunTool } from '../stacks/run.ts';
 import { isStackEntry, keptStacks, undoStacks } from '../stacks/undo.ts';
 import { readDependencies } from '../values/inputs.ts';
+import { emptyResult, leaseLost, planStale } from '../values/job-outcomes.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
-
-const emptyResult = { changes: [], outputs: {} } as const;
 
 /** Destroys or rolls back one line using only the ledger. Continues even if the run is stopping (P1). */
 export async function runUndoJob(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {
@@ -43,14 +42,7 @@ export async function runUndoJob(ports: WorkerPorts, run: Run, line: RunLine, se
   if (needs.state === 'waiting') return { result: { ...emptyResult, status: 'waiting', waitingOn: needs.on, waitingFor: needs.event } };
   const scope = runScope(run);
   const entry = await enterLease(ports, scope, run.id);
-  if (!entry.ours)
-    return {
-      result: {
-        ...emptyResult,
-        status: 'skipped',
-        problem: { code: 'LOCK_LOST', message: `Run ${entry.lease?.holder ?? 'unknown'} took over the lease on this scope.` },
-      },
-    };
+  if (!entry.ours) return leaseLost(entry.lease?.holder);
   const found = await readLedgerLine(ports.table, scope, line.spec.id);
   if (!found) return { result: { ...emptyResult, status: rollingBack ? 'rolled_back' : 'destroyed' } };
 
@@ -115,8 +107,7 @@ const noOutputs: GivenOutputs = new Map();
 /** Stops a removal that no longer matches the approval, and marks the run for replanning (P7). */
 async function markStale(ports: WorkerPorts, run: Run, line: RunLine): Promise<JobOutcome> {
   await recordStale(ports, run, line.spec.id, 'drift');
-  const message = `The removal of line ${line.spec.id} no longer matches what was approved.`;
-  return { result: { ...emptyResult, status: 'skipped', moved: true, problem: { code: 'PLAN_STALE', message } } };
+  return planStale(`The removal of line ${line.spec.id} no longer matches what was approved.`);
 }
 
 /**

@@ -13,12 +13,11 @@ import { enterLease } from '../../store/lease/lease.ts';
 import { readLedger, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { type ExternalOutputs, pollExternalOutputs } from '../inspect/await-external.ts';
 import { registerOutputs } from '../inspect/inspect.ts';
+import { emptyResult, leaseLost } from '../values/job-outcomes.ts';
 import { storeOutputs } from '../values/outputs.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { type Due, dueIn, writtenIn } from './due.ts';
 import { redeployFailed } from './redeploy-failed.ts';
-
-const emptyResult = { changes: [], outputs: {} } as const;
 
 interface RedeployContext {
   readonly world: WorkerPorts;
@@ -40,10 +39,7 @@ export async function redeployLine(ports: WorkerPorts, run: Run, line: RunLine, 
   if (run.stopping) return { result: { ...emptyResult, status: 'skipped' } };
   const scope = runScope(run);
   const entry = await enterLease(ports, scope, run.id);
-  if (!entry.ours) {
-    const message = `Run ${entry.lease?.holder ?? 'unknown'} took over the lease on this scope.`;
-    return { result: { ...emptyResult, status: 'skipped', problem: { code: 'LOCK_LOST', message } } };
-  }
+  if (!entry.ours) return leaseLost(entry.lease?.holder);
   const paused = await pausedUntil(ports, line.spec);
   if (paused !== undefined) return { later: Math.ceil((paused - ports.clock.now()) / 1000) };
   const guard = deadline(ports.clock, line.until, entry.tenure.deadline);

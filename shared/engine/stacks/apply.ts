@@ -26,6 +26,7 @@ import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selecti
 import { nothingToAccept } from '../inspect/drift-acceptance.ts';
 import { entryOf, readOwnership } from '../inspect/ownership.ts';
 import { readDependencies, resolveLine } from '../values/inputs.ts';
+import { emptyResult, leaseLost, planStale } from '../values/job-outcomes.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';
 import { buildApplyCommand, isApplied, isApproved, isSavedPlanAvailable } from './approval.ts';
@@ -40,8 +41,6 @@ import { recordJobEnd, recordNoWrites, type StackApplyContext, saveEntry } from 
 import { stackDrift, stackNames, stackResult } from './result.ts';
 import { hasBegunTool, runUnderLease, type ToolRunStatus } from './run.ts';
 import { isAppliedUpstream, isPlannedBeforeUpstream } from './upstream.ts';
-
-const emptyResult = { changes: [], outputs: {} } as const;
 
 /**
  * Applies one stack line. The tool job outlives this function, so each invocation resumes from stored state (P9): claim the stack, mark its
@@ -60,7 +59,7 @@ export async function applyStackLine(ports: WorkerPorts, run: Run, line: RunLine
 
   const scope = runScope(run);
   const entry = await enterLease(ports, scope, run.id);
-  if (!entry.ours) return { result: { ...emptyResult, status: 'skipped', problem: lostLease(entry.lease?.holder) } };
+  if (!entry.ours) return leaseLost(entry.lease?.holder);
   const params = resolveLine(ports, run, line, needs.lines, secrets);
   const refused = checkInputsReady(params, secrets.failures, needs.lines);
   if (refused) return { result: readOnly ? unselectedResult : { ...emptyResult, ...refused } };
@@ -79,8 +78,6 @@ export async function applyStackLine(ports: WorkerPorts, run: Run, line: RunLine
   const job: StackApplyContext = { ...base, hand };
   return begun ? pollApply(job) : startApply(job);
 }
-
-const lostLease = (holder = 'unknown') => ({ code: 'LOCK_LOST', message: `Run ${holder} took over the lease on this scope.` }) as const;
 
 /** Checks the approval and claims the stack before the tool may write. */
 async function startApply(job: StackApplyContext): Promise<JobOutcome> {
@@ -119,8 +116,7 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
 /** The stack was approved as pending. The next round plans it. */
 async function waitEnded({ world: ports, run, line: { spec } }: StackApplyContext): Promise<JobOutcome> {
   await recordWaitEnded(ports, run, spec.id);
-  const message = `Line ${spec.id} can be planned now that its dependencies are applied.`;
-  return { result: { ...emptyResult, status: 'skipped', moved: true, problem: { code: 'PLAN_STALE', message } } };
+  return planStale(`Line ${spec.id} can be planned now that its dependencies are applied.`);
 }
 
 /** Reads the outputs of a stack that an earlier round applied. */
@@ -295,7 +291,7 @@ const staleMessage = (line: string): string => `The changes to line ${line} no l
 /** Skips a line whose approved plan can no longer be applied, and marks the run for replanning (P7). */
 async function markStale({ world: ports, run, line }: StackApplyContext, cause: 'state' | 'drift', message: string): Promise<JobOutcome> {
   await recordStale(ports, run, line.spec.id, cause);
-  return { result: { ...emptyResult, status: 'skipped', moved: true, problem: { code: 'PLAN_STALE', message } } };
+  return planStale(message);
 }
 
 /** Names the stack in every result, for conflict detection and so that its entry is kept whatever the outcome. */

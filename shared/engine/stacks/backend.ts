@@ -1,7 +1,7 @@
 import { runScope } from '../../model/run/run-scope.ts';
 import { readClaim } from '../../store/lease/claim.ts';
 import { scopeKey } from '../../table/keys.ts';
-import type { InspectContext } from '../inspect/inspect-context.ts';
+import type { InspectContext } from '../inspect/context.ts';
 import { type ResolvedStack, stackIdentity } from './job.ts';
 
 /**

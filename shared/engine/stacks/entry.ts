@@ -8,7 +8,7 @@ import type { StackLine } from '../../model/op/op.ts';
 import { scalar } from '../../plan/value-forms.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { decrypt, encrypt } from '../../secrets/encryption.ts';
-import type { ApplyContext } from '../inspect/apply-context.ts';
+import type { ApplyContext } from '../inspect/context.ts';
 import { nestedSecrets, stackLabel } from './job.ts';
 
 /** The stack inputs stored in the ledger, so that a destroy can pass the same values. */

@@ -9,7 +9,7 @@ import type { LineSpec, StackSpec } from '../../model/run/run.ts';
 import { isCancelled } from '../../model/run/run.ts';
 import type { ToolPurpose } from '../../ports/tool-runner.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
-import type { InspectContext } from '../inspect/inspect-context.ts';
+import type { InspectContext } from '../inspect/context.ts';
 import { type Owner, ownedByOther } from '../inspect/ownership-conflict.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { stackFingerprintKey, stackKey } from './effects.ts';

@@ -8,8 +8,9 @@ import type { StackOp } from '../../model/op/op.ts';
 import type { PlannedStatus } from '../../model/run/report.ts';
 import { type EncryptedArtifact, type JobOutcome, type LineResult, needsEffects, type RunLine, type StackResult } from '../../model/run/run.ts';
 import { maxLineBytes } from '../../store/ledger/ledger-line.ts';
-import type { InspectContext } from '../inspect/inspect-context.ts';
+import type { InspectContext } from '../inspect/context.ts';
 import { entryOf, readOwnership } from '../inspect/ownership.ts';
+import { emptyResult } from '../values/job-outcomes.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';
 import { withPolicyBackend } from './backend.ts';
@@ -24,8 +25,6 @@ import { isAppliedUpstream, pendingUpstream } from './upstream.ts';
 
 /** Whether the line's tool job may still be running. A stopping run must end such a job. */
 export const hasOpenToolJob = ({ tool }: Pick<RunLine, 'tool'>): boolean => isJobOpen(tool);
-
-const emptyResult = { changes: [], outputs: {} } as const;
 
 export interface StackPlanContext extends InspectContext {
   readonly line: RunLine;

@@ -6,7 +6,7 @@ import { identityHash } from '../../model/ledger/identity.ts';
 import type { RunLine } from '../../model/run/run.ts';
 import { dropClaim, readClaim } from '../../store/lease/claim.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import type { ApplyContext } from '../inspect/apply-context.ts';
+import type { ApplyContext } from '../inspect/context.ts';
 import { entryOf } from '../inspect/ownership.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { untouchedEntry } from './entry.ts';

@@ -12,6 +12,8 @@ import { readLedger, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import type { LedgerContext } from '../apply/intents.ts';
 import type { Removal } from '../remove/removal.ts';
 import { newestFirst } from '../remove/removal-effects.ts';
+import { previousUndoOutcome } from '../remove/undo-line.ts';
+import { emptyResult, planStale } from '../values/job-outcomes.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';
 import { approvedChanges, savedPlanOf, stackChanges, stackEffects } from './effects.ts';
@@ -20,8 +22,6 @@ import { checkStackRunnable, type ResolvedStack, requireToolPorts, type StackCom
 import { failureProblem, lostProblem, partialApplyNotes } from './problem.ts';
 import { stackResult } from './result.ts';
 import { runForPlan, runUnderLease, type ToolRunStatus } from './run.ts';
-
-const emptyResult = { changes: [], outputs: {} } as const;
 
 export interface StackUndoContext extends LedgerContext {
   readonly line: RunLine;
@@ -53,7 +53,7 @@ export async function undoStacks(base: StackUndoContext, only: (entry: Entry) =>
 async function undoStack(job: StackUndoContext, entry: Entry): Promise<{ readonly ledger: LedgerLine } | JobOutcome> {
   const claim = await readClaim(job.world, entry);
   const isOurs = claim?.scope === job.scope && claim.line === job.ledger.line;
-  const told = previousOutcome(job);
+  const told = previousUndoOutcome(job);
   if (!isOurs) return { ledger: await removeEntry(job, entry, told) };
   const release = async (why: string, record?: ToolRecord, by = job) => {
     const ledger = await removeEntry(by, entry, { ...told, kept: [...told.kept, `${entry.label} (${why})`] }, record);
@@ -108,13 +108,6 @@ const unknownOrigin = 'was never fully applied, and has resources that Lockkeepe
 const hasForeignResources = ({ world: ports }: StackUndoContext, only: readonly string[], outcome: ToolOutcome): boolean =>
   outcome.did === 'failed' && outcome.cause === 'not-approved' && unownedAddresses(only, outcome.planned?.changes ?? [], ports.redactor.mask).length > 0;
 
-/** The outcome stored by earlier attempts in this run. */
-function previousOutcome({ run, ledger: { told } }: StackUndoContext): UndoOutcome {
-  if (told?.run !== run.id) return { destroyed: [], kept: [], changedOutside: [] };
-  const { run: _run, ...lists } = told;
-  return lists;
-}
-
 /** Uses only the entry and the policy, because the plan file may be gone. */
 function resolveFromEntry({ world: ports, line }: Pick<StackUndoContext, 'world' | 'line'>, entry: Entry): ResolvedStack {
   const { commit, ...stack } = stackOfEntry(ports, entry);
@@ -159,8 +152,7 @@ async function recordFailedDestroy(
   if (line.spec.approved && (failure.cause === 'state-moved' || failure.cause === 'not-approved')) {
     await recordStale(ports, run, line.spec.id, failure.cause === 'state-moved' ? 'state' : 'drift');
     await endRecord(job, ran.record, undefined);
-    const message = `The removal of line ${line.spec.id} no longer matches what was approved, so the stack was not destroyed.`;
-    return { result: { ...emptyResult, status: 'skipped', moved: true, problem: { code: 'PLAN_STALE', message } } };
+    return planStale(`The removal of line ${line.spec.id} no longer matches what was approved, so the stack was not destroyed.`);
   }
   await endRecord(job, ran.record, failure.state ? finalizedEntry(ports, entry, { state: failure.state }) : undefined);
   const told = await stackResult(ports, { run: run.id, line: line.spec.id }, resolved, ran.outcome);

@@ -3,7 +3,7 @@ import { isWrite } from '../../model/approval/effect.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { RunLine } from '../../model/run/run.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
-import type { InspectContext } from '../inspect/inspect-context.ts';
+import type { InspectContext } from '../inspect/context.ts';
 
 type Linked = Pick<InspectContext, 'world' | 'run' | 'line'>;
 

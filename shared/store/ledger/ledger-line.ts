@@ -11,7 +11,7 @@ export const maxLineBytes = 350 * 1024;
 
 /** The item changed since it was read, or has a newer fence. The caller must read again and retry. */
 export class LedgerConflict extends Error {
-  override readonly name = 'LedgerMoved';
+  override readonly name = 'LedgerConflict';
 }
 
 export async function readLedgerLine(table: Table, scope: string, line: string): Promise<LedgerLine | undefined> {

@@ -2,11 +2,12 @@
  * The simulator: the real handlers around the ports in memory, one clock, and a gate at which every port call stands until somebody lets it
  * happen (design, section 6; the method is told in docs/reliability.md). Nothing here knows the time of day or chance.
  */
-import type { APIGatewayProxyEventV2, SQSBatchResponse } from 'aws-lambda';
+import type { APIGatewayProxyEventV2, APIGatewayProxyStructuredResultV2, SQSBatchResponse } from 'aws-lambda';
 import type { Requeue } from '../../../functions/runtime/queue-job.ts';
 import { deliveryHeaders } from '../../../infra/simulator/github/deliver.ts';
 import { type Press, type Pressed, pressed, signed } from '../../../infra/simulator/slack/press.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import { handlersOf, webhookSecret } from '../../support/harness/handlers.ts';
 import { houseTiming } from '../../support/house/house.ts';
 import { recordOf } from '../../support/house/mail.ts';
 import { answerIn, eventOf, signingSecret } from '../../support/ports/in-slack.ts';
@@ -19,7 +20,6 @@ import type { Seen } from '../property/stage.ts';
 import { leavesNothing } from './at-rest.ts';
 import { fellOver } from './fell-over.ts';
 import { type Call, type Fault, isWriteToProvider, nameOf, openGate } from './gate.ts';
-import { type Answered, handlersOf, webhookSecret } from './handlers.ts';
 import type { Hook } from './hooks.ts';
 import { type Worker, workerOf } from './worker.ts';
 
@@ -169,7 +169,11 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
   }
 
   /** An event from outside: sent again until it is answered as it wants to be. */
-  async function event(what: string, request: () => APIGatewayProxyEventV2, handle: (event: APIGatewayProxyEventV2) => Promise<Answered>) {
+  async function event(
+    what: string,
+    request: () => APIGatewayProxyEventV2,
+    handle: (event: APIGatewayProxyEventV2) => Promise<APIGatewayProxyStructuredResultV2>,
+  ) {
     let settled = false;
     const again = (): void => {
       if (!settled) unanswered.push(() => event(what, request, handle));

@@ -1,6 +1,6 @@
 /** Each tick ends applied, refused with a message, taken back by a person, or still in the body. */
 
-import { formatCheckformatCheckboxMarker, parseCheckboxes } from '../../../shared/model/dashboard/marker.ts';
+import { formatCheckboxMarker, parseCheckboxes } from '../../../shared/model/dashboard/marker.ts';
 import { bodyNow, ticksNow } from '../../../shared/reporting/dashboard/dashboard-bench.fixture.ts';
 import { type DashboardRequest, isActiveRequest } from '../../../shared/store/dashboard/dashboard-request.ts';
 import { runsOf } from './house.ts';
@@ -10,13 +10,13 @@ import { issueOf, type MadeTick, type Stage } from './stage.ts';
 export function ticksEnded(stage: Stage, tally: Record<string, number>, heard: boolean): string[] {
   const { bench } = stage.house;
   const known = ticksNow(bench);
-  const ticked = new Set(parseCheckboxes(bodyNow(bench)).flatMap(({ marker, ticked }) => (ticked ? [formatCheckformatCheckboxMarker(marker)] : [])));
+  const ticked = new Set(parseCheckboxes(bodyNow(bench)).flatMap(({ marker, ticked }) => (ticked ? [formatCheckboxMarker(marker)] : [])));
   const runs = runsOf(bench);
   const ours = writtenByUs(stage);
   const said = [...bench.code.comments.values()];
 
   function endOf(tick: MadeTick): string | undefined {
-    const same = known.filter((one) => formatCheckformatCheckboxMarker(one) === tick.text && one.by?.login === tick.login);
+    const same = known.filter((one) => formatCheckboxMarker(one) === tick.text && one.by?.login === tick.login);
     const answers = same.filter((one) => one.at === tick.at || (one.at <= tick.at && one.last !== undefined && one.last >= tick.at));
     for (const item of answers) {
       const end = endOfItem(item);
@@ -30,7 +30,7 @@ export function ticksEnded(stage: Stage, tally: Record<string, number>, heard: b
   }
 
   function endOfItem(item: DashboardRequest): string | undefined {
-    if (isActiveRequest(item)) return ticked.has(formatCheckformatCheckboxMarker(item)) || deploying(item) ? 'in the body' : undefined;
+    if (isActiveRequest(item)) return ticked.has(formatCheckboxMarker(item)) || deploying(item) ? 'in the body' : undefined;
     if (item.state === 'withdrawn') return undefined;
     // A bot is told nothing.
     const { say } = item;
@@ -60,7 +60,7 @@ export function ticksEnded(stage: Stage, tally: Record<string, number>, heard: b
 
 /** The boxes that we ever wrote, as the host has them: what somebody wrote themselves may come to nothing without a word. */
 const writtenByUs = (stage: Stage): ReadonlySet<string> =>
-  new Set(issueOf(stage).edits.flatMap(({ by, body }) => (by?.ours ? parseCheckboxes(body ?? '').map(({ marker }) => formatCheckformatCheckboxMarker(marker)) : [])));
+  new Set(issueOf(stage).edits.flatMap(({ by, body }) => (by?.ours ? parseCheckboxes(body ?? '').map(({ marker }) => formatCheckboxMarker(marker)) : [])));
 
 function startedTwice({ house: { bench } }: Stage): string[] {
   const by = Map.groupBy(
@@ -88,5 +88,7 @@ const withoutASay = (known: readonly DashboardRequest[]): string[] =>
 const answeredBefore = ({ ticks }: Stage, known: readonly DashboardRequest[]): string[] =>
   ticks
     .filter(({ before }) => before.is === 'answered')
-    .filter((tick) => known.some((one) => one.state === 'done' && formatCheckboxMarker(one) === tick.text && one.by?.login === tick.login && one.at === tick.at))
+    .filter((tick) =>
+      known.some((one) => one.state === 'done' && formatCheckboxMarker(one) === tick.text && one.by?.login === tick.login && one.at === tick.at),
+    )
     .map((tick) => `[late-request] the box had been answered when ${tick.login} saved it at ${tick.at}: ${tick.text}`);

@@ -1,7 +1,7 @@
 import { type Entry, isOneTimeEntry } from '../../../shared/model/ledger/entry.ts';
 import { identityHash } from '../../../shared/model/ledger/identity.ts';
 import type { Item } from '../../../shared/ports/table.ts';
-import { digestOf, parseReceipt } from '../../../shared/store/receipts/chain.ts';
+import { brokenReceipts } from '../invariants/receipts.ts';
 import { stillSealed } from './still-sealed.ts';
 import type { Workbench } from './workbench.ts';
 
@@ -32,7 +32,7 @@ export function disagreements(bench: Workbench, strangers: readonly string[] = [
   for (const name of there) if (!known.has(name) && !strangers.includes(name)) wrong.push(`${name} is at the provider and in no ledger`);
   for (const name of known) if (!there.includes(name)) wrong.push(`${name} is in the ledger and not at the provider`);
   if (new Set(there).size < there.length) wrong.push(`something is there twice: ${there}`);
-  return [...wrong, ...unrested(bench, items), ...liveLeases(bench, items), ...gaps(bench)];
+  return [...wrong, ...unrested(bench, items), ...liveLeases(bench), ...brokenReceipts({ bench })];
 }
 
 /** Claims whose entry is gone. A death between the two removals leaves one (P4): whoever wants the thing next takes it. */
@@ -59,21 +59,7 @@ function unrested(bench: Workbench, items: readonly Item[]): string[] {
   ];
 }
 
-function liveLeases(bench: Workbench, items: readonly Item[]): string[] {
-  const live = items.filter((item) => item.sk === 'LEASE' && item['released'] !== true && (item['expiresAt'] as number) >= bench.clock.now());
-  return live.map((item) => `the lease of ${item.pk} is live, held by ${item['holder']}`);
-}
-
-/** Every version of a `latest.json` names the digest of the one before it. */
-function gaps(bench: Workbench): string[] {
-  return bench.bucket
-    .keys()
-    .filter((key) => key.endsWith('/latest.json'))
-    .flatMap((key) => {
-      const bodies = bench.bucket.bodies(key);
-      return bodies.flatMap((body, at) => {
-        const before = at === 0 ? null : digestOf(bodies[at - 1] as string);
-        return parseReceipt(body).previous === before ? [] : [`version ${at} of ${key} does not name the one before it`];
-      });
-    });
+export function liveLeases({ memory, clock }: Workbench): string[] {
+  const live = memory.items((item) => item.sk === 'LEASE' && item['released'] !== true && (item['expiresAt'] as number) >= clock.now());
+  return live.map((item) => `${item.pk} is still held by ${item['holder']}`);
 }

@@ -31,7 +31,7 @@ import { type MemoryQueues, memoryQueues, type Queued } from './memory-queues.ts
 import { type MemoryStateMachine, memoryStateMachine, type SendState } from './memory-state-machine.ts';
 import { type MemoryTable, memoryTable } from './memory-table.ts';
 import { type MemoryToolRunner, memoryToolRunner } from './memory-tool-runner.ts';
-import { type Fates, fates } from './mortal.ts';
+import { type Fates, fates, type Life } from './mortal.ts';
 import { type Mail, putBack } from './redelivery.ts';
 import { stackKeys } from './stack-keys.ts';
 import { unansweredHost, wrappedHost } from './wrapped-host.ts';
@@ -94,7 +94,7 @@ export interface Workbench {
   command(run: Partial<NewRun> & { readonly commit: string; readonly start?: string }): Promise<string>;
 
   /** Delivers one message as the queue does: handed back on `Again`, hidden after a death, dead after too many. */
-  deliver(message: Queued, dead?: boolean): Promise<void>;
+  deliver(message: Queued): Promise<void>;
   /** Delivers until nothing is left, advancing the clock to each message's time. */
   quiet(pick?: Picker): Promise<void>;
   /** The schedule's step after some minutes, then quiet. */
@@ -129,7 +129,7 @@ const nameOf = (reference: SecretReference): string => {
   return reference.scheme === 'op' ? reference.address.slice('op://'.length) : reference.name;
 };
 
-const storeLost = (method: string): Error =>
+export const storeLost = (method: string): Error =>
   method === 'write' ? new ResponseLost('the test lost this answer') : new LockkeeperError({ code: 'STORE_UNREACHABLE', message: 'the test lost this answer' });
 
 const unansweredChat = (): Error => new LockkeeperError({ code: 'PROVIDER_TIMEOUT', message: 'the test lost this answer' });
@@ -156,10 +156,15 @@ export interface WorkbenchParts {
   readonly simulated?: true;
   /** What every call of every port goes through, GitHub's, secrets' and the bus's too, in the place of fates that befall most of them. */
   readonly fates?: Fates;
+  readonly clock?: ManualClock;
+  /** Replaces some ports of each invocation. */
+  readonly overridePorts?: (defaults: Ports, life: Life) => Partial<Ports>;
+  /** Replaces the default delivery, which calls the domain without the Lambda handlers. */
+  readonly deliver?: (mail: Mail) => Promise<void>;
 }
 
 export function openWorkbench(stack: Ports['stack'] = 'embedded', parts: WorkbenchParts = {}): Workbench {
-  const clock = manualClock();
+  const clock = parts.clock ?? manualClock();
   const memory = memoryTable();
   const bucket = memoryObjects(clock);
   const queues = memoryQueues(clock);
@@ -202,7 +207,7 @@ export function openWorkbench(stack: Ports['stack'] = 'embedded', parts: Workben
     const off = parts.skewed?.() ?? 0;
     const now = () => clock.now() + off;
     const http = life.wrap('provider', parts.provider ?? provider.http, unansweredRequest);
-    return {
+    const defaults: Ports = {
       table: life.wrap('table', memory.table, storeLost),
       queues: life.wrap('queues', queues.queues, storeLost),
       objects: life.wrap('objects', bucket.objects, storeLost),
@@ -235,6 +240,7 @@ export function openWorkbench(stack: Ports['stack'] = 'embedded', parts: Workben
       ...(parts.simulated ? { simulated: true } : {}),
       serves: ({ owner }) => owner === repository.owner,
     };
+    return parts.overridePorts ? { ...defaults, ...parts.overridePorts(defaults, life) } : defaults;
   }
 
   /** A schedule that fails comes again; it promises nothing to whoever started it. */
@@ -248,16 +254,17 @@ export function openWorkbench(stack: Ports['stack'] = 'embedded', parts: Workben
     return dead ? handleDeadLine(world(), message.message) : workLine(world(), message.message);
   }
 
-  async function deliver(message: Queued, dead = false): Promise<void> {
+  const deliver = parts.deliver ?? deliverToDomain;
+
+  async function deliverToDomain(message: Mail): Promise<void> {
     try {
-      await handle(message, dead);
+      await handle(message, message.dead === true);
     } catch (error) {
       clock.advance(1); // a message that is handed back at once still takes its time
       const seconds = error instanceof RetryLater ? error.seconds : (6 * benchTiming.functionTimeout) / 1000;
       if (!(error instanceof RetryLater))
         log('thrown')(error instanceof Error ? `${error.name}: ${error.message}` : String(error), { message: message.message });
-      const mail: Mail = message;
-      putBack(queues, dead ? { ...mail, dead } : mail, (mail.received ?? 0) + 1, seconds);
+      putBack(queues, message, (message.received ?? 0) + 1, seconds);
     }
   }
 
@@ -268,8 +275,7 @@ export function openWorkbench(stack: Ports['stack'] = 'embedded', parts: Workben
       if (next === undefined) return;
       if (next > clock.now()) clock.set(next);
       const ready = queues.waiting().filter((one) => one.at <= clock.now()).length;
-      const taken = queues.takeAt(pick(ready)) as Mail;
-      await deliver(taken, taken.dead === true);
+      await deliver(queues.takeAt(pick(ready)) as Mail);
     }
   }
 
@@ -395,7 +401,7 @@ export function openWorkbench(stack: Ports['stack'] = 'embedded', parts: Workben
       };
       return createRun({ table: memory.table, queues: queues.queues, ids, clock }, start, { ...fixed, ...more });
     },
-    deliver: (message) => deliver(message, (message as Mail).dead === true),
+    deliver,
     quiet,
     async sweep(minutes = 15) {
       clock.advance(minutes * 60_000);

@@ -1,10 +1,10 @@
+import { brokenReceipts } from '../../../support/invariants/receipts.ts';
 import type { Seen } from '../stage.ts';
 import { disagreeing } from './agreement.ts';
 import { secretSeen } from './i1-no-secret.ts';
 import { leftByFailures } from './i2-rolled-back.ts';
 import { writtenByPlans } from './i4-plan-writes-nothing.ts';
 import { touchedOfOthers } from './i5-not-ours.ts';
-import { brokenReceipts } from './i6-receipts.ts';
 import { writtenUnapproved } from './i7-approved.ts';
 import { writtenWithoutLease } from './i9-one-writer.ts';
 import { unfinished } from './i11-at-rest.ts';

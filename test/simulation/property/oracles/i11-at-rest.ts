@@ -1,3 +1,4 @@
+import { liveLeases } from '../../../support/ports/agreement.ts';
 import { runsOf, type Seen } from '../stage.ts';
 
 /** How many deliveries a run may take for each of its lines, and beside them: more than any takes, fewer than one that goes round. */
@@ -10,12 +11,10 @@ export function unfinished(stage: Seen): string[] {
   const runs = runsOf(bench);
   const moving = runs.filter((run) => !['done', 'waiting', 'awaiting'].includes(run.phase));
   const bound = runs.length * (perRun + perLine * (stage.plan.length + 6));
-  const items = bench.memory.items((item) => item.sk === 'LEASE' || item['kind'] === 'intake');
-  const leases = items.filter((item) => item.sk === 'LEASE' && item['released'] !== true && (item['expiresAt'] as number) >= bench.clock.now());
-  const open = items.filter((item) => item['kind'] === 'intake' && item['status'] === 'recorded');
+  const open = bench.memory.items((item) => item['kind'] === 'intake' && item['status'] === 'recorded');
   return [
     ...moving.map((run) => `I11: run ${run.id} rests in ${run.phase}`),
-    ...leases.map((lease) => `I11: ${lease.pk} is still held by ${String(lease['holder'])}`),
+    ...liveLeases(bench).map((violation) => `I11: ${violation}`),
     ...open.map((intake) => `I11: intake ${String(intake['id'])} was never looked at`),
     ...bench.queues.waiting().map((message) => `I11: a message is left: ${JSON.stringify(message)}`),
     ...(stage.deliveries > bound ? [`I11: ${stage.deliveries} deliveries for ${runs.length} runs`] : []),

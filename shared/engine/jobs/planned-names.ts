@@ -1,10 +1,15 @@
-import { type Effect, outputPlaceholder, sortEffects } from '../../model/approval/effect.ts';
+import type { Effect } from '../../model/approval/effect.ts';
+import { outputPlaceholder, sortEffects } from '../../model/approval/effect.ts';
+import { identityHash } from '../../model/ledger/identity.ts';
 import type { FieldChange, Op, ResourceChange } from '../../model/op/op.ts';
-import { fieldHashes, hashOfValue, isValue, pendingIn, type Resolved, type ResolvedParams, sideOf, type Value } from '../../model/op/value.ts';
+import type { Resolved, ResolvedParams, Value } from '../../model/op/value.ts';
+import { fieldHashes, hashOfValue, isValue, pendingIn, sideOf } from '../../model/op/value.ts';
+import type { NamedResource } from '../../model/run/run.ts';
 import { leaves } from '../../plan/resolve.ts';
-import { type EffectContext, effectOf } from './effects.ts';
-import { hideSecrets } from './inspect.ts';
-import type { InspectContext } from './inspect-context.ts';
+import type { EvaluatedResource, InspectContext } from '../inspect/context.ts';
+import type { EffectContext } from '../inspect/effects.ts';
+import { effectOf } from '../inspect/effects.ts';
+import { hideSecrets } from '../inspect/inspect.ts';
 
 type PendingNameContext = EffectContext & Pick<InspectContext, 'params'>;
 
@@ -62,3 +67,17 @@ function restorePendingField(field: FieldChange, names: readonly Pending[]): Fie
   const { hashAfter: _ofAMark, ...rest } = field;
   return { ...rest, after: sideOf(name), ...fieldHashes(undefined, name) };
 }
+
+/** The resources that a planned line names, used to detect conflicts between lines. */
+export const namesOf = (resources: readonly EvaluatedResource[]): NamedResource[] =>
+  resources.map(({ change, identity, verdict, standing, live }) => ({
+    identity: identityHash(identity),
+    label: change.label,
+    ...(verdict.do === 'create' || verdict.do === 'update' || verdict.do === 'replace' ? { writes: true as const } : {}),
+    ...(standing.entry ? { owns: true as const } : {}),
+    ...(verdict.do === 'rely' && live?.kept ? { keeps: true as const } : {}),
+  }));
+
+/** Like {@link namesOf}, for names that contain pending outputs. Equal placeholders count as equal values. */
+export const namesWithPlaceholders = ({ op, call }: Pick<InspectContext, 'op' | 'call'>, changes: readonly ResourceChange[]): NamedResource[] =>
+  changes.map(({ key, label }) => ({ identity: identityHash({ adapter: op.adapter, account: call.identity, key }), label, writes: true as const }));

@@ -3,11 +3,11 @@ import { canonicalJson } from '../../json/canonical-json.ts';
 import type { ResourceChange } from '../../model/op/op.ts';
 import type { ScannedLine, ScannedResource } from '../../model/scan/scanned-line.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
+import type { EvaluatedResource, InspectContext, Inspection } from '../inspect/context.ts';
+import { addressOf, effectsOf } from '../inspect/effects.ts';
+import { driftKindOf, ignoredOf, planMayHaveChanged } from '../inspect/ignored-drift.ts';
+import { shownChanges } from '../inspect/inspect.ts';
 import { storableIdAndLabel } from '../values/secret-in-identity.ts';
-import { addressOf, effectsOf } from './effects.ts';
-import { driftKindOf, ignoredOf, planMayHaveChanged } from './ignored-drift.ts';
-import { shownChanges } from './inspect.ts';
-import type { EvaluatedResource, InspectContext, Inspection } from './inspect-context.ts';
 
 /** Turns drift refusals into updates, so that a scan shows the repair and continues with dependent lines. */
 export function withDriftAsUpdates(inspection: Inspection): Inspection {

@@ -1,5 +1,6 @@
 /** The handlers that are deployed, each invocation on a world of its own. */
-import type { APIGatewayProxyEventV2, Context, SQSBatchResponse, SQSRecord } from 'aws-lambda';
+
+import type { APIGatewayProxyEventV2, APIGatewayProxyStructuredResultV2, Context, SQSBatchResponse, SQSRecord } from 'aws-lambda';
 import { deadLetterJob } from '../../../functions/dead-letter/job.ts';
 import { allowList } from '../../../functions/github-webhook/allow-list.ts';
 import { webhook } from '../../../functions/github-webhook/webhook.ts';
@@ -9,44 +10,39 @@ import type { Requeue } from '../../../functions/runtime/queue-job.ts';
 import { requestNightlyCleanup } from '../../../functions/schedule/nightly.ts';
 import { runPeriodicTasks } from '../../../functions/schedule/periodic.ts';
 import { handleInteraction } from '../../../functions/slack-interaction/interaction.ts';
-import { signingSecret } from '../../support/ports/in-slack.ts';
-import type { Mail } from '../../support/ports/redelivery.ts';
-import { repository, type Workbench } from '../../support/ports/workbench.ts';
+import type { Jobs } from '../house/mail.ts';
+import { signingSecret } from '../ports/in-slack.ts';
+import type { Mail } from '../ports/redelivery.ts';
+import { repository, type Workbench } from '../ports/workbench.ts';
 
 /** What its webhooks are signed with. */
 export const webhookSecret = 'the webhook secret of the simulator, long enough';
 
-/** What is answered to whoever sent an event. */
-export interface Answered {
-  readonly statusCode?: number | undefined;
-}
-
 export interface Handlers {
+  readonly jobs: Jobs;
   /** Of the queue that the message lies in. */
   message(mail: Mail, record: SQSRecord, handBack: Requeue): Promise<SQSBatchResponse>;
-  webhook(event: APIGatewayProxyEventV2): Promise<Answered>;
-  click(event: APIGatewayProxyEventV2): Promise<Answered>;
-  schedule(which: 'tick' | 'night'): Promise<unknown>;
+  webhook(event: APIGatewayProxyEventV2): Promise<APIGatewayProxyStructuredResultV2>;
+  click(event: APIGatewayProxyEventV2): Promise<APIGatewayProxyStructuredResultV2>;
+  schedule(which: 'tick' | 'night', scheduledAt?: number): Promise<unknown>;
 }
 
-export function handlersOf(bench: Workbench): Handlers {
+export function handlersOf(bench: Workbench, { log = () => bench.log, allows = allowList(`${repository.owner}/${repository.name}`) } = {}): Handlers {
   const context = {} as Context;
   const world = (): ReturnType<Workbench['world']> => bench.world();
   const opened = async (): Promise<ReturnType<Workbench['world']>> => bench.world();
-  const log = () => bench.log;
+  const jobs: Jobs = {
+    control: (requeue) => controlJob(opened, requeue, log),
+    lines: (requeue) => lineJob(opened, requeue, log),
+    dead: (requeue) => deadLetterJob(world, requeue, log),
+  };
   return {
-    message(mail, record, handBack) {
-      const job = mail.dead
-        ? deadLetterJob(world, handBack, log)
-        : mail.queue === 'control'
-          ? controlJob(opened, handBack, log)
-          : lineJob(opened, handBack, log);
-      return job({ Records: [record] }, context);
-    },
+    jobs,
+    message: (mail, record, requeue) => jobs[mail.dead ? 'dead' : mail.queue](requeue)({ Records: [record] }, context),
     async webhook(event) {
-      return webhook({ ...world(), secret: async () => webhookSecret, allows: allowList(`${repository.owner}/${repository.name}`) })(event, context);
+      return webhook({ ...world(), secret: async () => webhookSecret, allows })(event, context);
     },
     click: (event) => handleInteraction({ ...world(), signingSecret: async () => signingSecret }, event),
-    schedule: (which) => (which === 'tick' ? runPeriodicTasks(world()) : requestNightlyCleanup(world())),
+    schedule: (which, scheduledAt) => (which === 'tick' ? runPeriodicTasks(world(), scheduledAt) : requestNightlyCleanup(world())),
   };
 }

@@ -1,13 +1,16 @@
 import type { Problem } from '../../errors/error.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
+import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { LiveResource, Op, OpCall, Reading, ResourceChange } from '../../model/op/op.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import type { Run, RunLine } from '../../model/run/run.ts';
+import type { Deadline } from '../../runtime/deadline.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import type { Override } from '../../store/overrides/override.ts';
 import type { Verdict } from './evaluate-resource.ts';
 import type { OwnershipState } from './ownership.ts';
+import type { Attempt } from './parent.ts';
 
 /** One resource of a line: its planned change, live state, ownership and verdict. */
 export interface EvaluatedResource {
@@ -39,4 +42,12 @@ export interface InspectContext {
   readonly ledger: LedgerLine | undefined;
   /** The shared object that contains the line's resources ({@link Op.lockOn}). */
   readonly parent?: string | undefined;
+}
+
+/** Context for applying a line while its run holds the lease. */
+export interface ApplyContext extends InspectContext {
+  readonly tenure: Tenure;
+  readonly guard: Deadline;
+  readonly ledger: LedgerLine;
+  readonly attempt: Attempt;
 }
