@@ -9,7 +9,7 @@ const NINETY_DAYS_S = 90 * 24 * 3600;
  * Stores the event, then queues it (P6). After a crash between the two steps, the sweep or a redelivery queues it.
  * A duplicate is also queued, because the controller skips processed events. No read is needed after a rejected put.
  * @returns the event id.
- * @throws AnswerLost if two DynamoDB responses are lost. Queue errors propagate.
+ * @throws ResponseLost if two DynamoDB responses are lost. Queue errors propagate.
  */
 export async function recordAndQueue(ports: RecordPorts, deliveryId: string, event: ParsedEvent): Promise<string> {
   // mutation-point: webhook.event-id

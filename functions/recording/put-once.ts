@@ -15,7 +15,7 @@ export interface RecordPorts {
 /**
  * Creates an item if it is absent, and retries once after a lost response.
  * @returns false if the item already existed. After a lost response this is unknown, so the result is true.
- * @throws AnswerLost if both responses are lost.
+ * @throws ResponseLost if both responses are lost.
  */
 export async function putOnce(table: Pick<Table, 'write'>, key: Key, item: object): Promise<boolean> {
   const put = () => table.write(key, { put: { ...item } }, absent);

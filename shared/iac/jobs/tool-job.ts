@@ -27,7 +27,7 @@ export interface ToolRecordStore {
   readonly order: number;
   /**
    * Conditionally replaces the record, within the caller's write deadline, and returns the updated store.
-   * @throws LedgerMoved or RetryLater if another worker wrote first.
+   * @throws LedgerConflict or RetryLater if another worker wrote first.
    */
   save(record: ToolRecord): Promise<ToolRecordStore>;
   /** Records the uncollected result of a job from earlier work. */
@@ -52,7 +52,7 @@ export const queueMargin = 15 * 60_000;
  * Advances a line's tool job by one step: record, start, `hello`, encrypted `input`, `result` (P9). Safe to repeat, to run concurrently and to
  * resume after a crash, because only the record and the mailbox determine the next step.
  * Repeated calls return the same result. For a ledger record, the caller must save `{ ...record, ended }` in the same write as the result.
- * @throws LedgerMoved or RetryLater from the store; LockkeeperError STORE_UNREACHABLE.
+ * @throws LedgerConflict or RetryLater from the store; LockkeeperError STORE_UNREACHABLE.
  */
 export async function advanceToolJob(ports: AdvanceJobPorts, store: ToolRecordStore, request: ToolRequest): Promise<ToolJobProgress> {
   const { found } = store;

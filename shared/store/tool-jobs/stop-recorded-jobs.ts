@@ -23,7 +23,7 @@ export interface StopJobsPorts extends Writer {
 
 /**
  * Stops the unfinished tool jobs recorded on these ledger lines and saves their results under the given fence (P9).
- * @throws RetryLater while a job is still running; LedgerMoved.
+ * @throws RetryLater while a job is still running; LedgerConflict.
  */
 export async function stopRecordedJobs(ports: StopJobsPorts, scope: string, fence: number, lines: readonly LedgerLine[]): Promise<void> {
   const waits = await inBatches(lines, (line) => stopOne(ports, scope, fence, line));

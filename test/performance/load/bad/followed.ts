@@ -1,11 +1,11 @@
 /** Odd events that are accepted, each followed to its end: the real functions work on whatever comes of it, until nothing moves. */
 
 import { pressed } from '../../../../infra/simulator/slack/press.ts';
-import { webhookSecret } from '../../../simulation/crash/handlers.ts';
 import type { Simulator } from '../../../simulation/crash/simulator.ts';
 import type { Random } from '../../../simulation/interleaving/random.ts';
 import { differing, worldOf } from '../../../simulation/property/oracles/world.ts';
 import { runsOf } from '../../../simulation/property/stage.ts';
+import { webhookSecret } from '../../../support/harness/handlers.ts';
 import { canaryIn } from './canaries.ts';
 import { codesOf } from './codes-of.ts';
 import { damagedValue, oddValue } from './damage.ts';

@@ -81,7 +81,7 @@ export const items: Door = {
     } catch (error) {
       return { answer: 'thrown', wrong: `${pk} ${sk}: ${String(error).slice(0, 300)}` };
     }
-    const raw = bench.logged.slice(said).find(({ level, message }) => level === 'thrown' && !/^(LockkeeperError|AnswerLost|Again)/.test(message));
+    const raw = bench.logged.slice(said).find(({ level, message }) => level === 'thrown' && !/^(LockkeeperError|ResponseLost|Again)/.test(message));
     if (raw) return { answer: 'thrown', wrong: `${pk} ${sk} ${JSON.stringify(bad).slice(0, 160)}: ${raw.message.slice(0, 200)}` };
     const leaked = canaryIn([bench.logged.slice(said), [...bench.code.checks], [...bench.code.comments]]);
     if (leaked) return { answer: 'told', wrong: `${pk} ${sk}: ${leaked}` };
