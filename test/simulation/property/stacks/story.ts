@@ -126,7 +126,7 @@ async function deliver({ self: { bench }, random, said, still }: Telling): Promi
   if (!message) return;
   if (random.chance(0.05)) bench.queues.deliver(message, random.below(30));
   const frozen = bench.fates.frozen().then(() => true);
-  const delivery = bench.deliver(message).dead === true);
+  const delivery = bench.deliver(message);
   const text = message.queue === 'lines' ? `${message.message.line} ${message.message.phase} ${message.message.round}` : 'a control step';
   if (await Promise.race([frozen, delivery.then(() => false)])) {
     still.push(delivery);
