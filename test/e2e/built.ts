@@ -1,4 +1,4 @@
-/** One folder for what several test files build alike: the first to need it builds it, and it goes when the test run ends. */
+/** Provides a temporary folder in which test files share build output. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ declare module 'vitest' {
   }
 }
 
-/** Called by vitest before the first file of the project. Returns what it calls after the last one. */
+/** Vitest global setup. Returns the teardown function. */
 export default function setup(project: TestProject): () => void {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-built-'));
   project.provide('built', folder);

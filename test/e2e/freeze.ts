@@ -10,7 +10,7 @@ interface Invocation {
 
 const current = new AsyncLocalStorage<Invocation>();
 
-/** The handlers of a stack in which `freezeNext` is used. */
+/** Handlers that support `freezeNext`. */
 export const freezable: typeof handlers = {
   ...handlers,
   async 'line-worker'() {
@@ -24,19 +24,17 @@ export const freezable: typeof handlers = {
   },
 };
 
-/** One request that stands still between the worker's last check and its socket. */
+/** A request that is paused after the worker's last lease check and before it is sent. */
 export interface Frozen {
-  /** Resolves when the worker has come to the request. */
+  /** Resolves when the worker reaches the request. */
   readonly reached: Promise<void>;
-  /** Lets it go on, and resolves with the response status once the worker has ended. */
+  /** Sends the request, and resolves with the response status once the worker has ended. */
   thaw(): Promise<number>;
 }
 
 /**
- * Freezes the next request of a line worker that `matches`, as if the whole process stood still there: neither its own time-out
- * nor a lease that runs out stops it once it goes on. It stands for what a provider cannot be protected from, a worker that was
- * paused after it had looked at everything. Needs the `freezable` handlers;
- * `restore` undoes all of it.
+ * Pauses a line worker's next matching request, as if its process were suspended. When it resumes, neither its timeout nor an expired lease
+ * can stop the request. Needs the `freezable` handlers; undo with `restore`.
  */
 export function freezeNext(matches: (method: string, path: string) => boolean): Frozen {
   const before = globalThis.fetch;
@@ -52,7 +50,7 @@ export function freezeNext(matches: (method: string, path: string) => boolean): 
     invocation.timeOut();
     reached.resolve();
     await thawed.promise;
-    // The signal would have fired meanwhile; in a process that stands still it has not.
+    // A suspended process would not have seen the abort signal fire.
     const response = await before(input, { ...init, signal: null });
     answered.resolve(invocation.ended.then(() => response.status));
     return response;
@@ -69,7 +67,7 @@ export function freezeNext(matches: (method: string, path: string) => boolean): 
 
 const untouched = globalThis.fetch;
 
-/** Takes every freeze away. Requests that stand still go on standing still. */
+/** Removes the hooks. Paused requests stay paused. */
 export function restore(): void {
   globalThis.fetch = untouched;
 }

@@ -1,4 +1,4 @@
-/** Lockkeeper on the embedded stack, in front of the fake cloud, with what a test or the story does to both. */
+/** Runs Lockkeeper's real handlers on the local emulator against simulated providers. Used by e2e tests, the demo and benchmarks. */
 
 import { generateKeyPairSync } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
@@ -21,7 +21,7 @@ import { advanceUntil } from './until.ts';
 
 const root = new URL('../../', import.meta.url);
 
-/** Every entry point from its source, as the template names it. */
+/** Loads each entry point from source. */
 export const handlers: LocalStackOptions['handlers'] = {
   'github-webhook': async () => (await import('../../functions/github-webhook/handler.ts')).handler,
   'slack-interaction': async () => (await import('../../functions/slack-interaction/handler.ts')).handler,
@@ -32,7 +32,7 @@ export const handlers: LocalStackOptions['handlers'] = {
   schedule: async () => (await import('../../functions/schedule/handler.ts')).handler,
 };
 
-/** Values that must never be seen anywhere: planted as credentials and secrets. */
+/** Planted credentials that must never appear in any output. */
 export const canaries = {
   NEON_API_KEY: 'canary-neon-7f3b9a1c5d',
   VERCEL_TOKEN: 'canary-vercel-2e8d4f6a0b',
@@ -51,27 +51,26 @@ export interface House {
   readonly webhookUrl: string;
   readonly webhookSecret: string;
   runs(of?: RunsOf): Promise<Run[]>;
-  /** The run of a commit once it stands as `when` says. @throws Error after `withinMs`, with where it stands. */
+  /** Waits until a commit's newest run satisfies `when`; by default, until it is paused or finished. */
   runOf(commit: string, when?: (run: Run) => boolean, withinMs?: number): Promise<Run>;
   stop(): Promise<void>;
 }
 
 export interface HouseOptions {
-  /** Runs in real time with these time-outs. By default the stack has the deployed ones, and `runOf` and `idle` advance the clock over every wait. */
+  /** Runs in real time with these timeouts. By default the deployed timeouts apply, and `runOf` and `idle` advance the clock over waits. */
   readonly timing?: Timing;
-  /** Repositories that may start something: the demo's alone where it is not said. */
+  /** The repository allowlist. Defaults to the demo repository. */
   readonly allows?: string;
   readonly template?: (template: Template) => Template;
   readonly isolatedWorker?: boolean;
-  /** Module of the isolated worker, where it is not the product's own entry point. */
+  /** Replaces the isolated worker's module. */
   readonly workerModule?: string;
-  /** Instead of `handlers`, for whoever wants to see what goes through them. */
   readonly handlers?: LocalStackOptions['handlers'];
-  /** Variables of every function, beside those that point at the fake cloud. */
+  /** Extra environment variables for every function. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** Program of tool jobs, where it is not the product's own entry point. */
+  /** Replaces the tool job's entry point. */
   readonly toolProgram?: string;
-  /** Folders in which tool jobs look for their tools, as `PATH` has them. */
+  /** The `PATH` of tool jobs. */
   readonly toolPath?: string;
   readonly log?: LocalStackOptions['log'];
   readonly accountConcurrency?: number;
@@ -79,7 +78,7 @@ export interface HouseOptions {
   readonly sim?: Sim;
 }
 
-/** Phases in which a run stands still until something outside happens. */
+/** Whether the run is finished or waiting for an external event. */
 export const rests = (run: Run): boolean => run.phase === 'done' || run.phase === 'waiting';
 
 export async function openHouse(options: HouseOptions = {}): Promise<House> {
@@ -124,7 +123,7 @@ export async function openHouse(options: HouseOptions = {}): Promise<House> {
       let run: Run | undefined;
       const find = async (working: boolean): Promise<Run | undefined> => {
         [run] = await readRuns(table, { commit });
-        // A run shows its end before it has reported it and released its lease.
+        // A run is marked finished before it publishes its report and releases its lease.
         return run && when(run) && !(working && rests(run)) ? run : undefined;
       };
       return advanceUntil(stack, () => `the run of ${commit.slice(0, 7)}: ${JSON.stringify(run ?? 'no run')}`, find, withinMs);
@@ -153,7 +152,7 @@ const providerUrls = (sim: Sim): Record<string, string> => ({
   SLACK_API_URL: sim.urls.slack,
 });
 
-/** Clients of the onlooker: they stand under the pollers' mark, so that the stack counts what the functions cost and nothing else. */
+/** The tests' own clients use the pollers' user agent, so that their requests do not count as function cost. */
 function observerClients(environment: Readonly<Record<string, string>>) {
   const credentials = { accessKeyId: 'local', secretAccessKey: 'local' };
   const common = { region: String(environment['AWS_REGION']), credentials, customUserAgent: pollerAgent };

@@ -1,10 +1,10 @@
-/** Slack beside the house: a policy that asks there, and what its people press. */
+/** Helpers for approvals in the simulated Slack. */
 import { type Press, pressed, type SlackRequest, signed } from '../../infra/simulator/slack/press.ts';
 import type { Message } from '../../infra/simulator/slack/state.ts';
 import { canaries } from './house.ts';
 import { type Stage, until } from './stage.ts';
 
-/** Has production ask in the workspace's one channel; robin and alex may decide there. */
+/** Pushes a policy that sends production approval requests to Slack, with robin and alex as approvers. */
 export function askInSlack(stage: Stage): void {
   const approvers = [
     { github: 'robin', slack: 'U0000ROBIN' },
@@ -14,13 +14,13 @@ export function askInSlack(stage: Stage): void {
   stage.sim.control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': JSON.stringify(policy) } });
 }
 
-/** The channel's own messages, oldest first. */
+/** The channel's top-level messages, oldest first. */
 export const cardsIn = (stage: Stage): Message[] => (stage.sim.state().slack.channels[0]?.messages ?? []).filter(({ thread }) => thread === undefined);
 
 export const newestCard = (stage: Stage, count: number): Promise<Message> =>
-  until('the card of the question', () => (cardsIn(stage).length >= count ? cardsIn(stage).at(-1) : undefined));
+  until('the approval request in Slack', () => (cardsIn(stage).length >= count ? cardsIn(stage).at(-1) : undefined));
 
-/** A button pressed, as Slack sends it to the stack. Returns the status of the answer. */
+/** Delivers a signed button click and returns the response status. */
 export const press = (stage: Stage, press: Press): Promise<number> =>
   deliverTo(stage, signed(pressed(stage.sim.state().slack, press), canaries.SLACK_SIGNING, Date.now()));
 

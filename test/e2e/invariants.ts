@@ -11,7 +11,7 @@ import type { Stage } from './stage.ts';
 
 const passwords = new Set<string>();
 
-/** Every value that must be seen nowhere: the planted credentials, and each password the fake Neon had when it was asked. */
+/** The planted credentials and every Neon password seen so far. */
 function secretValues(house: House): string[] {
   for (const project of house.sim.state().neon.projects) {
     for (const branch of project.branches) for (const role of branch.roles) passwords.add(role.password);
@@ -26,7 +26,7 @@ const spellings = (secret: string): string[] => [
   Buffer.from(secret).toString('hex'),
 ];
 
-/** I1: no secret value in any item, object version, message to GitHub, or log line. Each sink is read past the code that fills it. */
+/** I1: no secret appears in any item, object version, GitHub request or log line. Reads them without Lockkeeper's own code. */
 export async function expectNoSecretAnywhere(stage: Stage): Promise<void> {
   const wanted = secretValues(stage).flatMap(spellings);
   const sinks = {
@@ -42,7 +42,7 @@ export async function expectNoSecretAnywhere(stage: Stage): Promise<void> {
   expect(leaks).toEqual([]);
 }
 
-/** After a test: what the fakes were told to do is forgotten, everything is at rest, and no secret is anywhere. */
+/** Call after each test. Clears fault rules and checks the invariants. */
 export async function expectLeftInOrder(stage: Stage): Promise<void> {
   stage.sim.control.clear();
   await expectAtRest(stage);
@@ -50,8 +50,8 @@ export async function expectLeftInOrder(stage: Stage): Promise<void> {
 }
 
 /**
- * What holds of every scope once nothing moves any more: leases are given back and sealed, runs rest and left no open work and
- * no sealed value, no intent is open, and claims and ledger entries name the same identities.
+ * Once idle, leases must be released and fenced, runs paused or finished without leftover work or secrets, intents resolved, and claims equal
+ * to ledger entries.
  */
 export async function expectAtRest(stage: Stage): Promise<void> {
   await stage.stack.idle({ ignoreDelayed: true });
@@ -74,7 +74,7 @@ export async function expectAtRest(stage: Stage): Promise<void> {
   expect(claimed.sort()).toEqual(owned.sort());
 }
 
-/** I6: every link of a pull request's chain parses and names the digest of the one before it. Returns the receipts, oldest first. */
+/** I6: each of a pull request's receipts holds the digest of the previous one. Returns the receipts, oldest first. */
 export async function expectChain(house: House, pull: { readonly number: number }): Promise<LatestReceipt[]> {
   const versions = await everyVersion(house, 'receipts/');
   const links = versions.filter(({ key }) => key.endsWith(`/pr-${pull.number}/latest.json`)).map(({ body }) => body);

@@ -1,11 +1,11 @@
-/** A release to production from a terminal, against the fake cloud: the plan, what is asked, and what lies where afterwards. */
+/** Helpers for CLI tests of a production release against the simulator. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { demo } from '../../infra/simulator/seed.ts';
 import type { Caller } from './cli-caller.ts';
 
-/** A plan for production: a database branch, and a variable that holds its address and one of its own. */
+/** A database branch and variables that use it. */
 export const planOf = (mode: string) => `version: 1
 providers:
   neon: { project: ${demo.neonProject} }
@@ -35,7 +35,7 @@ export interface Asked {
 
 export const apply = ['apply', '--sim', '--env', 'production'] as const;
 
-/** Applies the plan of the folder, which is put to people. */
+/** Runs `apply` and expects an approval request. */
 export async function ask(me: Caller): Promise<Asked> {
   const { exit, document } = await me.json(...apply);
   expect({ exit, document }).toMatchObject({ exit: 2, document: { ok: false, command: 'apply', error: { code: 'ENV_NOT_APPROVED' } } });
@@ -49,20 +49,20 @@ interface CloudVariables {
   readonly vercel: { readonly projects: { readonly name: string; variables: { readonly key: string; readonly target: readonly string[] }[] }[] };
 }
 
-/** Somebody removes a variable at the provider, while no command runs. */
+/** Deletes a variable outside Lockkeeper. */
 export function removeVariable(me: Caller, key: string): void {
   const all = JSON.parse(cloud(me)) as CloudVariables;
   for (const project of all.vercel.projects) project.variables = project.variables.filter((one) => one.key !== key);
   writeFileSync(cloudFile(me), JSON.stringify(all));
 }
 
-/** Names of the variables at the provider, but for the one that was always there. */
+/** Variable names at the provider, excluding the seeded one. */
 export const variables = (me: Caller): string[] =>
   (JSON.parse(cloud(me)) as CloudVariables).vercel.projects
     .flatMap((project) => project.variables.map((one) => one.key))
     .filter((key) => key !== 'NEXT_PUBLIC_SITE_NAME');
 
-/** Every file of the state but the fake cloud's own, as one text. */
+/** The contents of all state files except the simulator's. */
 export const stored = (me: Caller): string =>
   readdirSync(join(me.folder, '.lockkeeper'), { withFileTypes: true, recursive: true })
     .filter((entry) => entry.isFile() && entry.name !== 'cloud.json')

@@ -2,7 +2,7 @@ import { demo } from '../../infra/simulator/seed.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import type { Table } from '../../shared/ports/table.ts';
 
-/** Runs or scans (runs when absent) of a repository (the demo's), and what else is asked for: it never changes of one, so no other is read. */
+/** Filters for {@link readRuns}. Defaults to all runs of the demo repository. */
 export interface RunsOf {
   readonly list?: 'run' | 'scan';
   readonly repository?: number;
@@ -10,7 +10,7 @@ export interface RunsOf {
   readonly scope?: string;
 }
 
-/** Those runs, newest first, found in their repository's list and then read strongly: whoever waits for one looks often. */
+/** Returns matching runs, newest first. Filters on the index before the consistent reads, because tests poll this often. */
 export async function readRuns(table: Table, { list = 'run', repository = demo.repositoryId, commit, scope }: RunsOf = {}): Promise<Run[]> {
   const listed = await table.list({ index: 'repo', partition: String(repository), prefix: `${list}#`, newestFirst: true });
   const wanted = listed.filter((item) => (commit === undefined || item['commit'] === commit) && (scope === undefined || item['scope'] === scope));

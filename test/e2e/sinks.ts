@@ -4,14 +4,14 @@ import { dynamoReads, s3Reads } from '../../shared/platform/aws/aws-clients.ts';
 import type { Item } from '../../shared/ports/table.ts';
 import type { House } from './house.ts';
 
-/** Everything the functions and the runner wrote to the log, in this process. */
+/** Log lines of the functions and the emulator in this process. */
 export interface Logs {
   readonly lines: readonly string[];
   note(line: string): void;
   restore(): void;
 }
 
-/** Catches what goes to standard output until `restore`: the functions of the embedded stack log there. */
+/** Captures stdout, where the emulated functions log, until `restore`. */
 export function captureLogs(): Logs {
   const lines: string[] = [];
   const original = process.stdout.write;
@@ -25,11 +25,10 @@ export function captureLogs(): Logs {
   return { lines, note: (line) => void lines.push(line), restore };
 }
 
-/** The log lines of a level, as the functions wrote them. */
 export const logged = (logs: Logs, level: 'info' | 'warn' | 'error'): string[] =>
   logs.lines.filter((line) => line.startsWith('{') && (JSON.parse(line) as { level?: string }).level?.toLowerCase() === level);
 
-/** Every item of the table, read past all ports. */
+/** Scans the table directly. */
 export async function everyItem(house: House): Promise<Item[]> {
   const client = dynamoReads(house.stack.environment);
   const name = house.stack.functionEnvironment('run-controller')['TABLE_NAME'] as string;

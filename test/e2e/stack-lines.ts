@@ -11,7 +11,7 @@ import { type Play, version } from '../support/tools/terraform/play.ts';
 import type { House } from './house.ts';
 import { type Pull, planOf } from './stage.ts';
 
-/** A stack that is made for the first time. */
+/** Recorded tool output for a stack's first apply. */
 export const created: Play = {
   version: version('1.11.4'),
   plan: { plan: 'the saved plan' },
@@ -20,16 +20,16 @@ export const created: Play = {
   'show state': { recording: 'terraform/state.json' },
 };
 
-/** Roles of the account that the embedded stack pretends to be in. */
+/** Role ARNs in the emulator's account. */
 export const roleOf = (purpose: 'plan' | 'apply'): string => `arn:aws:iam::000000000000:role/lockkeeper-stack-${purpose}`;
 
-/** Lets tools run in previews, each kind of job with a role of its own. `more`: what else policy says of the environment. */
+/** Allows stacks in previews, with separate plan and apply roles. `more` adds to the environment's policy. */
 export function allowStacks(house: House, more: object = {}): void {
   const preview = { stacks: { plan_role: roleOf('plan'), apply_role: roleOf('apply') }, ...more };
   house.sim.control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { preview } }) } });
 }
 
-/** A pull request whose one line is a stack. GitHub tells nobody yet. */
+/** Opens a pull request with one stack line, without delivering a webhook. */
 export function openStackPull(house: House, branch: string): Pull {
   const plan = planOf(`  - { id: net, adapter: terraform, op: root, path: infra/${branch} }\n`);
   house.sim.control.edit('github.push', { branch, files: { 'release.plan.yaml': plan, [`infra/${branch}/main.tf`]: '# played' } });
@@ -37,15 +37,14 @@ export function openStackPull(house: House, branch: string): Pull {
   return { number, branch, sha };
 }
 
-/** A further commit on the pull request. */
 export function pushStack(house: House, { branch, number }: Pull): Pull {
   const { sha } = house.sim.control.edit('github.push', { branch, files: { [`infra/${branch}/main.tf`]: '# played again' } });
   return { number, branch, sha };
 }
 
-/** The word of whoever sits at the machine, on the question that the run asks. */
+/** Approves the run's pending request as the local user. */
 export async function approve(house: House, run: Run): Promise<void> {
-  if (!run.question) throw new Error(`run ${run.id} asks nothing`);
+  if (!run.question) throw new Error(`run ${run.id} has no approval request`);
   const decision = { verdict: 'approve', person: { name: 'kim', through: 'machine' }, at: new Date().toISOString() } as const;
   await recordDecision(watcher(house), { ...run.question, run: run.id }, decision);
   await queueStep(watcher(house), run);
@@ -53,7 +52,7 @@ export async function approve(house: House, run: Run): Promise<void> {
 
 export const cancel = (house: House, run: Run) => cancelRun(watcher(house), run, { name: 'kim' });
 
-/** The stores of the stack, for whoever watches it: not as one of its functions. */
+/** Ports for calling domain functions directly from a test. */
 function watcher({ stack, table }: House): BasePorts {
   const control = String(stack.outputs['ControlQueueUrl']);
   const queues = sqsQueues({ client: sqs(stack.environment), control, lines: String(stack.outputs['LinesQueueUrl']), clock: systemClock });

@@ -49,7 +49,7 @@ export async function openStage(options: HouseOptions = {}): Promise<Stage> {
   return { ...house, logs, template: used as unknown as Template, stop };
 }
 
-/** One pull request of the demo repository. Its branch names every resource of its plan, so that tests share a house. */
+/** A pull request in the demo repository. Its resources are named after its branch, so that tests can share a harness. */
 export interface Pull {
   readonly number: number;
   readonly branch: string;
@@ -61,10 +61,10 @@ const providers = `providers:
   vercel: { project: ${demo.vercelProject}, team: ${demo.vercelTeam} }
 `;
 
-/** A plan of the lines given, in this order. Indentation of the lines is theirs to keep. */
+/** Builds a plan file from already indented lines. */
 export const planOf = (...lines: string[]): string => `version: 1\n${providers}changes:\n${lines.join('')}`;
 
-/** A branch, two variables that stand on it, and a redirect that comes last: one job at a time. */
+/** Three lines that run in sequence: a branch, variables and a redirect. */
 export const chain = (name: string): string => planOf(db(name), env(name), callback(name, '[env]'));
 
 export const db = (name: string): string => `  - { id: db, adapter: neon, op: branch, name: ${name} }\n`;
@@ -73,27 +73,26 @@ export const env = (name: string, mode = 'preview'): string =>
 export const callback = (name: string, after = '[]'): string =>
   `  - { id: callback, adapter: clerk, op: redirect_allow, url: 'https://${name}.acme.example/cb', depends_on: ${after} }\n`;
 
-/** Pushes a branch with this plan and opens its pull request. GitHub tells nobody yet. */
+/** Pushes a branch and opens a pull request, without delivering a webhook. */
 export function openPull(stage: House, branch: string, plan: string | null): Pull {
   stage.sim.control.edit('github.push', { branch, files: plan === null ? { 'notes.md': branch } : { 'release.plan.yaml': plan } });
   const { number, sha } = stage.sim.control.edit('github.open', { branch });
   return { number, branch, sha };
 }
 
-/** A further commit on the pull request; `null` takes the plan file away. */
+/** Pushes another commit. A `null` plan deletes the plan file. */
 export function pushTo(stage: House, pull: Pull, plan: string | null, more: Record<string, string> = {}): Pull {
   const { sha } = stage.sim.control.edit('github.push', { branch: pull.branch, files: { 'release.plan.yaml': plan, ...more } });
   return { ...pull, sha };
 }
 
-/** Delivers what GitHub would send now. */
 export const deliverPull = (stage: House, pull: Pull, action: 'opened' | 'reopened' | 'closed'): Promise<Delivery> =>
   stage.sim.control.deliver(stage.webhookUrl, stage.sim.control.webhook(`pull_request.${action}`, { number: pull.number }), stage.webhookSecret);
 
 export const deliverPush = (stage: House, pull: Pull, before: string): Promise<Delivery> =>
   stage.sim.control.deliver(stage.webhookUrl, stage.sim.control.webhook('pull_request.synchronize', { number: pull.number, before }), stage.webhookSecret);
 
-/** Opens a pull request, tells Lockkeeper, and waits for its run's rest. */
+/** Opens a pull request and waits until its run is paused or finished. */
 export async function openAndRun(stage: House, branch: string, plan: string): Promise<{ pull: Pull; run: Run }> {
   const pull = openPull(stage, branch, plan);
   await deliverPull(stage, pull, 'opened');
@@ -120,7 +119,7 @@ export async function closeAndRun(stage: House, pull: Pull, withinMs?: number): 
   return givenBack(stage, pull, await stage.runOf(pull.sha, (run) => run.kind === 'destroy' && rests(run), withinMs));
 }
 
-/** The run, once it has given its lease back: that is its last write, and comes after its end shows. */
+/** Waits until the run has released its lease, which happens after it is marked finished. */
 export function givenBack(stage: House, pull: Pull, run: Run): Promise<Run> {
   const look = async () => {
     const lease = await readLease(leaseWorld(stage), scopeOf(pull));
@@ -132,7 +131,7 @@ export function givenBack(stage: House, pull: Pull, run: Run): Promise<Run> {
 export const scopeOf = (pull: Pull): string =>
   scopeKey({ repository: String(demo.repositoryId), plan: 'main', environment: 'preview', scope: `pr-${pull.number}` });
 
-/** Where everything about a pull request stands: what Lockkeeper recorded, and what the providers hold. */
+/** A pull request's recorded and live state. */
 export interface Standing {
   readonly lease: Lease | undefined;
   readonly head: Head | undefined;
@@ -167,10 +166,10 @@ export async function standing(stage: House, pull: Pull): Promise<Standing> {
   };
 }
 
-/** Whether a check is the one that tells what merging its commit would do. */
+/** Whether a check is the merge preview. */
 export const isAfterMerge = ({ name }: Pick<CheckRun, 'name'>): boolean => name.endsWith(' after merge');
 
-/** How a pull request with the plan `chain` stands once it is applied. */
+/** The expected state after the `chain` plan is applied. */
 export const whole = (name: string) => ({
   branches: [name],
   variables: ['APP_MODE', 'DATABASE_URL'],
@@ -180,19 +179,18 @@ export const whole = (name: string) => ({
 
 export const leaseWorld = (stage: House) => ({ table: stage.table, ids: ulids(), clock: systemClock, timing: { leaseTtl: 900_000, skew: 0 } });
 
-/** Requests to Neon, Vercel and Clerk that were meant to change something, since a moment. */
+/** Write requests to Neon, Vercel and Clerk after the given request number. */
 export const providerWrites = (stage: House, since = 0) => stage.sim.writes({ since }).filter((write) => write.provider !== 'github');
 
-/** The two queues, as any function has them. */
 export function queuesOf(stage: House) {
   const { CONTROL_QUEUE_URL: control = '', LINES_QUEUE_URL: lines = '' } = stage.stack.functionEnvironment('run-controller');
   return sqsQueues({ client: sqs(stage.stack.environment), control, lines, clock: systemClock });
 }
 
-/** Logical id of the one schedule, for `fire`. */
+/** Logical id of the sweep schedule, for `fire`. */
 export const scheduleOf = (stage: Stage): string => ofType(stage.template, 'AWS::Scheduler::Schedule')[0]?.[0] ?? '';
 
-/** The nightly one. */
+/** Logical id of the nightly schedule. */
 export const nightOf = (stage: Stage): string => ofType(stage.template, 'AWS::Scheduler::Schedule')[1]?.[0] ?? '';
 
 export async function reportOf(stage: House, run: Run): Promise<RunReport> {
@@ -207,8 +205,8 @@ export const isManaged = ({ kind }: DriftItem): boolean => kind !== 'unmanaged';
 export const linesOf = (stage: House, run: Run): Promise<RunLine[]> => readRunLines(stage.table, run.id);
 
 /**
- * Starts something and returns when the fake has killed the worker that sent the request `at`. Needs an isolated worker and one
- * at a time, so that the process that will send it is known.
+ * Calls `start` and waits until the simulator has killed the worker that sent the request `at`. Needs a single isolated worker, so that its
+ * process id is known.
  */
 export async function killedAt(stage: House, at: Pick<RuleInput, 'provider' | 'on'>, start: () => Promise<unknown> = async () => undefined): Promise<void> {
   await untilWaiting(stage.stack);
@@ -228,11 +226,11 @@ function isGone(pid: number): boolean {
   }
 }
 
-/** A pull request's runs, all at rest and at least `count` of them. */
+/** Waits until a pull request has at least `count` runs, all paused or finished. */
 export const runsAtRest = (stage: House, pull: Pull, count: number, withinMs?: number): Promise<readonly Run[]> =>
   advanceUntil(
     stage.stack,
-    `${count} runs of pull request ${pull.number} at rest`,
+    `${count} runs of pull request ${pull.number} to pause or finish`,
     async (working) => {
       if (working) return undefined;
       const runs = await stage.runs({ scope: `pr-${pull.number}` });
@@ -241,7 +239,7 @@ export const runsAtRest = (stage: House, pull: Pull, count: number, withinMs?: n
     withinMs,
   );
 
-/** Changes properties of one resource of a template, by type and the name CDK's logical id begins with. */
+/** Changes a template resource's properties, selected by type and logical id prefix. */
 export function withProperties(template: Template, type: string, name: string, change: (properties: Readonly<Record<string, unknown>>) => object): Template {
   const id = idOf(template, type, name);
   const resource = template.Resources[id] as Template['Resources'][string];

@@ -1,4 +1,4 @@
-/** `npm start`: tells the story, and exits 0 when every chapter ended as it should, 1 when one did not, 2 for a wrong flag. */
+/** `npm start`: runs the demo. Exits 0 on success, 1 if a check fails and 2 for invalid arguments. */
 import { chosen } from './demo/chapters.ts';
 import { keepOpen, playground } from './demo/keep.ts';
 import { readOptions, type StoryOptions, usage } from './demo/options.ts';
@@ -7,7 +7,7 @@ import { play } from './demo/story.ts';
 import { silent, type Teller, textTeller } from './demo/teller.ts';
 import { openStory, type StoryWorld } from './demo/world.ts';
 
-/** What a shell calls a program that Ctrl-C has ended. */
+/** The conventional exit code after SIGINT. */
 const interrupted = 130;
 
 const options = readOptions(process.argv.slice(2));
@@ -17,7 +17,7 @@ if ('wrong' in options) {
 } else if (options.help) console.log(usage);
 else {
   const code = await main(options);
-  if (code === interrupted) process.exit(code); // a chapter is still being played, to nobody
+  if (code === interrupted) process.exit(code); // a chapter is still running
   process.exitCode = code;
 }
 
@@ -26,7 +26,7 @@ async function main(options: StoryOptions): Promise<number> {
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stopped.resolve());
   const teller = tellerFor(options);
   const opened = performance.now();
-  const world = await teller.wait('for the stack to start', 5_000, openStory(options.bundles));
+  const world = await teller.wait('for the emulator to start', 5_000, openStory(options.bundles));
   let code: number = interrupted;
   try {
     teller.greet(performance.now() - opened, world);
@@ -39,13 +39,13 @@ async function main(options: StoryOptions): Promise<number> {
   }
 }
 
-/** The closing table or the document, and the waiting, if it is wanted. */
+/** Prints the summary and, with `--keep`, waits for Ctrl-C. */
 async function finish(result: StoryResult, { json, keep }: StoryOptions, world: StoryWorld, teller: Narrator, stopped: Promise<void>): Promise<number> {
   const kept = keep && result.ok ? await playground(world) : undefined;
   if (json) world.log.print(`${JSON.stringify(kept ? { ...result, kept } : result, undefined, 2)}\n`);
   else teller.end(result);
   if (!result.ok) {
-    console.error(`\nThe story did not end as it should. ${result.problem}\nWhat the functions logged: ${world.log.file}`);
+    console.error(`\nThe demo failed in ${result.problem}\nFunction logs: ${world.log.file}`);
     return 1;
   }
   if (kept) await keepOpen(kept, json ? undefined : teller.print, stopped);
@@ -54,7 +54,7 @@ async function finish(result: StoryResult, { json, keep }: StoryOptions, world: 
 
 type Narrator = Teller & { greet(afterMs: number, world: StoryWorld): void; print(text: string): void };
 
-/** Speaks through the output as it is before the functions' log is diverted from it. */
+/** Binds stdout before the functions' logs are redirected. */
 function tellerFor({ json }: StoryOptions): Narrator {
   if (json) return { ...silent, greet() {}, print() {} };
   const write = process.stdout.write.bind(process.stdout);
@@ -64,8 +64,8 @@ function tellerFor({ json }: StoryOptions): Narrator {
     ...textTeller({ print, live, colour: live && !process.env['NO_COLOR'], columns: process.stdout.columns ?? 100 }),
     print,
     greet(afterMs, { house }) {
-      print('Lockkeeper on an embedded AWS stack, in front of a fake Neon, Vercel, Clerk and GitHub.\n');
-      print(`Ready after ${(afterMs / 1000).toFixed(1)} s at ${house.webhookUrl}; nothing leaves this machine.\n`);
+      print('Lockkeeper demo: real handlers on a local AWS emulator, with simulated Neon, Vercel, Clerk and GitHub.\n');
+      print(`Ready in ${(afterMs / 1000).toFixed(1)} s at ${house.webhookUrl}. All traffic stays on this machine.\n`);
     },
   };
 }

@@ -9,11 +9,10 @@ import type { World } from '../../infra/simulator/world/world.ts';
 import type { Kept } from './demo/keep.ts';
 import type { StoryResult } from './demo/result.ts';
 
-/** `npm start -- --json --keep` in a process of its own, and everything it left, read from outside through its endpoints alone. */
+/** Runs `npm start -- --json --keep` as a child process and reads its state through its endpoints. */
 export interface ToldStory {
   readonly process: ChildProcess;
   readonly document: StoryResult & { readonly kept: Kept };
-  /** All that it printed up to now. */
   printed(): { readonly out: string; readonly err: string };
   /** Sends Ctrl-C and resolves with the exit code. */
   interrupt(): Promise<number | null>;
@@ -40,7 +39,7 @@ export async function tellStory(...flags: string[]): Promise<ToldStory> {
     if (out.endsWith('\n}\n')) told.resolve(JSON.parse(out) as ToldStory['document']);
   });
   const ended = new Promise<number | null>((resolve) => child.on('close', resolve));
-  void ended.then((code) => told.reject(new Error(`the story ended with code ${code}: ${err}`)));
+  void ended.then((code) => told.reject(new Error(`the demo exited with code ${code}: ${err}`)));
   return {
     process: child,
     document: await told.promise,
@@ -83,7 +82,7 @@ export async function bucketOf({ aws }: Kept): Promise<StoredVersion[]> {
   return versions.toReversed();
 }
 
-/** Messages that lie in each queue, whether they can be seen or not, by the queue's name. */
+/** Visible and in-flight message counts by queue name. */
 export async function depthsOf({ aws }: Kept): Promise<Record<string, number>> {
   const client = new SQSClient({ ...common(aws), endpoint: String(aws['AWS_ENDPOINT_URL_SQS']) });
   const { QueueUrls = [] } = await client.send(new ListQueuesCommand({}));

@@ -1,4 +1,4 @@
-/** Waiting for a state of the stack, without depending on how fast the machine reaches it. */
+/** Waits for emulator states without depending on machine speed. */
 import { setTimeout } from 'node:timers/promises';
 import { skipTo } from '../../infra/local/idle.ts';
 import type { LocalStack } from '../../infra/local/stack.ts';
@@ -21,8 +21,8 @@ export async function until<T>(what: Awaiting, find: () => Found<T>, withinMs = 
 }
 
 /**
- * Like `until`, but whenever the stack only waits for a message, advances the clock to it. `find` is told whether the stack is known to be working.
- * It is called after the stack came to rest and before the clock moves, so no resting state is skipped.
+ * Like `until`, but advances the clock whenever the emulator is only waiting for a delayed message. `find` runs before each advance, so no
+ * idle state is skipped. Its argument is true while the emulator is busy.
  */
 export function advanceUntil<T>(stack: LocalStack, what: Awaiting, find: (working: boolean) => Found<T>, withinMs?: number): Promise<T> {
   const step = async (): Promise<T | undefined> => {
@@ -34,12 +34,12 @@ export function advanceUntil<T>(stack: LocalStack, what: Awaiting, find: (workin
   return until(what, step, withinMs);
 }
 
-/** Resolves when the stack has done all it can do without time passing. */
+/** Resolves when the emulator can do no more without time passing. */
 export async function untilWaiting(stack: LocalStack): Promise<void> {
   await until('running invocations to end', () => stack.nextDue());
 }
 
-/** Advances the clock until the stack has stopped the hanging build with this process id. */
+/** Advances the clock until the hanging build with this process id is stopped. */
 export async function advanceUntilStopped(stack: LocalStack, build: number | undefined): Promise<void> {
   await until('the hanging build to be stopped', async () => {
     const due = await stack.nextDue(1);

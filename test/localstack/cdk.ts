@@ -1,4 +1,4 @@
-/** The CDK's own command line, under the endpoint, as an adopter would use it. */
+/** Runs the CDK CLI against the endpoint. */
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +9,6 @@ const root = join(import.meta.dirname, '..', '..');
 const bin = join(root, 'node_modules', '.bin');
 export const stackName = 'Lockkeeper';
 
-/** What was deployed. */
 export interface Deployed {
   readonly outputs: Readonly<Record<string, string>>;
   readonly template: Template;
@@ -36,7 +35,7 @@ export async function deploy(options: CdkOptions, repositories: string): Promise
 
 export const destroy = (options: CdkOptions): Promise<void> => cdk(options, ['destroy', '--force']);
 
-/** @throws Error with the last lines the CDK printed, when it does not end with 0. */
+/** @throws Error with the end of the CDK's output if it fails. */
 function cdk({ endpoint, folder, note }: CdkOptions, args: readonly string[]): Promise<void> {
   const flags = ['--output', join(folder, 'cdk.out'), '--no-notices', '--no-color', '--progress', 'events'];
   const child = spawn(process.execPath, [join(root, 'node_modules', 'aws-cdk', 'bin', 'cdk'), ...args, ...flags], {

@@ -1,4 +1,4 @@
-/** What is told of the deployed stack, in order: the story's own chapters, and those that only a deployed stack can tell. */
+/** The demo chapters that work on a deployment, plus deployment-only chapters. */
 import type { Chapter } from '../e2e/demo/chapter.ts';
 import { again } from '../e2e/demo/steps/again.ts';
 import { closing } from '../e2e/demo/steps/closing.ts';

@@ -6,20 +6,20 @@ import type { Endpoint } from './endpoint.ts';
 import { type Ended, lockkeeper } from './lockkeeper.ts';
 import type { Person } from './person.ts';
 
-/** What `--json` prints, as far as it is read. */
+/** The fields of `--json` output that these tests read. */
 export interface Document {
   readonly ok: boolean;
   readonly error?: { readonly code: string; readonly message: string; readonly hint?: string };
   readonly [field: string]: unknown;
 }
 
-/** A person's clone of the repository, whose pushes the fake GitHub knows under the same ids. */
+/** A user's clone, whose pushes are mirrored to the simulated GitHub. */
 export interface Checkout extends Pick<Clone, 'folder' | 'git' | 'write' | 'commit' | 'remove'> {
-  /** Commits files on a branch, pushes it, and lets GitHub have it. Returns the commit. */
+  /** Commits and pushes files. Returns the commit. */
   push(branch: string, files: Readonly<Record<string, string>>): string;
-  /** Runs a command here, with a person's credentials or those of nobody in particular. */
+  /** Runs a CLI command as the given user, or as the root user. */
   type(person: Person | undefined, ...args: string[]): Promise<Ended>;
-  /** The same with `--json`. */
+  /** Runs a CLI command with `--json`. */
   ask(person: Person | undefined, ...args: string[]): Promise<{ readonly exit: number | null; readonly document: Document }>;
 }
 

@@ -1,18 +1,16 @@
-/** Removes what a deployment left behind on purpose: the state outlives its stack, and a test's state is nobody's. */
+/** Deletes the resources that the CloudFormation stack retains on removal. */
 import { DeleteTableCommand, ListTablesCommand, UpdateTableCommand } from '@aws-sdk/client-dynamodb';
 import { DeleteBucketCommand, DeleteObjectCommand, ListBucketsCommand, ListObjectVersionsCommand, type S3Client } from '@aws-sdk/client-s3';
 import { DeleteSecretCommand, paginateListSecrets, type SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { stackName } from './cdk.ts';
 import type { Clients } from './clients.ts';
 
-/** What outlived the stack, by kind. */
 export interface Left {
   readonly tables: readonly string[];
   readonly buckets: readonly string[];
   readonly secrets: readonly string[];
 }
 
-/** Lists what a stack of our name kept when it was removed. */
 export async function whatIsLeft(clients: Clients): Promise<Left> {
   const { TableNames = [] } = await clients.dynamo.send(new ListTablesCommand({}));
   const { Buckets = [] } = await clients.s3.send(new ListBucketsCommand({}));

@@ -1,4 +1,4 @@
-/** Clients of the onlooker, who sets up, looks and clears away. The functions have their own. */
+/** The test's own AWS clients. */
 import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { LambdaClient } from '@aws-sdk/client-lambda';
 import { S3Client } from '@aws-sdk/client-s3';

@@ -1,10 +1,9 @@
-/** A LocalStack-compatible endpoint: where it is, what it is, and how it is told from AWS itself. */
+/** Finds a LocalStack-compatible endpoint. */
 
-/** What LocalStack and everything compatible with it answers under `/_localstack/health`. */
 export interface Endpoint {
-  /** Base URL without a slash at its end. */
+  /** Base URL without a trailing slash. */
   readonly url: string;
-  /** As the endpoint names itself, for example `MiniStack 1.5.33`. */
+  /** For example `MiniStack 1.5.33`. */
   readonly version: string;
 }
 
@@ -12,14 +11,13 @@ const defaultEndpoint = 'http://127.0.0.1:4566';
 
 const HEALTH_TIMEOUT_MS = 30_000;
 
-/** Where the endpoint is looked for: a base URL without a slash at its end. */
 const addressIn = (environment: Variables): string => (environment['AWS_ENDPOINT_URL'] || defaultEndpoint).replace(/\/+$/, '');
 
 type Variables = Readonly<Record<string, string | undefined>>;
 
 /**
- * The endpoint of `AWS_ENDPOINT_URL`, or the default one, when it answers the health question. AWS itself never does: nothing here
- * can be pointed at an account by mistake.
+ * Returns the endpoint at `AWS_ENDPOINT_URL` or the default address, if it passes LocalStack's health check. Real AWS never does, so this test
+ * cannot run against an account by mistake.
  */
 export async function findEndpoint(environment: Variables): Promise<Endpoint | undefined> {
   const url = addressIn(environment);
@@ -34,7 +32,7 @@ export async function findEndpoint(environment: Variables): Promise<Endpoint | u
   }
 }
 
-/** Variables under which the CDK and every SDK client talk to the endpoint, and to nothing else. */
+/** Environment variables that point the CDK and the SDK at the endpoint. */
 export const variablesOf = ({ url }: Endpoint): Record<string, string> => ({
   AWS_ENDPOINT_URL: url,
   AWS_ENDPOINT_URL_S3: url,
@@ -46,10 +44,9 @@ export const variablesOf = ({ url }: Endpoint): Record<string, string> => ({
 });
 
 export const region = 'us-east-1';
-/** The one account of such an endpoint. */
 export const account = '000000000000';
 
-/** What to do when no endpoint answers. */
+/** Instructions for starting an endpoint. */
 export const needsOf = (
   environment: Variables,
 ): string => `No LocalStack-compatible endpoint answers at ${addressIn(environment)} (AWS_ENDPOINT_URL names another).

@@ -1,13 +1,12 @@
 import { account, type Endpoint, region } from './endpoint.ts';
 
-/** What such an endpoint answers, as far as it is read. */
 interface Answer {
   readonly logGroups?: readonly { readonly logGroupName: string }[];
   readonly events?: readonly { readonly message: string }[];
   readonly nextToken?: string;
 }
 
-/** Every line in every log group whose name holds `part`, asked of CloudWatch Logs' JSON interface: one question needs no client. */
+/** Reads all log groups whose name contains `part`. Uses the JSON API directly to avoid another SDK dependency. */
 export async function logLines(endpoint: Endpoint, part: string): Promise<string[]> {
   const lines: string[] = [];
   for await (const { logGroups = [] } of pages(endpoint, 'DescribeLogGroups', {})) {
@@ -39,6 +38,6 @@ async function ask(endpoint: Endpoint, action: string, question: unknown): Promi
     },
     body: JSON.stringify(question),
   });
-  if (!answer.ok) throw new Error(`${action} answers ${answer.status}: ${await answer.text()}`);
+  if (!answer.ok) throw new Error(`${action} returned ${answer.status}: ${await answer.text()}`);
   return (await answer.json()) as Answer;
 }

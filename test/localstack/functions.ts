@@ -1,4 +1,4 @@
-/** The deployed functions: found by the table they write, pointed at the fake cloud, and invoked. */
+/** Finds, configures and invokes the deployed functions. */
 import {
   type FunctionConfiguration,
   InvokeCommand,
@@ -10,17 +10,13 @@ import {
 import { ENTRY_METADATA } from '../../infra/entry-function.ts';
 import type { Template } from '../../infra/template.ts';
 
-/** A deployed function and the variables it has. */
 export interface DeployedFunction {
   readonly name: string;
   readonly entry: string;
   readonly environment: Readonly<Record<string, string>>;
 }
 
-/**
- * Adds variables to every function of the stack. The template stays the one that adopters deploy: where the providers are is
- * changed after the fact, as a person at the console could.
- */
+/** Adds environment variables after deployment, so that the tested template is the one users deploy. */
 export async function pointFunctions(
   lambda: LambdaClient,
   { template, table }: { readonly template: Template; readonly table: string },
@@ -40,17 +36,17 @@ export async function pointFunctions(
   return Promise.all(pointed);
 }
 
-/** By the logical id, which lies between the stack's name and a random part; where that would be too long, the end of the id's hash is cut off. */
+/** Function names have the form `<stack>-<logical id>-<random>`, and the logical id's hash may be truncated. */
 function entryOf(template: Template, name: NonNullable<FunctionConfiguration['FunctionName']>): string {
   const afterStack = name.slice(name.indexOf('-') + 1);
   const hash = 8;
   const isNamed = ([id, { Type }]: [string, Template['Resources'][string]]) => Type === 'AWS::Lambda::Function' && afterStack.startsWith(id.slice(0, -hash));
   const entry = Object.entries(template.Resources).find(isNamed)?.[1].Metadata?.[ENTRY_METADATA];
-  if (typeof entry !== 'string') throw new Error(`${name} is no function of the template`);
+  if (typeof entry !== 'string') throw new Error(`${name} is not a function in the template`);
   return entry;
 }
 
-/** Invokes a function and waits for its answer. @throws Error with what the function threw. */
+/** Invokes a function synchronously. @throws Error if the function fails. */
 export async function invoke(lambda: LambdaClient, name: string, event: unknown): Promise<unknown> {
   const answer = await lambda.send(new InvokeCommand({ FunctionName: name, Payload: Buffer.from(JSON.stringify(event)) }));
   const text = Buffer.from(answer.Payload ?? []).toString('utf8');

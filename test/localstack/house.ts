@@ -49,7 +49,7 @@ export function deployedHouse(parts: DeployedParts): House {
   };
 }
 
-/** The stack's face. What only an embedded stack can be asked answers that it cannot. */
+/** Implements the emulator's interface for a deployment. Emulator-only operations throw. */
 function stackOf({ endpoint, clients, deployed, functions }: DeployedParts): LocalStack {
   const byEntry = (entry: string): DeployedFunction => {
     const found = functions.find((one) => one.entry === entry);
@@ -57,7 +57,7 @@ function stackOf({ endpoint, clients, deployed, functions }: DeployedParts): Loc
     return found;
   };
   const never = (): never => {
-    throw new Error('a deployed stack cannot be asked this');
+    throw new Error('only the local emulator supports this operation');
   };
   const services = ['DYNAMODB', 'S3', 'SQS', 'SECRETS_MANAGER', 'EVENTBRIDGE', 'SFN'];
   return {
@@ -78,7 +78,7 @@ function stackOf({ endpoint, clients, deployed, functions }: DeployedParts): Loc
         await setTimeout(100);
       }
     },
-    // An endpoint does not tell what it was asked; the embedded stack counts, and the budgets are held there.
+    // The endpoint does not count requests. Request budgets are tested on the local emulator.
     counts: async () => ({ functions: {}, pollers: {} }),
     transitions: () => 0,
     resetCounts: async () => undefined,

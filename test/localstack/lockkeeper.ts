@@ -4,14 +4,13 @@ import { type Endpoint, variablesOf } from './endpoint.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
-/** What a command came to. */
 export interface Ended {
   readonly exit: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** Runs the command line as a process of its own, as a person with credentials for the endpoint would. */
+/** Runs the CLI as a child process against the endpoint. */
 export function lockkeeper(endpoint: Endpoint, args: readonly string[], more: Readonly<Record<string, string>> = {}, cwd = root): Promise<Ended> {
   const child = spawn(process.execPath, [join(root, 'functions', 'cli', 'main.ts'), ...args], {
     cwd,

@@ -1,19 +1,19 @@
 import { AssumeRoleCommand, type STSClient } from '@aws-sdk/client-sts';
 import { account } from './endpoint.ts';
 
-/** Somebody with credentials of their own at the endpoint. */
+/** A user with their own AWS credentials. */
 export interface Person {
   readonly github: string;
-  /** As STS names them, and as lockkeeper.yaml maps them. */
+  /** The STS ARN, as listed in lockkeeper.yaml. */
   readonly principal: string;
   readonly credentials: Readonly<Record<string, string>>;
 }
 
-/** A session of the person's own role. The endpoint takes whoever comes for the root user otherwise, who is nobody. */
+/** Assumes a role for the user. Without one, the endpoint treats every caller as the root user. */
 export async function personOf(sts: STSClient, github: string): Promise<Person> {
   const asked = { RoleArn: `arn:aws:iam::${account}:role/${github}`, RoleSessionName: github };
   const { Credentials, AssumedRoleUser } = await sts.send(new AssumeRoleCommand(asked));
-  if (!Credentials || !AssumedRoleUser) throw new Error('the endpoint lends no credentials');
+  if (!Credentials || !AssumedRoleUser) throw new Error('AssumeRole returned no credentials');
   return {
     github,
     principal: String(AssumedRoleUser.Arn),

@@ -1,6 +1,6 @@
 import type { StoryResult } from '../e2e/demo/result.ts';
 
-/** A step around the story: deploying, pointing, removing. */
+/** A timed step, such as the deployment. */
 export interface Stage {
   readonly name: string;
   readonly seconds: number;
@@ -21,7 +21,7 @@ export interface Transcript {
   readonly story: StoryResult;
 }
 
-/** The transcript as a page, `docs/deploy-proof.md`. */
+/** Renders `docs/deploy-proof.md`. */
 export function page(transcript: Transcript): string {
   const { story, stages, resources } = transcript;
   const count = Object.values(resources).reduce((sum, n) => sum + n, 0);

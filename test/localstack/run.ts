@@ -32,17 +32,17 @@ export interface RunOptions {
   readonly print: (text: string) => void;
 }
 
-/** From an endpoint without us to an endpoint without us. False when something was not as it should be; it has been printed. */
+/** Deploys, tests and removes Lockkeeper. Prints any failure and returns false. */
 export async function run(options: RunOptions): Promise<boolean> {
   const { endpoint, folder, print } = options;
   const clients = clientsOf(endpoint);
   const stages: Stage[] = [];
   const stage = stageTo(stages, print);
   const cdk: CdkOptions = { endpoint, folder, note: (text) => appendFileSync(join(folder, 'cdk.log'), text) };
-  print(`Lockkeeper, deployed at ${endpoint.url} (${endpoint.version}), in front of a fake cloud on this machine.\n`);
+  print(`Deploying Lockkeeper to ${endpoint.url} (${endpoint.version}), with simulated providers.\n`);
   try {
     if (countOf(await whatIsLeft(clients)) > 0) {
-      await stage('clear away what an earlier run left', async () => {
+      await stage('remove the previous deployment', async () => {
         await destroy(cdk);
         await clear(clients);
       });
@@ -80,17 +80,17 @@ function stageTo(stages: Stage[], print: (text: string) => void): StageOf {
   };
 }
 
-/** Puts the secrets, points the functions at the fake cloud, and plays the chapters; then reads what the functions logged. */
+/** Configures the deployment and runs the chapters. */
 async function tell(options: RunOptions, clients: Clients, deployed: Deployed, stage: StageOf): Promise<StoryResult> {
   const { endpoint, folder, print } = options;
   const sim = await startSim();
   const checkout = checkoutOf(endpoint, sim);
   try {
-    await stage('put the secrets', () => putSecrets(clients.secrets, deployed.outputs));
+    await stage('store the secrets', () => putSecrets(clients.secrets, deployed.outputs));
     const urls = { NEON_API_URL: sim.urls.neon, VERCEL_API_URL: sim.urls.vercel, CLERK_API_URL: sim.urls.clerk, GITHUB_API_URL: sim.urls.github };
     const place = { template: deployed.template, table: String(deployed.outputs['TableName']) };
     const functions = await stage(
-      'point the functions at the fake cloud',
+      'point the functions at the simulator',
       () => pointFunctions(clients.lambda, place, urls),
       (made) => `${made.length} functions`,
     );
@@ -99,7 +99,7 @@ async function tell(options: RunOptions, clients: Clients, deployed: Deployed, s
     const [ada, grace] = await Promise.all([personOf(clients.sts, 'ada'), personOf(clients.sts, 'grace')]);
     const told = [...chapters, terminal(checkout, ada, grace), production(checkout, ada, grace), doctor(endpoint), logs(() => logLines(endpoint, stackName))];
     return await stage(
-      'the story',
+      'run the demo',
       () => play(world, told, teller),
       (story) => `${story.chapters.filter(({ ok }) => ok).length} of ${told.length} chapters`,
     );
@@ -109,7 +109,7 @@ async function tell(options: RunOptions, clients: Clients, deployed: Deployed, s
   }
 }
 
-/** `cdk destroy` takes the stack away and leaves the state, as the design says; a test's state is then cleared away. */
+/** Checks that `cdk destroy` retains the state, then deletes that too. */
 async function remove(cdk: CdkOptions, clients: Clients, stage: StageOf): Promise<boolean> {
   const left = await stage(
     'cdk destroy',
@@ -117,9 +117,9 @@ async function remove(cdk: CdkOptions, clients: Clients, stage: StageOf): Promis
       await destroy(cdk);
       return whatIsLeft(clients);
     },
-    (kept) => `what must outlive it is there: ${kept.tables.length} table, ${kept.buckets.length} bucket, ${ownKeys(kept).length} keys`,
+    (kept) => `retained ${kept.tables.length} table, ${kept.buckets.length} bucket, ${ownKeys(kept).length} keys`,
   );
-  await stage('clear the kept state away', () => clear(clients));
+  await stage('delete the retained resources', () => clear(clients));
   return left.tables.length === 1 && left.buckets.length === 1 && ownKeys(left).length === 2;
 }
 

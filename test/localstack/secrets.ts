@@ -3,7 +3,7 @@ import { CreateSecretCommand, PutSecretValueCommand, type SecretsManagerClient }
 import { demoSeed } from '../../infra/simulator/seed.ts';
 import { canaries } from '../e2e/house.ts';
 
-/** Fills what the stack left for a person to fill, and creates the secrets that plans name (`env://NAME` below their environment). */
+/** Sets the installation's secrets, and those that plans reference as `env://NAME`. */
 export async function putSecrets(client: SecretsManagerClient, outputs: Readonly<Record<string, string>>): Promise<void> {
   const { WEBHOOK, ...plans } = canaries;
   const put = (SecretId: string, SecretString: string) => client.send(new PutSecretValueCommand({ SecretId, SecretString }));

@@ -1,7 +1,6 @@
 /**
- * `npm run test:localstack`: deploys the real template to a LocalStack-compatible endpoint with the CDK's own command line, tells the story
- * there over HTTP, reads the end past Lockkeeper's code, and removes everything. Exits 0 when all of it was as it should be, or when
- * no endpoint answers and none is required; 1 otherwise; 2 for a wrong flag.
+ * `npm run test:localstack`: deploys the real template to a LocalStack-compatible endpoint, runs the demo against it and removes it. Exits 0
+ * on success or if the endpoint is absent and optional, 1 on failure and 2 for invalid arguments.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -40,7 +39,7 @@ async function play(endpoint: Endpoint, flags: NonNullable<ReturnType<typeof rea
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-deployed-'));
   const ok = await run({ endpoint, folder, ...flags, print: (text) => void process.stdout.write(text) });
   if (ok) rmSync(folder, { recursive: true, force: true });
-  else console.error(`What the CDK and the functions printed lies in ${folder}`);
+  else console.error(`CDK and function logs are in ${folder}`);
   return ok ? 0 : 1;
 }
 

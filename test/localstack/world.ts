@@ -4,15 +4,12 @@ import type { StoryWorld } from '../e2e/demo/world.ts';
 import { type DeployedParts, deployedHouse } from './house.ts';
 import { queueOutputs } from './queues.ts';
 
-/**
- * The story's world over a deployed stack. Nobody looks into its functions: there is no journal of invocations, and nothing is held
- * on the way to the table, so chapters that need either are told in another way or not at all (`chapters.ts`).
- */
+/** The demo's context for a deployment. It has no invocation journal or table proxy, so `chapters.ts` replaces or omits chapters that need them. */
 export function deployedWorld(parts: DeployedParts, folder: string): StoryWorld {
   const file = join(folder, 'functions.log');
   writeFileSync(file, '');
   const refuse = async (): Promise<never> => {
-    throw new Error('nothing is held on the way to a deployed table');
+    throw new Error('a deployment has no table proxy');
   };
   return {
     house: deployedHouse(parts),

@@ -4,10 +4,10 @@ import type { StoryWorld } from './world.ts';
 export interface Chapter {
   readonly name: string;
   readonly title: string;
-  /** Chapters whose end it begins with. */
+  /** Chapters that must run first. */
   readonly after: readonly string[];
-  /** Why it cannot be told on this machine; undefined: it can. Absent: it always can. */
+  /** Returns a reason to skip the chapter on this machine, if there is one. */
   needs?(): Promise<string | undefined>;
-  /** Plays it and judges its end. @throws StoryFailed */
+  /** Runs the chapter and checks its result. @throws DemoFailed */
   tell(world: StoryWorld, page: Page): Promise<void>;
 }

@@ -13,7 +13,6 @@ import { stack } from './steps/stack.ts';
 import { takeover } from './steps/takeover.ts';
 import { unchanged } from './steps/unchanged.ts';
 
-/** The story, in the order in which it is told. */
 export const chapters: readonly Chapter[] = [
   opening,
   again,
@@ -30,7 +29,7 @@ export const chapters: readonly Chapter[] = [
   stack,
 ];
 
-/** The chapters of these names with all that they begin with, in order; the whole story for none. */
+/** Returns the named chapters and their prerequisites in order, or all chapters if none is named. */
 export function chosen(names: readonly string[]): readonly Chapter[] {
   if (names.length === 0) return chapters;
   const wanted = new Set(names);

@@ -5,7 +5,6 @@ import type { StoryResult } from './result.ts';
 
 type Paint = ReturnType<typeof pc.createColors>;
 
-/** Columns of AWS requests: what is asked of each service. */
 const columns: readonly { readonly head: string; readonly kinds: readonly Kind[] }[] = [
   { head: 'DDB w', kinds: ['tableWrite'] },
   { head: 'DDB r', kinds: ['tableRead'] },
@@ -15,12 +14,12 @@ const columns: readonly { readonly head: string; readonly kinds: readonly Kind[]
   { head: 'other', kinds: ['secret', 'event', 'webhook', 'transition'] },
 ];
 
-/** Columns of text, before those of figures. */
+/** The first columns are left-aligned text; the rest are numbers. */
 const words = 3;
 
-/** The short table at the end: chapter, runs, provider writes, AWS requests by kind, seconds; and what it cost. */
+/** Formats the runs, provider writes, AWS requests and duration of each chapter, and the total cost. */
 export function closingTable({ chapters, total, cost, proven }: StoryResult, paint: Paint): string[] {
-  const head = ['', 'chapter', 'its runs end', 'cloud w', ...columns.map((column) => column.head), 's'];
+  const head = ['', 'chapter', 'run outcomes', 'writes', ...columns.map((column) => column.head), 's'];
   const rows = chapters.map((chapter) => [
     chapter.ok ? '✓' : '✗',
     chapter.name,
@@ -39,8 +38,8 @@ export function closingTable({ chapters, total, cost, proven }: StoryResult, pai
     ...rows.map((row) => (row[0] === '✓' ? text(row) : paint.red(text(row)))),
     rule,
     paint.bold(text(last)),
-    paint.dim('cloud w: writes at Neon, Vercel, Clerk. DDB: DynamoDB writes and reads.'),
-    paint.dim('other: Secrets Manager, EventBridge, HTTP API, transitions of Step Functions.'),
+    paint.dim('writes: writes to Neon, Vercel and Clerk. DDB w, DDB r: DynamoDB writes and reads. s: seconds.'),
+    paint.dim('other: Secrets Manager, EventBridge and HTTP API requests, and Step Functions transitions.'),
     '',
     ...proven.map((sentence) => `${paint.green('✓')} ${sentence}`),
     ...(proven.length > 0 ? [''] : []),

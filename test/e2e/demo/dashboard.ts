@@ -5,12 +5,12 @@ import { advanceUntil } from '../until.ts';
 import { check } from './expect.ts';
 import { quiet, type StoryWorld } from './world.ts';
 
-/** What people do on the dashboard issue, and what starts a scan. */
+/** User actions on the dashboard issue. */
 
-/** The dashboard once its body says something, as people read it. */
+/** Waits until the dashboard contains the given text. */
 export function dashboardOf({ house }: StoryWorld, says: string): Promise<Issue> {
   let issue: Issue | undefined;
-  const what = (): string => `the dashboard to say “${says}”: ${issue?.body ?? 'there is none'}`;
+  const what = (): string => `the dashboard to show “${says}”: ${issue?.body ?? 'no dashboard'}`;
   return advanceUntil(house.stack, what, (working) => {
     if (working) return undefined;
     const issues = (house.sim.state().github.repositories[0]?.issues ?? []).filter(({ open }) => open);
@@ -20,20 +20,20 @@ export function dashboardOf({ house }: StoryWorld, says: string): Promise<Issue>
   });
 }
 
-/** The schedule looks; the scan that it has made, once it is over. */
+/** Invokes the schedule and waits for the scan that it starts. */
 export async function scheduledScan(world: StoryWorld): Promise<Run> {
   const before = new Set((await world.house.runs({ list: 'scan' })).map(({ id }) => id));
   await world.house.stack.invoke('schedule', { scheduledAt: new Date().toISOString() });
   return newRun(world, 'scan', (run) => run.options.scan?.by === 'schedule' && !before.has(run.id));
 }
 
-/** Somebody ticks a box, of the row of a stack where `line` names one, and GitHub tells Lockkeeper; the run that it starts, once it is over. */
+/** Selects a checkbox, on a stack's row if `line` is given, and waits for the run that it starts. */
 export async function tickBox(world: StoryWorld, number: number, box: 'apply' | 'repair', author: string, line?: string): Promise<Run> {
   await tick(world, number, line === undefined ? `<!-- lockkeeper:${box} ` : ` line="${line}"`, author);
   return newRun(world, 'run', ({ options: { ticked } }) => ticked?.box === box && ticked.line === line);
 }
 
-/** The same of the box that has everything looked at; the scan, once it is over. */
+/** Selects the rescan checkbox and waits for the scan. */
 export async function rescan(world: StoryWorld, number: number, author: string): Promise<Run> {
   await tick(world, number, '<!-- lockkeeper:rescan ', author);
   return newRun(world, 'scan', (run) => run.options.scan?.by === 'person');

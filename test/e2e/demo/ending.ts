@@ -8,7 +8,7 @@ import { checksOf, commentsOf, leaseOf, ledgerOf, readScopeLease } from './moves
 import { versionsOf } from './stored.ts';
 import { quiet, type StoryWorld } from './world.ts';
 
-/** What must be true however the story was told: nothing held, nothing lost, nothing told that is secret. @throws StoryFailed */
+/** Checks the invariants that must hold after any selection of chapters. @throws DemoFailed */
 export async function judgeEnding(world: StoryWorld): Promise<string[]> {
   await quiet(world);
   const proven: string[] = [];
@@ -23,7 +23,7 @@ export async function judgeEnding(world: StoryWorld): Promise<string[]> {
   const runs = await world.house.runs();
   for (const pull of world.pulls.values()) {
     const lease = await leaseOf(world, pull);
-    check(lease === undefined || lease.released, `the lease of pr-${pull.number} is given back`, lease);
+    check(lease === undefined || lease.released, `the lease of pr-${pull.number} is released`, lease);
     const markers = commentsOf(world, pull).map(({ body }) => /^<!-- .* -->/.exec(body)?.[0]);
     check(markers.length > 0 && new Set(markers).size === markers.length, `#${pull.number} has one comment of each kind`, markers);
     await judgeChain(world, `preview/pr-${pull.number}`);
@@ -31,7 +31,7 @@ export async function judgeEnding(world: StoryWorld): Promise<string[]> {
     check(intents.length === 0, `no intent is left in pr-${pull.number}`, intents);
   }
   if (runs.some((run) => run.environment === 'production')) {
-    check((await readScopeLease(world, productionScope))?.released === true, 'the lease of production is given back');
+    check((await readScopeLease(world, productionScope))?.released === true, 'the production lease is released');
     await judgeChain(world, 'production/main');
   }
   for (const commit of new Set(runs.map((run) => run.commit))) {
@@ -40,11 +40,11 @@ export async function judgeEnding(world: StoryWorld): Promise<string[]> {
     const stuck = checks.filter(({ status, externalId }) => status !== 'completed' && !waits(externalId)).map(({ name }) => name);
     check(checks.length > 0 && stuck.length === 0, `commit ${commit.slice(0, 7)} has check runs, and only those of waiting runs are in progress`, stuck);
   }
-  prove(true, 'no lease is held and no intent is left');
-  prove(true, 'one comment a pull request and environment, no check run left open by a finished run');
-  prove(true, 'every receipt names the one before: no gap');
+  prove(true, 'all leases are released and no write is left unfinished');
+  prove(true, 'each pull request has one comment per environment, and finished runs have completed their checks');
+  prove(true, 'the receipts form an unbroken hash chain');
   const leaks = leaksIn(world, await everySink(world));
-  prove(leaks.length === 0, 'no secret value in table, bucket, GitHub, messages or logs, in any encoding', leaks);
+  prove(leaks.length === 0, 'no secret appears in the table, bucket, GitHub, queue messages or logs, plain or encoded', leaks);
   return proven;
 }
 
@@ -54,6 +54,6 @@ async function judgeChain(world: StoryWorld, scope: string): Promise<void> {
   check(bodies.length > 0, `${scope} has a receipt`);
   for (const [at, body] of bodies.entries()) {
     const wanted = at === 0 ? null : digestOf(String(bodies[at - 1]));
-    check((JSON.parse(body) as LatestReceipt).previous === wanted, `receipt ${at + 1} of ${scope} names the one before`);
+    check((JSON.parse(body) as LatestReceipt).previous === wanted, `receipt ${at + 1} of ${scope} links to the previous receipt`);
   }
 }

@@ -1,9 +1,9 @@
-/** Something did not end as the story says it does. The message is for the person who ran it. */
+/** A check in the demo failed. */
 export class StoryFailed extends Error {
   override readonly name = 'StoryFailed';
 }
 
-/** @throws StoryFailed with the sentence that was to be true, and what is true instead. */
+/** @throws DemoFailed with the expectation and the actual value. */
 export function check(holds: boolean, sentence: string, instead?: unknown): asserts holds {
   if (holds) return;
   throw new StoryFailed(instead === undefined ? sentence : `${sentence}; instead: ${typeof instead === 'string' ? instead : JSON.stringify(instead)}`);

@@ -1,15 +1,15 @@
 import { appendFileSync } from 'node:fs';
 
-/** What functions print while the story is told: kept in a file, away from the telling. */
+/** Keeps the functions' logs in a file, separate from the demo's output. */
 export interface FunctionLog {
   readonly file: string;
-  /** Writes to the real standard output, which is the story's own. */
+  /** Writes to the real stdout. */
   print(text: string): void;
   note(message: string, error?: unknown): void;
   restore(): void;
 }
 
-/** From now on whatever is written to standard output in this process goes to `file`: the embedded functions log there. */
+/** Redirects this process's stdout, where the emulated functions log, to `file`. */
 export function divertOutput(file: string): FunctionLog {
   const original = process.stdout.write;
   const print = original.bind(process.stdout);

@@ -1,22 +1,22 @@
 import { appendFileSync, readFileSync } from 'node:fs';
 
-/** One line of the journal: an invocation began, with the messages it got, or ended. */
+/** The start or end of an invocation. */
 export type Entry =
   | { readonly at: 'begin'; readonly id: string; readonly entry: string; readonly pid: number; readonly bodies: readonly string[] }
   | { readonly at: 'end'; readonly id: string; readonly handedBack: boolean };
 
-/** An invocation, as the journal tells it. `over`: it ended, or its process is gone. */
+/** `over`: the invocation ended or its process died. */
 export interface Invocation {
   readonly id: string;
   readonly entry: string;
   readonly pid: number;
   readonly bodies: readonly string[];
   readonly over: boolean;
-  /** Its message goes back to the queue. */
+  /** The message was returned to the queue. */
   readonly handedBack: boolean;
 }
 
-/** Every invocation, in whatever process it ran: a file that each of them appends to. */
+/** An append-only file that records invocations from all processes. */
 export interface Journal {
   readonly file: string;
   invocations(): Invocation[];
@@ -51,7 +51,7 @@ export function isAlive(pid: number): boolean {
 
 type Handler = (event: never, context: never, ...rest: never[]) => unknown;
 
-/** The same handler, with its invocations noted. */
+/** Wraps a handler to record its invocations. */
 export function journaled(file: string, entry: string, handler: Handler): Handler {
   return async (event: never, context: never) => {
     const id = (context as { awsRequestId: string }).awsRequestId;

@@ -5,12 +5,12 @@ import { push, runOf } from './moves.ts';
 import { checkoutPlan } from './plans.ts';
 import type { StoryWorld } from './world.ts';
 
-/** Where everything listens, and commands to paste. */
+/** The endpoints and example commands that `--keep` prints. */
 export interface Kept {
   readonly webhook: string;
   readonly fakes: Readonly<Record<string, string>>;
   readonly control: string;
-  /** Endpoints as the AWS SDKs and command line read them, and what is found there. */
+  /** Environment variables for the AWS SDK and CLI, plus resource names. */
   readonly aws: Readonly<Record<string, string>>;
   readonly functionsLog: string;
   readonly messages: string;
@@ -20,10 +20,10 @@ export interface Kept {
 
 const branch = 'playground';
 
-/** Opens one more pull request, which stays open to be played with. */
+/** Opens a pull request for the user to experiment with. */
 export async function playground(world: StoryWorld): Promise<Kept> {
   const { stack, sim, webhookUrl, webhookSecret } = world.house;
-  const { pull } = await push(world, branch, 'Yours to play with', { 'release.plan.yaml': checkoutPlan('preview') });
+  const { pull } = await push(world, branch, 'Playground', { 'release.plan.yaml': checkoutPlan('preview') });
   await runOf(world, pull.sha);
   const hook = sim.control.webhook('pull_request.opened', { number: pull.number });
   const body = JSON.stringify(hook.payload);
@@ -45,9 +45,9 @@ export async function playground(world: StoryWorld): Promise<Kept> {
 function tries(control: string, number: number, webhook: string): Kept['tries'] {
   const post = (path: string, body: unknown) => `curl -sS -X POST ${control}/${path} -H 'content-type: application/json' -d '${JSON.stringify(body)}'`;
   return [
-    { what: 'redeliver the last webhook, under its old delivery id (nothing happens)', command: post('redeliver', {}) },
+    { what: 'redeliver the last webhook with the same delivery id (it is ignored)', command: post('redeliver', {}) },
     { what: 'edit a value in the fake Vercel console', command: post('edit', { edit: 'vercel.set', key: 'CHECKOUT_MODE', branch, value: 'edited-by-hand' }) },
-    { what: 'send the pull request’s webhook under a new delivery id (the edit is refused)', command: webhook.replace('DELIVERY', '$(date +%s%N)') },
+    { what: 'send the pull request’s webhook with a new delivery id (the run reports drift)', command: webhook.replace('DELIVERY', '$(date +%s%N)') },
     {
       what: 'read its comment',
       command: `curl -sS ${control}/state | node -e 'const s = JSON.parse(require("fs").readFileSync(0)); for (const c of s.github.repositories[0].comments) if (c.issue === ${number}) console.log(c.body)'`,
@@ -60,7 +60,7 @@ function signed(url: string, file: string, headers: Readonly<Record<string, stri
   return `curl -sS -X POST ${url} ${needed.join(' ')} --data-binary @${file}`;
 }
 
-/** Says where everything listens, and waits to be stopped. */
+/** Prints the endpoints and waits for Ctrl-C. */
 export async function keepOpen(kept: Kept, print: ((text: string) => void) | undefined, stopped: Promise<void>): Promise<void> {
   const alive = setInterval(() => undefined, 60_000);
   print?.(`${keptText(kept).join('\n')}\n`);
@@ -71,14 +71,14 @@ export async function keepOpen(kept: Kept, print: ((text: string) => void) | und
 function keptText({ webhook, fakes, control, functionsLog, pullRequest, tries }: Kept): string[] {
   return [
     '',
-    `Everything stays up. Pull request #${pullRequest} (branch ${branch}) is open, for you to play with.`,
+    `The emulator is still running. Use pull request #${pullRequest} (branch ${branch}) to experiment.`,
     '',
     `  webhook  ${webhook}`,
     ...Object.entries(fakes).map(([name, url]) => `  ${name.padEnd(8)} ${url}`),
-    `  control  ${control}   (lists what it takes)`,
+    `  control  ${control}   (lists its commands)`,
     `  logs     ${functionsLog}`,
     ...tries.flatMap(({ what, command }) => ['', `# ${what}`, command]),
     '',
-    'Ctrl-C stops it.',
+    'Press Ctrl-C to stop.',
   ];
 }

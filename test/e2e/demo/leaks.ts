@@ -3,10 +3,10 @@ import { canaries } from '../house.ts';
 import { everyItem, versionsOf } from './stored.ts';
 import type { StoryWorld } from './world.ts';
 
-/** Texts of one place each where no secret may ever be. */
+/** Text that must contain no secrets, by location. */
 export type Sinks = Readonly<Record<string, readonly string[]>>;
 
-/** Where a secret value was found, in whatever spelling. Names the place and the secret's kind, never the value. */
+/** Returns the kind and location of each leaked secret, never its value. */
 export function leaksIn(world: StoryWorld, sinks: Sinks): string[] {
   const secrets = secretsOf(world);
   return Object.entries(sinks).flatMap(([sink, texts]) =>
@@ -37,7 +37,7 @@ function spellings(value: string): string[] {
   return [value, encodeURIComponent(value), ...base64, Buffer.from(value).toString('hex')];
 }
 
-/** Everything that Lockkeeper wrote or said: table, every version of every object, GitHub, logs, messages. */
+/** Collects everything that Lockkeeper stored, published, logged or queued. */
 export async function everySink(world: StoryWorld): Promise<Sinks> {
   return {
     'the table': await everyItem(world),

@@ -1,13 +1,10 @@
-/**
- * The line worker as the story runs it: the product's bundle in a process of its own, which takes the slow road to the
- * table, keeps its log away from the telling, and notes what it works on.
- */
+/** Wraps the line worker's bundle for the demo: routes DynamoDB through the proxy, logs to a file and records invocations. */
 import { appendFileSync } from 'node:fs';
 import { journaled } from './journal.ts';
 
 const required = (name: string): string => {
   const value = process.env[name];
-  if (value === undefined) throw new Error(`the story's worker needs ${name}`);
+  if (value === undefined) throw new Error(`the demo worker needs ${name}`);
   return value;
 };
 

@@ -15,9 +15,9 @@ import { advanceUntil } from '../until.ts';
 import { check, StoryFailed } from './expect.ts';
 import type { Pull, StoryWorld } from './world.ts';
 
-/** What people do in the story, and what can be seen afterwards. */
+/** User actions and queries shared by the demo's chapters. */
 
-/** Pushes a branch; opens its pull request the first time. GitHub tells Lockkeeper, and has its answer. */
+/** Pushes a branch, opens a pull request if it has none, and delivers the webhook. */
 export async function push(
   world: StoryWorld,
   branch: string,
@@ -38,14 +38,14 @@ export async function push(
 
 export function pullOf(world: StoryWorld, branch: string): Pull {
   const pull = world.pulls.get(branch);
-  if (!pull) throw new StoryFailed(`the story has no pull request of ${branch} yet`);
+  if (!pull) throw new StoryFailed(`the demo has no pull request for ${branch} yet`);
   return pull;
 }
 
 export const scopeOf = (pull: Pull): string =>
   scopeKey({ repository: String(demo.repositoryId), plan: 'main', environment: 'preview', scope: `pr-${pull.number}` });
 
-/** The newest run of a commit once it satisfies `when`; by default, once it rests. */
+/** Waits until a commit's newest run satisfies `when`; by default, until it is paused or finished. */
 export const runOf = (world: StoryWorld, commit: string, when?: (run: Run) => boolean): Promise<Run> => world.house.runOf(commit, when);
 
 /** Resolves when a fake provider holds a request. */
@@ -72,7 +72,7 @@ export const leaseOf = (world: StoryWorld, pull: Pull) => readScopeLease(world, 
 export const commentsOf = (world: StoryWorld, pull: Pull): Comment[] =>
   (world.house.sim.state().github.repositories[0]?.comments ?? []).filter((comment) => comment.issue === pull.number);
 
-/** The checks of a commit, but the one that tells what merging it would do. */
+/** A commit's checks, excluding the merge preview. */
 export const checksOf = (world: StoryWorld, sha: string): CheckRun[] =>
   latestChecks(world.house.sim.state().github.repositories[0]?.checks).filter((one) => one.sha === sha && !one.name.endsWith(' after merge'));
 
@@ -83,10 +83,10 @@ export function commentOf(world: StoryWorld, pull: Pull): string {
   return (comments[0] as Comment).body;
 }
 
-/** Number of the newest request that any fake has seen. */
+/** Sequence number of the simulator's latest request. */
 export const mark = (world: StoryWorld): number => world.house.sim.requests().at(-1)?.at ?? 0;
 
-/** Writes at the providers (GitHub is no provider) after a mark. */
+/** Provider writes after the given request, excluding GitHub. */
 export const writesSince = (world: StoryWorld, since: number): LoggedWrite[] =>
   world.house.sim.writes({ since }).filter((write) => write.provider !== 'github');
 

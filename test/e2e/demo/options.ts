@@ -26,7 +26,6 @@ against a fake Neon, Vercel, Clerk and GitHub. No account, no network. Ends with
   --help            this text
 `;
 
-/** Reads the flags, or says what is wrong with them. */
 export function readOptions(args: readonly string[]): StoryOptions | { readonly wrong: string } {
   try {
     const { values } = parseArgs({
@@ -40,7 +39,7 @@ export function readOptions(args: readonly string[]): StoryOptions | { readonly 
       },
     });
     const unknown = values.chapter.find((name) => !chapters.some((chapter) => chapter.name === name));
-    if (unknown !== undefined) return { wrong: `there is no chapter ${unknown}; there is: ${chapters.map((chapter) => chapter.name).join(', ')}` };
+    if (unknown !== undefined) return { wrong: `unknown chapter ${unknown}; choose from: ${chapters.map((chapter) => chapter.name).join(', ')}` };
     const { bundles } = values;
     const missing = bundles === undefined ? undefined : [...entries, 'tool-job'].map((entry) => bundleOf(bundles, entry)).find((file) => !existsSync(file));
     if (missing !== undefined) return { wrong: `${missing} does not exist; run \`npm run build\` and pass --bundles dist` };

@@ -1,9 +1,9 @@
 import type { Run } from '../../../shared/model/run/run.ts';
 
-/** What a chapter writes on: the telling decides how it looks. */
+/** Collects a chapter's output. */
 export interface Page {
-  /** One step: what happened outside, and what Lockkeeper did about it. */
+  /** Reports an external event and Lockkeeper's response. */
   step(outside: string, lockkeeper: string): void;
-  /** Notes a run for the closing table. */
+  /** Adds a run to the summary table. */
   run(run: Run, note?: string): void;
 }

@@ -1,6 +1,6 @@
 import { demo } from '../../../infra/simulator/seed.ts';
 
-/** The plan files of the story, as they lie in the repository. */
+/** The demo's plan and policy files. */
 
 const top = `version: 1
 providers:
@@ -14,7 +14,7 @@ const database = `  - id: database
     op: branch
 `;
 
-/** A database branch, variables that stand on it, a login redirect that waits for the deployment, and one that was there before. */
+/** A database branch, variables that use it, a redirect that waits for the deployment, and a redirect that already exists. */
 export const checkoutPlan = (mode: string): string => `${top}${database}  - id: variables
     adapter: vercel
     op: env
@@ -32,7 +32,7 @@ export const checkoutPlan = (mode: string): string => `${top}${database}  - id: 
     url: ${demo.clerkRedirect}
 `;
 
-/** Reaches for a variable of another branch, whose pull request owns it. */
+/** Sets a variable that another pull request owns. */
 export const reachingPlan = (branch: string): string => `${top}${database}  - id: theirs
     adapter: vercel
     op: env
@@ -51,7 +51,7 @@ export const searchPlan = `${top}${database}  - id: variables
 
 export const searchCallback = 'https://search.storefront.acme.example/sso-callback';
 
-/** Two lines that start at once, so that two workers can die at once. */
+/** Has two independent lines, so that two workers can be killed at once. */
 export const callbackPlan = `${searchPlan}  - id: callback
     adapter: clerk
     op: redirect_allow
@@ -62,7 +62,7 @@ export const shopCallback = 'https://shop.acme.example/sso-callback';
 
 export const walletCallback = 'https://wallet.acme.example/sso-callback';
 
-/** What production needs, and no preview: two variables, and a redirect after them. */
+/** Two production variables and a redirect that depends on them. */
 export const productionPlan = (mode: string): string => `version: 1
 providers:
   vercel: { project: ${demo.vercelProject}, team: ${demo.vercelTeam} }
@@ -76,7 +76,7 @@ changes:
       STRIPE_KEY: { secret: env://STRIPE_KEY }
 ${redirect('callback', shopCallback)}`;
 
-/** The same with a redirect more. */
+/** The production plan with a second redirect. */
 export const walletPlan = (mode: string): string => productionPlan(mode) + redirect('wallet', walletCallback);
 
 const redirect = (id: string, url: string): string => `  - id: ${id}
@@ -87,14 +87,14 @@ const redirect = (id: string, url: string): string => `  - id: ${id}
     depends_on: [settings]
 `;
 
-/** Turns on what looks at production. */
+/** Enables drift scans in production. */
 export const driftPolicy = `version: 1
 environments:
   production:
     drift: { enabled: true, schedule: 15m }
 `;
 
-/** A stack, and a variable of the site that its output goes into. */
+/** Adds a Terraform stack and a variable that uses its output. */
 export const stackPlan = (tool: string, size: number): string => `${walletPlan('express')}  - id: shop
     adapter: terraform
     op: root
@@ -110,6 +110,6 @@ export const stackPlan = (tool: string, size: number): string => `${walletPlan('
     values: { ORDERS_QUEUE: { from: shop.queue } }
 `;
 
-/** Lets lines of production run infrastructure tools, beside what looks at it. */
+/** Also allows stacks in production. */
 export const stackPolicy = `${driftPolicy}    stacks: {}
 `;

@@ -5,7 +5,7 @@ const width = 30;
 const redrawMs = 100;
 const clearLine = '\r\x1b[2K';
 
-/** A bar that fills over the expected time and goes away when the wait is over; one plain line where nobody watches. */
+/** Shows a progress bar while waiting, or one plain line if stdout is not a terminal. */
 export async function progressBar<T>({ print, live, colour }: Screen, what: string, expectedMs: number, coming: Promise<T>): Promise<T> {
   const expected = Math.max(1, expectedMs);
   if (!live) {

@@ -1,18 +1,18 @@
 import type { RequestCounts } from '../../../infra/local/data-plane/request-counts.ts';
 import { type Kind, prices } from './prices.ts';
 
-/** AWS requests by `<service>.<operation>`, and by what they cost. */
+/** AWS request counts by `<service>.<operation>` and by price category. */
 export interface Requests {
   readonly byOperation: Readonly<Record<string, number>>;
   readonly byKind: Readonly<Record<Kind, number>>;
 }
 
-/** What was counted up to a moment: the stack's requests, invocations, webhooks that came in, transitions. */
+/** Cumulative counters at one point in time. */
 export interface Meter {
   readonly counts: RequestCounts;
   readonly invocations: number;
   readonly webhooks: number;
-  /** Of the state machine. */
+  /** Step Functions state transitions. */
   readonly transitions: number;
 }
 
@@ -33,10 +33,7 @@ const kinds: Readonly<Record<string, Kind>> = {
   'states.Transition': 'transition',
 };
 
-/**
- * Step Functions charges for transitions, not for what starts an execution or completes a token; CodeBuild for the minutes of its builds, which
- * depend on the machine.
- */
+/** These requests are free: Step Functions bills transitions, and CodeBuild bills minutes. */
 const free: ReadonlySet<string> = new Set([
   'aws.StartExecution',
   'aws.SendTaskSuccess',
@@ -49,16 +46,13 @@ const free: ReadonlySet<string> = new Set([
 function kindOf(operation: string): Kind | undefined {
   if (free.has(operation)) return undefined;
   const kind = operation.startsWith('sqs.') ? 'queue' : kinds[operation];
-  if (!kind) throw new Error(`the story has no price for ${operation}`);
+  if (!kind) throw new Error(`the demo has no price for ${operation}`);
   return kind;
 }
 
 const deletes = 'sqs.DeleteMessageBatch';
 
-/**
- * What was asked between two readings. Lambda's own pollers ask the queues on our account: a delete is counted, and a receive
- * with it; how often they look at an empty queue depends on time alone and is left out.
- */
+/** Returns the requests between two readings. For Lambda's pollers, counts one receive per delete and omits empty polls, which depend only on elapsed time. */
 export function between(before: Meter, after: Meter): Requests {
   const byOperation: Record<string, number> = {};
   const add = (operation: string, n: number) => {

@@ -1,13 +1,12 @@
 import type { Kind } from './prices.ts';
 import type { Requests } from './requests.ts';
 
-/** One step as it was told. */
+/** An external event and Lockkeeper's response. */
 export interface Step {
   readonly outside: string;
   readonly lockkeeper: string;
 }
 
-/** A run as it stood when the chapter was over. */
 export interface ToldRun {
   readonly id: string;
   readonly kind: string;
@@ -15,7 +14,7 @@ export interface ToldRun {
   readonly note?: string;
 }
 
-/** What one chapter came to. `problem` says what did not end as it should. */
+/** `problem` describes the failed check. */
 export interface ChapterResult {
   readonly name: string;
   readonly title: string;
@@ -23,23 +22,23 @@ export interface ChapterResult {
   readonly problem?: string;
   readonly steps: readonly Step[];
   readonly runs: readonly ToldRun[];
-  /** Requests that were meant to change something at Neon, Vercel or Clerk. */
+  /** Write requests to Neon, Vercel or Clerk. */
   readonly providerWrites: number;
-  /** Its part of the fakes' log: after the request with the first number, up to the second (`GET /_control/requests?since=`). */
+  /** The chapter's range in the simulator's request log, start exclusive (`GET /_control/requests?since=`). */
   readonly log: readonly [number, number];
   readonly aws: Requests;
   readonly seconds: number;
 }
 
-/** The whole story: the document of `--json`, which `--keep` adds `kept` to (`keep.ts`). */
+/** The output of `--json`. `--keep` adds `kept` (see `keep.ts`). */
 export interface StoryResult {
   readonly format: 1;
   readonly ok: boolean;
   readonly problem?: string;
   readonly chapters: readonly ChapterResult[];
-  /** Chapters that cannot be told on this machine. */
+  /** Chapters that were skipped on this machine. */
   readonly untold: readonly { readonly name: string; readonly title: string; readonly why: string }[];
-  /** What was proven about the end. */
+  /** The final checks that passed. */
   readonly proven: readonly string[];
   readonly total: { readonly providerWrites: number; readonly aws: Requests; readonly seconds: number };
   readonly cost: { readonly dollars: number; readonly prices: { readonly asOf: string; readonly region: string } & Readonly<Record<Kind, number>> };

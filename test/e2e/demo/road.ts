@@ -1,20 +1,18 @@
 import { createServer, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { listenOnLoopback } from '../../../infra/local/http/loopback.ts';
 
-/** What came of a request that was held on the road. */
 export interface Arrival {
   readonly status: number;
   readonly body: string;
 }
 
-/** The workers' way to the table: every request passes, but for one that may be held up and arrive late, whoever sent it being dead by then. */
+/** A proxy between the workers and DynamoDB that can delay one request until after its sender has been killed. */
 export interface Road {
   readonly url: string;
-  /** Where the road leads. */
   leadTo(endpoint: string): void;
-  /** Holds the next request whose body matches. Resolves when it is there. */
+  /** Holds the next request whose body matches. Resolves when it arrives. */
   hold(matches: (body: string) => boolean): Promise<void>;
-  /** Lets the held request go on to the table, and returns the table's answer. */
+  /** Forwards the held request and returns DynamoDB's response. */
   release(): Promise<Arrival>;
   close(): Promise<void>;
 }
@@ -42,7 +40,7 @@ export async function openRoad(): Promise<Road> {
         const { status, headers, text } = await pass(endpoint, passage);
         response.writeHead(status, headers).end(text);
       } catch {
-        response.destroy(); // the table is gone: the sender sees a broken connection, as it would
+        response.destroy(); // DynamoDB has stopped, so the sender sees a broken connection
       }
     });
   });
@@ -58,7 +56,7 @@ export async function openRoad(): Promise<Road> {
         barrier = { matches, arrived };
       }),
     async release() {
-      if (!held) throw new Error('no request is held on the road');
+      if (!held) throw new Error('the proxy is not holding a request');
       const { status, text } = await pass(endpoint, held);
       held = undefined;
       return { status, body: text };

@@ -4,11 +4,10 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { StoryWorld } from './world.ts';
 
-/** The infrastructure tool of the story, as a person has it on a machine of their own. */
+/** Runs the locally installed Terraform or OpenTofu. */
 
 const run = promisify(execFile);
 
-/** The tool that is on this machine; undefined where there is none. */
 export async function toolHere(): Promise<'terraform' | 'tofu' | undefined> {
   for (const tool of ['terraform', 'tofu'] as const) {
     const answer = await run(tool, ['version'], { env: bare }).catch(() => undefined);
@@ -19,7 +18,7 @@ export async function toolHere(): Promise<'terraform' | 'tofu' | undefined> {
 
 const bare = { PATH: process.env['PATH'] ?? '', CHECKPOINT_DISABLE: '1' };
 
-/** A root module whose state lies outside the repository, where every job finds it: a bucket, in a company. */
+/** A root module with its state outside the repository, in place of a remote backend. */
 export const shopRoot = (world: StoryWorld): string => `terraform {
   backend "local" {
     path = ${JSON.stringify(join(world.folder, 'shop.tfstate'))}
@@ -43,7 +42,7 @@ output "queue" {
 }
 `;
 
-/** Somebody applies the root from a machine of their own, with another size. */
+/** Applies the root outside Lockkeeper. */
 export async function applyByHand(world: StoryWorld, tool: string, root: string, size: number): Promise<void> {
   const folder = join(world.folder, 'by-hand');
   mkdirSync(folder, { recursive: true });

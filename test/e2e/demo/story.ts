@@ -9,7 +9,7 @@ import type { ChapterResult, Step, StoryResult } from './result.ts';
 import type { Teller } from './teller.ts';
 import { quiet, type StoryWorld } from './world.ts';
 
-/** Plays the chapters one after another, up to the first that does not end as it should, and judges the end. */
+/** Runs the chapters in order until one fails, then checks the final state. */
 export async function play(world: StoryWorld, chapters: readonly Chapter[], teller: Teller): Promise<StoryResult> {
   const started = performance.now();
   const results: ChapterResult[] = [];
@@ -84,8 +84,8 @@ async function ending(world: StoryWorld): Promise<{ proven: string[]; problem?: 
   try {
     return { proven: await judgeEnding(world) };
   } catch (error) {
-    world.log.note('the ending is not as it should be', error);
-    return { proven: [], problem: `the ending: ${error instanceof Error ? error.message : String(error)}` };
+    world.log.note('a final check failed', error);
+    return { proven: [], problem: `final checks: ${error instanceof Error ? error.message : String(error)}` };
   }
 }
 

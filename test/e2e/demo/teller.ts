@@ -3,10 +3,9 @@ import { closingTable } from './closing-table.ts';
 import { progressBar } from './progress-bar.ts';
 import type { StoryResult } from './result.ts';
 
-/** How the story reaches whoever watches. */
+/** Prints the demo's progress. */
 export interface Teller {
   chapter(number: number, of: number, title: string): void;
-  /** The chapter cannot be told here. */
   untold(why: string): void;
   step(outside: string, lockkeeper: string): void;
   wait<T>(what: string, expectedMs: number, coming: Promise<T>): Promise<T>;
@@ -15,16 +14,15 @@ export interface Teller {
 
 export interface Screen {
   print(text: string): void;
-  /** A person watches: lines may be redrawn. */
+  /** Output is a terminal, so lines may be redrawn. */
   readonly live: boolean;
   readonly colour: boolean;
   readonly columns: number;
 }
 
-/** Says nothing: for `--json`. */
+/** Used for `--json`. */
 export const silent: Teller = { chapter() {}, untold() {}, step() {}, wait: (_what, _expectedMs, coming) => coming, end() {} };
 
-/** Tells the story as text: a title a chapter, two lines a step, one table at the end. */
 export function textTeller(screen: Screen): Teller {
   const paint = pc.createColors(screen.colour);
   const line = (text = '') => screen.print(`${text}\n`);
@@ -39,7 +37,7 @@ export function textTeller(screen: Screen): Teller {
       line(`${paint.bold(`${number}/${of}  ${title}`)}`);
     },
     untold(why) {
-      wrapped(`    ${paint.yellow('–')}`, `not told: ${why}`, paint.yellow);
+      wrapped(`    ${paint.yellow('–')}`, `skipped: ${why}`, paint.yellow);
     },
     step(outside, lockkeeper) {
       wrapped(`    ${paint.dim('•')}`, outside, paint.dim);

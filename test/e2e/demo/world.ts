@@ -11,7 +11,6 @@ import { divertOutput, type FunctionLog } from './function-log.ts';
 import { type Journal, journaled, openJournal } from './journal.ts';
 import { openRoad, type Road } from './road.ts';
 
-/** A pull request as the story last left it. */
 export interface Pull {
   readonly number: number;
   readonly branch: string;
@@ -19,25 +18,25 @@ export interface Pull {
   readonly title: string;
 }
 
-/** Everything the story plays with: the house, and what lets it look into the workers and hold up their letters. */
+/** The harness, plus the demo's tools for observing workers and injecting faults. */
 export interface StoryWorld {
   readonly house: House;
   readonly folder: string;
   readonly log: FunctionLog;
   readonly journal: Journal;
   readonly road: Road;
-  /** The lines queue, to send to it what SQS delivers twice, and to lose what it holds. */
+  /** Used to duplicate and purge messages. */
   readonly linesQueue: { readonly url: string; readonly client: SQSClient };
   /** Open pull requests, by branch. */
   readonly pulls: Map<string, Pull>;
-  /** Stops everything. What was written down about the functions goes, too, unless somebody may want to read it. */
+  /** Stops everything, and deletes the logs unless asked to keep them. */
   close(keepNotes: boolean): Promise<void>;
 }
 
 /** The bundle of an entry point in a build folder. */
 export const bundleOf = (build: string, entry: string): string => resolve(build, 'functions', entry, 'index.mjs');
 
-/** Starts the stack on the bundles in `build`, or on fresh ones. */
+/** Starts the emulator with the bundles in `build`, or with fresh ones. */
 export async function openStory(build?: string): Promise<StoryWorld> {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-story-'));
   if (build === undefined) await bundleFunctions(join(import.meta.dirname, '../../..'), folder);

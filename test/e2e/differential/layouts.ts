@@ -6,7 +6,7 @@ export interface Layout {
   readonly files: Files;
   /** Parameters of its line. */
   readonly line?: Readonly<Record<string, unknown>>;
-  /** What a person adds to `init` and `apply` instead. */
+  /** The equivalent arguments for a manual `init` and `apply`. */
   readonly init?: readonly string[];
   readonly apply?: readonly string[];
 }
@@ -16,7 +16,7 @@ export type Layouts = Readonly<Record<string, Layout>>;
 const sees = (expression: string, name = 'seen'): string => `resource "terraform_data" "${name}" {\n  input = ${expression}\n}\n`;
 const each = (set: string): string => `resource "terraform_data" "each" {\n  for_each = ${set}\n}\n`;
 
-/** Other repositories, beside the one under test. */
+/** Repositories used as submodules and remote modules. */
 export const libraries: Readonly<Record<string, Files>> = {
   inner: { 'main.tf': sees('[path.module, file("${path.module}/a.txt")]'), 'a.txt': 'inner' },
   lib: { 'shared.tf': sees('"shared"', 'shared'), 'rules/a.json': '{}', 'rules/b.json': '{}', nested: { submodule: '../inner' } },

@@ -6,16 +6,19 @@ import { quiet } from '../../e2e/demo/world.ts';
 
 export const deployment: Chapter = {
   name: 'deployment',
-  title: 'The edit goes into the plan, and the deployment finishes',
+  title: 'The plan file is updated and the deployment finishes',
   after: ['console'],
   async tell(world, page) {
     const { sim, webhookUrl, webhookSecret } = world.house;
     const before = mark(world);
     const { pull } = await push(world, 'checkout', 'Checkout in debug mode', { 'release.plan.yaml': checkoutPlan('debug') });
     const waiting = await runOf(world, pull.sha);
-    check(waiting.outcome === 'partial', 'the value is as the plan wants it again', waiting.outcome);
-    check(writesSince(world, before).length === 0, 'nothing is written for it', writesSince(world, before));
-    page.step(`kim takes “debug” over into the plan: ${short(pull.sha)}`, 'plan and console agree, recorded without a write; the redirect waits');
+    check(waiting.outcome === 'partial', 'the live value matches the plan', waiting.outcome);
+    check(writesSince(world, before).length === 0, 'nothing is written', writesSince(world, before));
+    page.step(
+      `kim sets “debug” in the plan file and pushes ${short(pull.sha)}`,
+      'The plan matches Vercel, so no write is needed; the redirect still waits for the deployment',
+    );
 
     const { url } = sim.control.edit('vercel.finish', { sha: pull.sha });
     const hook = sim.control.webhook('deployment_status', { sha: pull.sha, url: `https://${url}` });
@@ -32,12 +35,12 @@ export const deployment: Chapter = {
     check(run.outcome === 'complete', 'the run that waited is complete', run.outcome);
     check(statuses(await reportOf(world, run))['login'] === 'applied', 'the line that waited is applied');
     check(redirects(world).filter((one) => one.startsWith(`https://${url}`)).length === 1, 'the redirect is on Clerk’s list', redirects(world));
-    check(creates.length === 1, 'Clerk is asked exactly once', creates.length);
+    check(creates.length === 1, 'Clerk receives exactly one write', creates.length);
     const [shown] = checksOf(world, pull.sha);
     check(shown?.conclusion === 'success', 'the check run turns green', shown?.conclusion);
     page.step(
-      'Vercel is done; deployment_status arrives twice at the same moment',
-      'the waiting run goes on, once: the redirect to the preview is made, the check is green',
+      'Vercel finishes the deployment, and deployment_status is delivered twice concurrently',
+      'The run resumes once and creates the redirect; the check passes',
     );
   },
 };

@@ -10,10 +10,10 @@ interface Document {
   readonly checks: readonly { readonly check: string; readonly ok: boolean; readonly says: string; readonly remedy?: string }[];
 }
 
-/** `lockkeeper doctor` looks at what was deployed; of GitHub it is told what the fake cloud tells of its App. */
+/** Runs `lockkeeper doctor` against the deployment and the simulated GitHub. */
 export const doctor = (endpoint: Endpoint): Chapter => ({
   name: 'doctor',
-  title: 'The doctor is asked',
+  title: 'lockkeeper doctor checks the installation',
   after: [],
   async tell(world, page) {
     const webhookUrl = String(world.house.stack.outputs['WebhookUrl']);
@@ -21,8 +21,8 @@ export const doctor = (endpoint: Endpoint): Chapter => ({
     const sendTo = (url: string) => sim.control.edit('github.hook', { url });
     const ask = async (stack: string) => {
       const { exit, stdout, stderr } = await lockkeeper(endpoint, ['doctor', '--stack', stack, '--json'], { GITHUB_API_URL: sim.urls.github });
-      check(stdout.startsWith('{'), 'doctor answers with a document', stderr);
-      check(!Object.values(canaries).some((secret) => stdout.includes(secret)), 'no secret is in it');
+      check(stdout.startsWith('{'), 'doctor prints JSON', stderr);
+      check(!Object.values(canaries).some((secret) => stdout.includes(secret)), 'the output contains no secret');
       return { exit, ...(JSON.parse(stdout) as Document) };
     };
     sendTo(webhookUrl);
@@ -33,10 +33,10 @@ export const doctor = (endpoint: Endpoint): Chapter => ({
     sendTo('https://elsewhere.example/hook');
     const misled = await ask(stackName);
     const [only, ...others] = misled.checks.filter(({ ok }) => !ok);
-    check(misled.exit === 1 && only?.check === 'GitHub App webhook' && others.length === 0, 'an App that is sent elsewhere is seen', misled.checks);
-    page.step('somebody changes the webhook’s address at GitHub', `missing, ${only.says}. ${only.remedy}`);
+    check(misled.exit === 1 && only?.check === 'GitHub App webhook' && others.length === 0, 'doctor detects a wrong webhook URL', misled.checks);
+    page.step('A user changes the webhook URL in GitHub', `The check fails: ${only.says}. ${only.remedy}`);
     const nowhere = await ask('Nowhere');
-    check(nowhere.exit === 1 && nowhere.checks.length === 1, 'a stack that is not there is seen', nowhere.checks);
-    page.step('lockkeeper doctor --stack Nowhere', `missing, ${nowhere.checks[0]?.says}`);
+    check(nowhere.exit === 1 && nowhere.checks.length === 1, 'doctor detects a missing installation', nowhere.checks);
+    page.step('lockkeeper doctor --stack Nowhere', `The check fails: ${nowhere.checks[0]?.says}`);
   },
 });

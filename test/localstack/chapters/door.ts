@@ -5,7 +5,7 @@ import { mark } from '../../e2e/demo/moves.ts';
 
 export const door: Chapter = {
   name: 'door',
-  title: 'Who knocks without GitHub’s signature',
+  title: 'Webhooks without a valid signature are rejected',
   after: [],
   async tell(world, page) {
     const { webhookUrl, sim } = world.house;
@@ -13,9 +13,9 @@ export const door: Chapter = {
     check(unsigned.status === 401, 'an unsigned request is refused with 401', unsigned.status);
     const push = { event: 'push', payload: { repository: { full_name: 'acme/storefront' } } } as unknown as Parameters<typeof deliver>[1];
     const forged = await deliver(webhookUrl, push, 'another secret');
-    check(forged.status === 401, 'so is one signed with another secret', forged.status);
+    check(forged.status === 401, 'a request with a wrong signature is refused with 401', forged.status);
     check((await world.house.runs()).length === 0, 'there is no run');
-    check(mark(world) === 0, 'nobody is asked anything', sim.requests());
-    page.step('a request comes in unsigned, and one that is signed with another secret', 'both are refused, 401; nothing is recorded and nobody is asked');
+    check(mark(world) === 0, 'no external request is made', sim.requests());
+    page.step('One request has no signature, and another has a wrong one', 'Lockkeeper returns HTTP 401 for both and starts no run');
   },
 };

@@ -27,61 +27,59 @@ interface Asked {
 /** The first twelve digits of the digest that a command printed. */
 function digestIn({ exit, document }: Asked): string {
   const digest = String(document['digest']);
-  check(exit === 2 && document.error?.code === 'ENV_NOT_APPROVED' && /^[0-9a-f]{64}$/.test(digest), 'the run parks, and says which digest to answer', document);
+  check(
+    exit === 2 && document.error?.code === 'ENV_NOT_APPROVED' && /^[0-9a-f]{64}$/.test(digest),
+    'the run waits for approval and prints the digest',
+    document,
+  );
   return digest.slice(0, 12);
 }
 
 const receiptIn = ({ document }: Asked): RunReport => document['receipt'] as RunReport;
 
-/** A release to production: parked in Step Functions, decided by digest, by people who are told apart by their AWS principals. */
+/** A production release that waits in Step Functions, with approvers identified by their AWS principals. */
 export const production = (checkout: Checkout, ada: Person, grace: Person): Chapter => ({
   name: 'production',
-  title: 'Production is asked about, and answered from a terminal',
+  title: 'A production release is approved from the CLI',
   after: ['terminal'],
   async tell(world, page) {
     const before = mark(world);
     const nothing = (sentence: string) => check(writesSince(world, before).length === 0, sentence, writesSince(world, before));
     const commit = checkout.push('main', { 'release.plan.yaml': livePlan('first') });
     const digest = digestIn(await checkout.ask(grace, 'apply', ...there));
-    nothing('nothing is written before somebody decides');
+    nothing('nothing is written before approval');
     page.step(
-      `grace types lockkeeper apply --env production for ${short(commit)}`,
-      'planned, parked in Step Functions; exit 2, with the digest and what to type',
+      `grace runs lockkeeper apply --env production for ${short(commit)}`,
+      'The run waits for approval in Step Functions; the command exits 2 and prints the digest',
     );
 
     const own = await checkout.ask(grace, 'approve', digest, ...here);
-    check(own.exit === 2 && own.document.error?.code === 'NOT_AN_APPROVER', 'nobody approves what they started', own);
+    check(own.exit === 2 && own.document.error?.code === 'NOT_AN_APPROVER', 'self-approval is refused', own);
     const withdrawn = await checkout.ask(grace, 'withdraw', digest, ...here);
     check(withdrawn.exit === 0, 'she can withdraw that approval', withdrawn);
     const nobody = await checkout.ask(undefined, 'approve', digest, ...here);
-    check(nobody.exit === 2 && nobody.document.error?.code === 'APPROVER_NOT_A_PERSON', 'an unmapped principal approves nothing', nobody);
+    check(nobody.exit === 2 && nobody.document.error?.code === 'APPROVER_NOT_A_PERSON', 'an unmapped principal cannot approve', nobody);
     const wrong = await checkout.ask(ada, 'approve', 'f'.repeat(12), ...here);
-    check(wrong.document.error?.code === 'QUESTION_UNKNOWN', 'a digest nobody asked about is refused', wrong);
-    nothing('none of them has let anything be written');
+    check(wrong.document.error?.code === 'QUESTION_UNKNOWN', 'an unknown digest is refused', wrong);
+    nothing('the refused approvals write nothing');
     page.step(
       'grace approves it herself; the root user approves it; ada approves another digest',
-      'NOT_AN_APPROVER, APPROVER_NOT_A_PERSON, QUESTION_UNKNOWN; the run stays parked',
+      'Refused with NOT_AN_APPROVER, APPROVER_NOT_A_PERSON and QUESTION_UNKNOWN; the run keeps waiting',
     );
 
     const approved = await checkout.ask(ada, 'approve', digest, ...here);
     const receipt = receiptIn(approved);
-    check(approved.exit === 0 && receipt.status === 'complete', 'approved by digest, it is applied', approved);
+    check(approved.exit === 0 && receipt.status === 'complete', 'the approved plan is applied', approved);
     const [decision] = receipt.decisions ?? [];
     check(decision?.person === 'ada' && decision.standing === 'verified', 'the receipt names who approved it, verified', receipt.decisions);
     check(writesSince(world, before).length > 0, 'the live variable is written');
-    page.step(
-      `ada types lockkeeper approve ${digest}`,
-      'the token is completed, the guard looks again, the line is applied; the receipt says: approved by ada, verified',
-    );
+    page.step(`ada runs lockkeeper approve ${digest}`, 'Lockkeeper verifies and applies the plan; the receipt records ada’s verified approval');
 
     await shown(checkout, ada, receipt);
-    page.step('lockkeeper runs, log and receipt of it', 'the run and how it went; the receipt, in a chain that holds');
+    page.step('ada runs lockkeeper runs, log and receipt', 'They show the run, its events and an intact receipt chain');
 
     await rejected(checkout, ada, grace);
-    page.step(
-      'the next change is planned; ada rejects it, and later has it run again',
-      'ended as rejected, nothing written; the retry asks anew, and grace approves it: it was ada who asked this time',
-    );
+    page.step('ada rejects the next plan, then retries the run', 'The first run ends as rejected; the retry requests approval again, and grace approves it');
     await quiet(world);
   },
 });
@@ -93,7 +91,7 @@ async function shown(checkout: Checkout, ada: Person, { run }: RunReport): Promi
   const log = await checkout.ask(ada, 'log', run, ...here);
   check(
     (log.document['events'] as { event: string }[]).some(({ event }) => event === 'asked'),
-    'its log says that people were asked',
+    'the log records the approval request',
     log,
   );
   const events = log.document['events'] as { event: string; detail?: string }[];
@@ -114,8 +112,8 @@ async function rejected(checkout: Checkout, ada: Person, grace: Person): Promise
   checkout.push('main', { 'release.plan.yaml': livePlan('second') });
   const asked = await checkout.ask(grace, 'apply', ...there);
   const rejection = await checkout.ask(ada, 'reject', digestIn(asked), ...here);
-  check(rejection.exit === 0 && receiptIn(rejection).status === 'rejected', 'rejected, the run ends', rejection);
+  check(rejection.exit === 0 && receiptIn(rejection).status === 'rejected', 'the run ends as rejected', rejection);
   const again = await checkout.ask(ada, 'retry', receiptIn(rejection).run, ...here);
   const approved = await checkout.ask(grace, 'approve', digestIn(again), ...here);
-  check(approved.exit === 0 && receiptIn(approved).status === 'complete', 'run again and approved by somebody else, it is applied', approved);
+  check(approved.exit === 0 && receiptIn(approved).status === 'complete', 'the retry is applied after another user approves', approved);
 }

@@ -11,7 +11,7 @@ import type { Person } from '../person.ts';
 const here = ['--stack', stackName];
 const planFile = 'release.plan.yaml';
 
-/** One variable, on the branch at hand. */
+/** One variable on the current branch. */
 const variablePlan = (mode: string): string => `version: 1
 providers:
   vercel: { project: ${demo.vercelProject}, team: ${demo.vercelTeam} }
@@ -19,7 +19,7 @@ changes:
   - { id: mode, adapter: vercel, op: env, values: { TERMINAL_MODE: ${mode}, STRIPE_KEY: { secret: env://STRIPE_KEY } } }
 `;
 
-/** The policy that maps people to the principals they come as. */
+/** A policy that maps approvers to their AWS principals. */
 export const policyOf = (...people: readonly Person[]): string => `version: 1
 stack: ${stackName}
 environments:
@@ -27,10 +27,9 @@ environments:
     approvers:
 ${people.map(({ github, principal }) => `      - github: ${github}\n        aws: ${principal}\n`).join('')}`;
 
-/** A person at a terminal, whose commands the stack carries out. */
 export const terminal = (checkout: Checkout, ada: Person, grace: Person): Chapter => ({
   name: 'terminal',
-  title: 'A person works through the stack, from a terminal',
+  title: 'The CLI runs commands through the installation',
   after: [],
   async tell(world, page) {
     checkout.push('main', { 'lockkeeper.yaml': policyOf(ada, grace) });
@@ -39,20 +38,23 @@ export const terminal = (checkout: Checkout, ada: Person, grace: Person): Chapte
 
     const second = await checkout.ask(ada, 'apply');
     check(second.exit === 2 && second.document.error?.code === 'STACK_EXISTS', 'a second ledger is refused', second);
-    page.step('lockkeeper.yaml names the stack; somebody types lockkeeper apply without it', `refused, STACK_EXISTS. ${second.document.error.hint}`);
+    page.step(
+      'lockkeeper.yaml names an installation, and ada runs lockkeeper apply without --stack',
+      `Refused with STACK_EXISTS. ${second.document.error.hint}`,
+    );
 
     const nobody = await checkout.ask(undefined, 'apply', ...here);
-    check(nobody.exit === 2 && nobody.document.error?.code === 'APPROVER_NOT_A_PERSON', 'credentials of nobody in particular are refused', nobody);
+    check(nobody.exit === 2 && nobody.document.error?.code === 'APPROVER_NOT_A_PERSON', 'an unmapped principal is refused', nobody);
     checkout.write({ [planFile]: variablePlan('dirty') });
     const dirty = await checkout.ask(ada, 'apply', ...here);
     check(dirty.exit === 2 && dirty.document.error?.code === 'COMMIT_NOT_PUSHED', 'a dirty plan file is refused', dirty);
     checkout.git('checkout', '--quiet', '--', planFile);
     const elsewhere = await checkout.ask(ada, 'apply', '--stack', 'Nowhere');
-    check(elsewhere.document.error?.code === 'STACK_EXISTS', 'another stack than the one named is refused', elsewhere);
-    check(writesSince(world, before).length === 0, 'nothing of it has written anything', writesSince(world, before));
+    check(elsewhere.document.error?.code === 'STACK_EXISTS', 'a different installation is refused', elsewhere);
+    check(writesSince(world, before).length === 0, 'the refused commands write nothing', writesSince(world, before));
     page.step(
-      'with --stack, but as the root user; with a plan file that is not committed; with another stack’s name',
-      'refused: APPROVER_NOT_A_PERSON, COMMIT_NOT_PUSHED, STACK_EXISTS; each says what to do',
+      'The command runs as the root user, with an uncommitted plan file, and with the wrong --stack',
+      'Refused with APPROVER_NOT_A_PERSON, COMMIT_NOT_PUSHED and STACK_EXISTS',
     );
 
     const plan = await checkout.ask(ada, 'plan', ...here);
@@ -64,29 +66,25 @@ export const terminal = (checkout: Checkout, ada: Person, grace: Person): Chapte
     await quiet(world);
     const again = mark(world);
     const unchanged = await checkout.ask(ada, 'apply', ...here);
-    check(unchanged.exit === 0 && writesSince(world, again).length === 0, 'applied once more, nothing is written (I3)', unchanged);
-    page.step(
-      `ada pushes ${short(commit)} and types lockkeeper apply --stack ${stackName}`,
-      'queued, carried out by the functions, shown here; once more: unchanged',
-    );
+    check(unchanged.exit === 0 && writesSince(world, again).length === 0, 'a second apply writes nothing (I3)', unchanged);
+    page.step(`ada pushes ${short(commit)} and runs lockkeeper apply --stack ${stackName}`, 'The deployed functions apply it; a second apply changes nothing');
 
     await mistaken(checkout, ada);
     page.step(
-      'the same without credentials; for a stack that is not there; for one that is not Lockkeeper’s',
-      'AWS_ACCESS and STACK_UNKNOWN twice, each with what to do and without a stack trace',
+      'A command runs without credentials, against a missing stack, and against an unrelated stack',
+      'It fails with AWS_ACCESS or STACK_UNKNOWN and a hint, without a stack trace',
     );
 
     await look(checkout, ada, receipt);
-    page.step('lockkeeper runs, log, show and receipt --stack', 'three runs, the log of one, one managed resource set, and a chain of two receipts that holds');
+    page.step('lockkeeper runs, log, show and receipt --stack', 'They show three runs, a run log, the managed resources and an intact receipt chain');
 
     const destroyed = await checkout.ask(ada, 'destroy', ...here);
-    check(destroyed.exit === 0, 'what was made is removed', destroyed);
-    page.step('lockkeeper destroy --stack', 'what the branch had made is gone');
+    check(destroyed.exit === 0, 'destroy succeeds', destroyed);
+    page.step('lockkeeper destroy --stack', 'The branch’s resources are destroyed');
     await quiet(world);
   },
 });
 
-/** What goes wrong on the way to a stack. */
 async function mistaken(checkout: Checkout, ada: Person): Promise<void> {
   const without = {
     ...ada,
@@ -97,7 +95,7 @@ async function mistaken(checkout: Checkout, ada: Person): Promise<void> {
   const nowhere = await checkout.ask(ada, 'runs', '--stack', 'Nowhere');
   check(nowhere.exit === 2 && nowhere.document.error?.code === 'STACK_UNKNOWN', 'no such stack', nowhere);
   const foreign = await checkout.ask(ada, 'runs', '--stack', 'CDKToolkit');
-  check(foreign.document.error?.code === 'STACK_UNKNOWN' && foreign.document.error.message.includes('TableName'), 'a stack of somebody else’s', foreign);
+  check(foreign.document.error?.code === 'STACK_UNKNOWN' && foreign.document.error.message.includes('TableName'), 'an unrelated stack is refused', foreign);
   const said = await checkout.type(without, 'runs', ...here);
   check(said.exit === 1 && /^error AWS_ACCESS .*\n {4}\S.*\n$/.test(said.stderr), 'one problem and one hint, no stack trace', said);
 }
@@ -105,12 +103,12 @@ async function mistaken(checkout: Checkout, ada: Person): Promise<void> {
 async function look(checkout: Checkout, ada: Person, receipt: RunReport): Promise<void> {
   const runs = await checkout.ask(ada, 'runs', ...here);
   const listed = (runs.document['runs'] as { run: string; scope: string }[]).filter(({ scope }) => scope === 'branch-terminal');
-  check(runs.document['repository'] === String(demo.repositoryId) && listed.length === 3, 'plan and both applies are listed, under GitHub’s number', runs);
+  check(runs.document['repository'] === String(demo.repositoryId) && listed.length === 3, 'the plan and both applies are listed under the repository id', runs);
   const log = await checkout.ask(ada, 'log', receipt.run.slice(0, 12), ...here);
   const events = (log.document['events'] as { event: string }[]).map(({ event }) => event);
-  check(events.includes('prepared') && events.includes('settled'), 'the log tells how a run went', log);
+  check(events.includes('prepared') && events.includes('settled'), 'the log lists the run’s events', log);
   const show = await checkout.ask(ada, 'show', ...here);
-  check((show.document['managed'] as unknown[]).length === 2 && show.document['lock'] === null, 'show lists what is managed, and nobody holds the lease', show);
+  check((show.document['managed'] as unknown[]).length === 2 && show.document['lock'] === null, 'show lists the managed resources and no lease holder', show);
   const latest = await checkout.ask(ada, 'receipt', ...here);
   check((latest.document['chain'] as { holds: boolean; links: number }).holds, 'the chain of receipts holds', latest);
   const one = await checkout.type(ada, 'receipt', receipt.run, ...here);

@@ -5,7 +5,7 @@ import { quiet } from '../../e2e/demo/world.ts';
 
 export const tick: Chapter = {
   name: 'tick',
-  title: 'The schedule looks around',
+  title: 'The scheduled sweep finds no work',
   after: ['opening'],
   async tell(world, page) {
     const before = mark(world);
@@ -13,8 +13,8 @@ export const tick: Chapter = {
     await world.house.stack.invoke('schedule', {});
     await quiet(world);
     const now = await world.house.runs();
-    check(now.map(({ id, version }) => `${id} ${version}`).join() === runs.map(({ id, version }) => `${id} ${version}`).join(), 'every run is as it was');
+    check(now.map(({ id, version }) => `${id} ${version}`).join() === runs.map(({ id, version }) => `${id} ${version}`).join(), 'every run is unchanged');
     check(writesSince(world, before).length === 0, 'nothing is written at any provider', writesSince(world, before));
-    page.step('the 15 minutes are over', 'the schedule asks the table what is due; every run rests, so nothing is');
+    page.step('The 15-minute schedule fires', 'All runs are paused or finished, so the sweep changes nothing');
   },
 };

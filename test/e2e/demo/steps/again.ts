@@ -14,15 +14,18 @@ export const again: Chapter = {
     const runs = await world.house.runs();
     const delivery = await sim.control.redeliver();
     await quiet(world);
-    check(delivery?.status === 202, 'a second delivery is answered like the first', delivery);
+    check(delivery?.status === 202, 'the duplicate delivery is accepted', delivery);
     const now = await world.house.runs();
     check(now.length === runs.length, 'there is no second run', now.length);
-    check(now[0]?.version === runs[0]?.version, 'the run is as it was');
+    check(now[0]?.version === runs[0]?.version, 'the run is unchanged');
     check(
       mark(world) === before,
-      'nothing is asked of, or written to, anybody',
+      'no external request is made',
       sim.requests({ since: before }).map((one) => `${one.method} ${one.path}`),
     );
-    page.step(`pull_request.opened of #${pull.number} arrives a second time, under its old delivery id`, 'it is known: no run, no request to anybody');
+    page.step(
+      `GitHub redelivers pull_request.opened for #${pull.number} with the same delivery id`,
+      'Lockkeeper ignores the duplicate: no new run and no provider requests',
+    );
   },
 };

@@ -11,8 +11,8 @@ export const closing: Chapter = {
   after: ['opening'],
   async tell(world, page) {
     for (const pull of [...world.pulls.values()].reverse()) await close(world, page, pull);
-    check(branchNames(world).join() === 'main', 'Neon has its main branch and no other', branchNames(world));
-    check(redirects(world).join() === demo.clerkRedirect, 'Clerk has the redirect that was there before, and no other (I5)', redirects(world));
+    check(branchNames(world).join() === 'main', 'only the main Neon branch remains', branchNames(world));
+    check(redirects(world).join() === demo.clerkRedirect, 'only the pre-existing Clerk redirect remains (I5)', redirects(world));
   },
 };
 
@@ -25,13 +25,13 @@ async function close(world: StoryWorld, page: Page, pull: Pull): Promise<void> {
   page.run(run);
   const report = await reportOf(world, run);
   const adopted = managed.filter((entry) => entry.createdBy === 'adopted').map((entry) => entry.label);
-  check(run.outcome === 'complete', `what #${pull.number} made is removed`, report.lines);
+  check(run.outcome === 'complete', `the resources of #${pull.number} are destroyed`, report.lines);
   check(report.managed === 0, 'nothing is managed any more', report.managed);
-  const left = adopted.map((label) => `${label} (it was there before)`);
-  check(report.kept.join() === left.join(), 'what was adopted is kept, named, and why (I5)', report.kept);
+  const left = adopted.map((label) => `${label} (existed before Lockkeeper managed it)`);
+  check(report.kept.join() === left.join(), 'the report lists adopted resources as kept (I5)', report.kept);
   check(Object.keys(variablesOf(world, pull.branch)).length === 0, 'its variables are gone', variablesOf(world, pull.branch));
   const named = (label: string) => commentOf(world, pull).includes(label.replace(/^.*:\/\//, ''));
-  check(adopted.every(named), 'the comment names what is kept', commentOf(world, pull));
-  page.step(`#${pull.number} is merged and closed`, `its ${managed.length - adopted.length} resources are removed, newest first`);
-  for (const label of adopted) page.step(`${label} was on the list before anybody came`, 'found as wanted, adopted, never made here: it stays');
+  check(adopted.every(named), 'the comment lists the kept resources', commentOf(world, pull));
+  page.step(`#${pull.number} is merged and closed`, `Lockkeeper destroys its ${managed.length - adopted.length} resources, newest first`);
+  for (const label of adopted) page.step(`${label} existed before the pull request`, 'Lockkeeper adopted it instead of creating it, so it is kept');
 }

@@ -4,7 +4,7 @@ import { checksOf, commentOf, mark, push, reportOf, runOf, short, statuses, vari
 
 export const consoleEdit: Chapter = {
   name: 'console',
-  title: 'Somebody edits a value in Vercel’s console',
+  title: 'A value is changed in the Vercel console',
   after: ['opening'],
   async tell(world, page) {
     world.house.sim.control.edit('vercel.set', { key: 'CHECKOUT_MODE', branch: 'checkout', value: 'debug' });
@@ -17,17 +17,17 @@ export const consoleEdit: Chapter = {
     check(run.outcome === 'failed' && refused?.problem?.code === 'DRIFT_CHANGED', 'the line is refused with DRIFT_CHANGED', statuses(report));
     check(
       report.drift.some((item) => item.kind === 'changed' && item.line === 'variables'),
-      'the drift is recorded apart from the changes',
+      'the report lists the drift',
       report.drift,
     );
-    check(variablesOf(world, 'checkout')['CHECKOUT_MODE'] === 'debug', 'the edited value stands');
+    check(variablesOf(world, 'checkout')['CHECKOUT_MODE'] === 'debug', 'the edited value is kept');
     check(writesSince(world, before).length === 0, 'nothing is written at any provider', writesSince(world, before));
-    check(commentOf(world, pull).includes('DRIFT_CHANGED'), 'the comment says so');
+    check(commentOf(world, pull).includes('DRIFT_CHANGED'), 'the comment reports the drift');
     const [shown] = checksOf(world, pull.sha);
     check(shown?.conclusion === 'failure', 'the check run fails', shown?.conclusion);
     page.step(
-      `at night somebody sets CHECKOUT_MODE to “debug”; in the morning kim pushes ${short(pull.sha)}`,
-      'line variables is refused, DRIFT_CHANGED, in the comment too; the edit is not overwritten',
+      `A user sets CHECKOUT_MODE to “debug” in Vercel, then kim pushes ${short(pull.sha)}`,
+      'Lockkeeper does not overwrite the value: the line fails with DRIFT_CHANGED, shown in the comment',
     );
   },
 };

@@ -11,16 +11,19 @@ import { quiet, type StoryWorld } from '../world.ts';
 
 export const deployment: Chapter = {
   name: 'deployment',
-  title: 'The edit goes into the plan, and the deployment finishes',
+  title: 'The plan file is updated and the deployment finishes',
   after: ['console'],
   async tell(world, page) {
     const { sim, webhookUrl, webhookSecret } = world.house;
     const before = mark(world);
     const { pull } = await push(world, 'checkout', 'Checkout in debug mode', { 'release.plan.yaml': checkoutPlan('debug') });
     const waiting = await runOf(world, pull.sha);
-    check(waiting.outcome === 'partial', 'the value is as the plan wants it again', waiting.outcome);
-    check(writesSince(world, before).length === 0, 'nothing is written for it', writesSince(world, before));
-    page.step(`kim takes “debug” over into the plan: ${short(pull.sha)}`, 'plan and console agree, recorded without a write; the redirect waits');
+    check(waiting.outcome === 'partial', 'the live value matches the plan', waiting.outcome);
+    check(writesSince(world, before).length === 0, 'nothing is written', writesSince(world, before));
+    page.step(
+      `kim sets “debug” in the plan file and pushes ${short(pull.sha)}`,
+      'The plan matches Vercel, so no write is needed; the redirect still waits for the deployment',
+    );
 
     const { url } = sim.control.edit('vercel.finish', { sha: pull.sha });
     const hook = sim.control.webhook('deployment_status', { sha: pull.sha, url: `https://${url}` });
@@ -29,7 +32,7 @@ export const deployment: Chapter = {
     await sim.control.deliver(webhookUrl, hook, webhookSecret);
     await untilHeld(world, 'the request for the redirect');
     const twin = await deliverTwice(world, waiting);
-    check(twin.handedBack, 'the second worker finds the job taken and hands the message back');
+    check(twin.handedBack, 'the second worker returns the claimed job to the queue');
     sim.control.release();
 
     const run = await runOf(world, pull.sha, (one) => one.round === 2 && one.phase === 'done');
@@ -39,19 +42,19 @@ export const deployment: Chapter = {
     check(run.outcome === 'complete', 'the run that waited is complete', run.outcome);
     check(statuses(await reportOf(world, run))['login'] === 'applied', 'the line that waited is applied');
     check(redirects(world).filter((one) => one.startsWith(`https://${url}`)).length === 1, 'the redirect is on Clerk’s list', redirects(world));
-    check(creates.length === 1, 'Clerk is asked exactly once', creates.length);
+    check(creates.length === 1, 'Clerk receives exactly one write', creates.length);
     const [shown] = checksOf(world, pull.sha);
     check(shown?.conclusion === 'success', 'the check run turns green', shown?.conclusion);
-    page.step('Vercel is done; deployment_status arrives twice', 'the waiting run goes on, once: the redirect to the preview is made, the check is green');
-    page.step('Clerk is slow, and SQS hands out the same job a second time', 'a second worker sees the claim and leaves it alone: one redirect');
+    page.step('Vercel finishes the deployment, and deployment_status is delivered twice', 'The run resumes once and creates the redirect; the check passes');
+    page.step('Clerk responds slowly, and SQS delivers the same job again', 'The second worker sees that the job is claimed, so only one redirect is created');
   },
 };
 
-/** Puts the message of the job at work into the queue once more, and tells what became of it. */
+/** Sends the running job's message again and returns the resulting invocation. */
 async function deliverTwice(world: StoryWorld, run: Run): Promise<Invocation> {
   const isJob = (one: Invocation) => one.bodies.some((body) => isLogin(body, run.id));
   const first = world.journal.invocations().find((one) => isJob(one) && !one.over);
-  check(first !== undefined, 'a worker is at the redirect');
+  check(first !== undefined, 'a worker is creating the redirect');
   const earlier = new Set(world.journal.invocations().map(({ id }) => id));
   await world.linesQueue.client.send(new SendMessageCommand({ QueueUrl: world.linesQueue.url, MessageBody: String(first.bodies[0]) }));
   return until('the second delivery', () => world.journal.invocations().find((one) => isJob(one) && !earlier.has(one.id) && one.over));

@@ -7,15 +7,18 @@ import { driftPolicy } from '../plans.ts';
 
 export const drift: Chapter = {
   name: 'drift',
-  title: 'Production drifts, and a tick repairs it',
+  title: 'Production drifts and is repaired from the dashboard',
   after: ['production'],
   async tell(world, page) {
     const { control } = world.house.sim;
     control.edit('github.role', { login: 'robin', role: 'maintain' });
-    const sha = await pushToMain(world, 'Look at production every 15 minutes', { 'lockkeeper.yaml': driftPolicy });
+    const sha = await pushToMain(world, 'Scan production every 15 minutes', { 'lockkeeper.yaml': driftPolicy });
     page.run(await runOf(world, sha, (run) => run.phase === 'done'), 'nothing to change');
     const made = await dashboardOf(world, '1 in sync');
-    page.step(`kim turns drift on in lockkeeper.yaml: ${short(sha)}`, `issue #${made.number} is the dashboard: production is in sync`);
+    page.step(
+      `kim enables drift scans in lockkeeper.yaml and pushes ${short(sha)}`,
+      `Lockkeeper opens dashboard issue #${made.number}, which shows production in sync`,
+    );
 
     const released = productionVariables(world)['CHECKOUT_MODE'];
     control.edit('vercel.set', { key: 'CHECKOUT_MODE', target: 'production', value: 'debug' });
@@ -23,27 +26,28 @@ export const drift: Chapter = {
     const scan = await scheduledScan(world);
     page.run(scan);
     const drifted = await dashboardOf(world, '1 drifted');
-    check(drifted.body.includes('**Repair** 1 drifted resource'), 'the row has a box that repairs it', drifted.body);
+    check(drifted.body.includes('**Repair** 1 drifted resource'), 'the row has a Repair checkbox', drifted.body);
     check(writesSince(world, before).length === 0, 'a scan writes nothing', writesSince(world, before));
     page.step(
-      'at night somebody sets CHECKOUT_MODE to “debug” in production; the schedule looks',
-      `#${drifted.number} has a row: 1 drifted. Nothing is written`,
+      'A user sets CHECKOUT_MODE to “debug” in production, and the scheduled scan runs',
+      `#${drifted.number} shows 1 drifted resource; the scan changes nothing`,
     );
 
     const repair = await tickBox(world, drifted.number, 'repair', 'robin');
     page.run(repair, 'ticked');
     const { decisions, ticked } = await reportOf(world, repair);
-    check(repair.outcome === 'complete', 'the run that the tick started is complete', repair.problem ?? repair.outcome);
-    check(decisions?.map(({ person, through }) => `${person} by ${through}`).join() === 'robin by tick', 'the tick is the approval', decisions);
-    check(ticked?.box === 'repair', 'the receipt says what was ticked', ticked);
-    check(productionVariables(world)['CHECKOUT_MODE'] === released, 'production has again what was released');
-    const writes = writesSince(world, before).map(({ method, path }) => `${method} ${path.split('/')[2]}`);
-    check(writes.join() === 'PATCH projects,POST deployments', 'one variable is put back, the site is built with it, and nothing else is written', writes);
-    const after = await dashboardOf(world, '1 in sync');
-    check(!after.body.includes('[x]'), 'the box is cleared', after.body);
-    page.step(
-      'in the morning robin ticks “Repair”',
-      'as good as an approval: the variable is put back, the site built with it, nothing else; the receipt names robin, the row is in sync',
+    check(repair.outcome === 'complete', 'the repair run is complete', repair.problem ?? repair.outcome);
+    check(
+      decisions?.map(({ person, through }) => `${person} by ${through}`).join() === 'robin by tick',
+      'selecting the checkbox counts as approval',
+      decisions,
     );
+    check(ticked?.box === 'repair', 'the receipt records the checkbox', ticked);
+    check(productionVariables(world)['CHECKOUT_MODE'] === released, 'production has the released value again');
+    const writes = writesSince(world, before).map(({ method, path }) => `${method} ${path.split('/')[2]}`);
+    check(writes.join() === 'PATCH projects,POST deployments', 'the only writes restore the variable and redeploy the site', writes);
+    const after = await dashboardOf(world, '1 in sync');
+    check(!after.body.includes('[x]'), 'the checkbox is cleared', after.body);
+    page.step('robin selects the “Repair” checkbox', 'Lockkeeper restores the variable and redeploys the site; the receipt records robin’s approval');
   },
 };

@@ -7,7 +7,7 @@ import { quiet } from '../world.ts';
 
 export const moved: Chapter = {
   name: 'moved',
-  title: 'What was approved no longer holds',
+  title: 'An approved plan becomes stale',
   after: ['production'],
   async tell(world, page) {
     const { control } = world.house.sim;
@@ -18,15 +18,15 @@ export const moved: Chapter = {
     await quiet(world);
     check(
       world.house.sim.requests({ provider: 'clerk' }).some(({ status }) => status === 429),
-      'Clerk answers 429',
+      'Clerk returns 429',
     );
     const second = await pushToMain(world, 'Express checkout', { 'release.plan.yaml': walletPlan('express') });
     await runOf(world, second, (run) => run.phase !== 'preparing');
     await quiet(world);
     control.clear();
     page.step(
-      `kim approves ${short(first)}; Clerk asks to be left alone for 4 minutes; lou pushes ${short(second)}`,
-      'the first run waits for Clerk under its lease, while the second plans over what the ledger holds now',
+      `kim approves ${short(first)}, Clerk rate-limits it for 4 minutes, and lou pushes ${short(second)}`,
+      'The first run keeps its lease while it waits; the second plans against the half-applied ledger',
     );
     const applied = await runOf(world, first, (run) => run.phase === 'done');
     page.run(applied, 'approved');
@@ -37,20 +37,20 @@ export const moved: Chapter = {
     await approve(world, asked);
     const again = await askedAbout(world, second, 2);
     check(writesSince(world, before).length === 0, 'the approved plan is not applied', writesSince(world, before));
-    check(digestOf(again) !== digestOf(asked), 'it is asked about under a new digest');
+    check(digestOf(again) !== digestOf(asked), 'the new approval request has a new digest');
     page.step(
-      `kim approves ${digestOf(asked).slice(0, 12)}`,
-      `plan.stale: the ledger is not the one that was planned over. Nothing is written; planned again, asked again as ${digestOf(again).slice(0, 12)}`,
+      `The first run finishes, and kim approves the second plan, ${digestOf(asked).slice(0, 12)}`,
+      `The plan is stale, so Lockkeeper applies nothing and requests approval of a new plan, ${digestOf(again).slice(0, 12)}`,
     );
 
     await approve(world, again);
     const run = await runOf(world, second, (one) => one.phase === 'done');
-    page.run(run, 'asked twice');
+    page.run(run, 'approved twice');
     const { stops = [] } = await reportOf(world, run);
     check(run.outcome === 'complete', 'the run is complete', run.outcome);
-    check(stops.map(({ step, cause }) => `${step}: ${cause}`).join() === 'guard: state', 'the receipt names the stop', stops);
+    check(stops.map(({ step, cause }) => `${step}: ${cause}`).join() === 'guard: state', 'the receipt records the stale plan', stops);
     check(productionVariables(world)['CHECKOUT_MODE'] === 'express', 'production has the value approved last');
-    check(checksOf(world, second).length === 1, 'one check told it all', checksOf(world, second).length);
-    page.step('kim looks at what is different, and approves that', 'it is applied; the receipt holds both digests and why the first did not do');
+    check(checksOf(world, second).length === 1, 'the commit has one check run', checksOf(world, second).length);
+    page.step('kim reviews and approves the new plan', 'Lockkeeper applies it; the receipt records both digests and why the first plan was stale');
   },
 };

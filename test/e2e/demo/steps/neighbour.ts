@@ -5,7 +5,7 @@ import { reachingPlan } from '../plans.ts';
 
 export const neighbour: Chapter = {
   name: 'neighbour',
-  title: 'A second pull request wants a resource of the first',
+  title: 'Two pull requests claim the same resource',
   after: ['opening'],
   async tell(world, page) {
     const first = pullOf(world, 'checkout');
@@ -18,15 +18,15 @@ export const neighbour: Chapter = {
     const refused = report.lines.find((line) => line.id === 'theirs');
     check(run.outcome === 'failed' && refused?.problem?.code === 'OWNED_BY_OTHER_SCOPE', 'the line is refused with OWNED_BY_OTHER_SCOPE', statuses(report));
     check(refused.problem.message.includes(`pr-${first.number}`), 'the refusal names the owner', refused.problem.message);
-    check(commentOf(world, pull).includes('OWNED_BY_OTHER_SCOPE'), 'the comment says so');
-    check(variablesOf(world, 'checkout')['CHECKOUT_MODE'] === theirs, 'the variable is as its owner wrote it');
-    check(!branchNames(world).some((name) => name.endsWith(`/pr-${pull.number}`)), 'what the run made is gone again', branchNames(world));
+    check(commentOf(world, pull).includes('OWNED_BY_OTHER_SCOPE'), 'the comment reports the conflict');
+    check(variablesOf(world, 'checkout')['CHECKOUT_MODE'] === theirs, 'the variable keeps its owner’s value');
+    check(!branchNames(world).some((name) => name.endsWith(`/pr-${pull.number}`)), 'the new branch is rolled back', branchNames(world));
     const writes = writesSince(world, before).map((write) => `${write.method} ${write.provider}`);
-    check(writes.join() === 'POST neon,POST neon,DELETE neon', 'a branch is made, given its own password and removed, and nothing else is written', writes);
+    check(writes.join() === 'POST neon,POST neon,DELETE neon', 'the only writes create a branch, reset its password and delete it', writes);
     page.step(
       `lou opens #${pull.number} “${pull.title}”, whose plan sets CHECKOUT_MODE on the branch checkout`,
-      `refused, OWNED_BY_OTHER_SCOPE: it belongs to line variables of pr-${first.number}`,
+      `The line fails with OWNED_BY_OTHER_SCOPE, because pr-${first.number} owns that variable`,
     );
-    page.step('its own Neon branch had just been made', 'a run that fails takes back what it made: the branch is gone');
+    page.step('The run had already created a Neon branch', 'Lockkeeper rolls back the failed run and deletes the branch');
   },
 };

@@ -14,8 +14,8 @@ export const opening: Chapter = {
     const before = mark(world);
     const { pull, delivery } = await push(world, 'checkout', 'One-page checkout', { 'release.plan.yaml': checkoutPlan('preview') });
     page.step(
-      `kim opens #${pull.number} “${pull.title}”; GitHub delivers pull_request.opened, signed`,
-      `the webhook is verified, recorded and queued: ${delivery.status}`,
+      `kim opens #${pull.number} “${pull.title}”, and GitHub sends a signed pull_request.opened webhook`,
+      `Lockkeeper verifies, records and queues the event (HTTP ${delivery.status})`,
     );
     const run = await runOf(world, pull.sha);
     page.run(run);
@@ -30,20 +30,20 @@ export const opening: Chapter = {
     check(branch !== undefined, 'there is a Neon branch for the pull request', branchNames(world));
     check(url.protocol.startsWith('postgres') && url.password !== '', 'DATABASE_URL at Vercel is the branch’s connection string');
     page.step(
-      `release.plan.yaml is read at ${short(pull.sha)}; its four lines go through SQS, the ready ones at once`,
-      `Neon branch ${branch}, 3 Vercel variables on it; the Clerk redirect waits`,
+      `release.plan.yaml at ${short(pull.sha)} has four lines; independent lines run in parallel through SQS`,
+      `Lockkeeper creates Neon branch ${branch} and 3 Vercel variables; the Clerk redirect waits for the deployment`,
     );
 
     const built = writesSince(world, before).some((write) => write.path.includes('/deployments'));
     check(built, 'the commit is built again with its variables');
-    page.step('Vercel had begun to build before the variables were there', 'so the commit is built once more');
+    page.step('Vercel started its build before the variables existed', 'Lockkeeper redeploys the commit');
 
     check(redirects(world).join() === demo.clerkRedirect, 'nothing is written at Clerk yet', redirects(world));
     const [shown] = checksOf(world, pull.sha);
     check(shown?.status === 'in_progress', 'the check run stays in progress', shown?.conclusion);
     check(commentOf(world, pull).includes('login'), 'the comment names the line that waits');
     const receipt = await world.house.objects.get(latestKey(`${demo.repositoryId}/main/preview/pr-${pull.number}`));
-    check(receipt !== undefined && (JSON.parse(receipt.body) as LatestReceipt).previous === null, 'the first receipt of the chain lies in the bucket');
-    page.step(`#${pull.number} has one comment and one check run: “${shown.title}”`, 'the receipt lies in the bucket, versioned');
+    check(receipt !== undefined && (JSON.parse(receipt.body) as LatestReceipt).previous === null, 'the first receipt is in the bucket');
+    page.step(`#${pull.number} has one comment and one check run: “${shown.title}”`, 'Lockkeeper stores a receipt of the run in S3');
   },
 };

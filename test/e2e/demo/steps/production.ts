@@ -6,7 +6,7 @@ import { productionPlan, shopCallback } from '../plans.ts';
 
 export const production: Chapter = {
   name: 'production',
-  title: 'A merge goes to production, and is asked about',
+  title: 'A production release requires approval',
   after: [],
   async tell(world, page) {
     const { pull } = await push(world, 'release', 'Take the checkout live', { 'release.plan.yaml': productionPlan('classic') });
@@ -14,15 +14,15 @@ export const production: Chapter = {
     const before = mark(world);
     const sha = await merge(world, pull);
     const asked = await askedAbout(world, sha);
-    page.step(`kim merges #${pull.number}: ${short(sha)} is the tip of main`, 'its plan writes in production: every line is read, and nothing written');
-    check(writesSince(world, before).length === 0, 'nothing is written before anybody decided', writesSince(world, before));
+    page.step(`kim merges #${pull.number} into main as ${short(sha)}`, 'Lockkeeper plans the production changes without applying them');
+    check(writesSince(world, before).length === 0, 'nothing is written before approval', writesSince(world, before));
     const [shown] = checksOf(world, sha);
     const digest = digestOf(asked);
-    check(shown?.conclusion === 'action_required', 'the check asks for a person', shown?.conclusion);
-    check((await world.house.objects.get(`plans/${digest}.json`)) !== undefined, 'the plan lies in the bucket under its digest');
+    check(shown?.conclusion === 'action_required', 'the check requests approval', shown?.conclusion);
+    check((await world.house.objects.get(`plans/${digest}.json`)) !== undefined, 'the plan is stored under its digest');
     const told = commentsOf(world, pull).filter(({ body }) => body.includes(digest.slice(0, 12)));
-    check(told.length === 1, 'the question stands on the pull request that was merged', told.length);
-    page.step(`the run parks, its lease given back; #${pull.number} and the check say what to type`, `lockkeeper approve ${digest.slice(0, 12)}`);
+    check(told.length === 1, 'the approval request is posted on the merged pull request', told.length);
+    page.step(`The run waits for approval without a lease; #${pull.number} and the check show this command`, `lockkeeper approve ${digest.slice(0, 12)}`);
 
     await approve(world, asked);
     const run = await runOf(world, sha, (one) => one.phase === 'done');
@@ -35,8 +35,8 @@ export const production: Chapter = {
       report.decisions,
     );
     check(productionVariables(world)['CHECKOUT_MODE'] === 'classic', 'production has the approved value', Object.keys(productionVariables(world)));
-    check(redirects(world).includes(shopCallback), 'and its redirect', redirects(world));
+    check(redirects(world).includes(shopCallback), 'the redirect exists', redirects(world));
     check(checksOf(world, sha)[0]?.conclusion === 'success', 'the check turns green', checksOf(world, sha)[0]?.conclusion);
-    page.step('kim approves that digest', 'the guard finds plan, ledger and decision as they were: exactly that is applied; the receipt names kim');
+    page.step('kim approves the plan', 'Lockkeeper verifies that the plan is still current and applies it; the receipt records kim’s approval');
   },
 };

@@ -8,7 +8,7 @@ import { searchPlan } from '../plans.ts';
 
 export const refusal: Chapter = {
   name: 'refusal',
-  title: 'A provider refuses, and quotes a secret in its error',
+  title: 'A provider error contains a secret',
   after: [],
   async tell(world, page) {
     const secret = canaries.STRIPE_KEY;
@@ -20,14 +20,14 @@ export const refusal: Chapter = {
     const report = await reportOf(world, run);
     const failed = report.lines.find((line) => line.id === 'variables');
     check(run.outcome === 'failed' && failed?.problem?.code === 'PROVIDER_INVALID', 'the line fails with PROVIDER_INVALID', failed);
-    check(failed.problem.message.includes(redacted), 'the provider’s words are kept, the value is masked', failed.problem.message);
-    check(!branchNames(world).some((name) => name.endsWith(`/pr-${pull.number}`)), 'the Neon branch is gone again', branchNames(world));
+    check(failed.problem.message.includes(redacted), 'the provider’s message is kept with the secret masked', failed.problem.message);
+    check(!branchNames(world).some((name) => name.endsWith(`/pr-${pull.number}`)), 'the Neon branch is rolled back', branchNames(world));
     check(Object.keys(variablesOf(world, 'search')).length === 0, 'no variable is left', variablesOf(world, 'search'));
     const shown = [commentOf(world, pull), JSON.stringify(checksOf(world, pull.sha)), JSON.stringify(report)];
     check(leaksIn(world, { 'comment, check or receipt': shown }).length === 0, 'no secret is in comment, check run or receipt');
     page.step(
-      'Vercel answers 400 and quotes the Stripe key it was sent, in clear and in base64',
-      `the run is undone; comment, log and receipt say “value "${redacted}" of STRIPE_KEY …”`,
+      'Vercel returns HTTP 400 and quotes the Stripe key, in plain text and in base64',
+      `Lockkeeper rolls back the run; the comment, log and receipt show “value "${redacted}" of STRIPE_KEY …”`,
     );
   },
 };

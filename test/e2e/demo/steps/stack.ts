@@ -8,10 +8,10 @@ import { applyByHand, shopRoot, toolHere } from '../stack-tool.ts';
 
 export const stack: Chapter = {
   name: 'stack',
-  title: 'Infrastructure goes through the same gate',
+  title: 'Terraform changes use the same approval flow',
   after: ['production', 'drift'],
   async needs() {
-    return (await toolHere()) ? undefined : 'there is neither `terraform` nor `tofu` on this machine';
+    return (await toolHere()) ? undefined : 'neither `terraform` nor `tofu` is installed';
   },
   async tell(world, page) {
     const tool = (await toolHere()) ?? 'terraform';
@@ -23,30 +23,27 @@ export const stack: Chapter = {
       'release.plan.yaml': stackPlan(tool, 2),
     });
     const asked = await askedAbout(world, first);
-    check(writesSince(world, before).length === 0, 'nothing is written before anybody decided');
+    check(writesSince(world, before).length === 0, 'nothing is written before approval');
     page.step(
-      `kim adds a root of ${tool} and a line for it: ${short(first)}`,
-      `it is planned in a job of its own, its plan file kept under its SHA-256; the question is ${digestOf(asked).slice(0, 12)}`,
+      `kim adds a ${tool} root module and a line for it, and pushes ${short(first)}`,
+      `A tool job saves the plan file, and Lockkeeper requests approval of ${digestOf(asked).slice(0, 12)}`,
     );
     await approve(world, asked);
     const run = await runOf(world, first, (one) => one.phase === 'done');
     page.run(run, 'approved');
     check(run.outcome === 'complete', 'the approved run is complete', statuses(await reportOf(world, run)));
     check(productionVariables(world)['ORDERS_QUEUE'] === 'shop-orders', 'the output of the stack is a variable of the site', productionVariables(world));
-    page.step('kim approves', 'exactly that plan file is applied, and its output goes into the variable ORDERS_QUEUE of the site');
+    page.step('kim approves the plan', 'Lockkeeper applies the saved plan and copies its output to the Vercel variable ORDERS_QUEUE');
 
     await applyByHand(world, tool, root, 3);
     const { number } = await dashboardOf(world, '0 pending');
     page.run(await rescan(world, number, 'robin'));
     await dashboardOf(world, '1 pending');
-    page.step(
-      `lou applies the root by hand with another size; robin ticks “Look at everything again”`,
-      `the stack has a row of its own on #${number}: 1 pending`,
-    );
+    page.step('lou applies the module manually with a different size, and robin selects “Rescan all”', `#${number} shows the stack with pending changes`);
     const tick = await tickBox(world, number, 'apply', 'robin', 'shop');
     page.run(tick, 'ticked');
-    check(tick.outcome === 'complete', 'the run that the tick started is complete', statuses(await reportOf(world, tick)));
+    check(tick.outcome === 'complete', 'the run requested from the dashboard is complete', statuses(await reportOf(world, tick)));
     await dashboardOf(world, '0 pending');
-    page.step('robin ticks that row', 'it is planned afresh, is what was ticked, and is applied: the root is as it was released');
+    page.step('robin selects the stack’s checkbox', 'Lockkeeper plans again, confirms that the changes match the dashboard, and applies them');
   },
 };

@@ -13,7 +13,7 @@ import { type Pull, quiet, type StoryWorld } from '../world.ts';
 
 export const takeover: Chapter = {
   name: 'takeover',
-  title: 'Two workers die while their run holds the lease',
+  title: 'Two workers crash while their run holds the lease',
   after: [],
   async tell(world, page) {
     const before = mark(world);
@@ -23,14 +23,14 @@ export const takeover: Chapter = {
     check(run.outcome === 'complete' && run.tookOver === dead.id, 'the next run takes over and is complete', [run.outcome, run.tookOver]);
     check((await reportOf(world, run)).tookOver === dead.id, 'its receipt says whose lease it took over');
     check(branchNames(world).filter((name) => name.endsWith(`/pr-${pull.number}`)).length === 1, 'there is exactly one Neon branch', branchNames(world));
-    check(creates('/branches') === 1 && creates('/redirect_urls') === 1, 'branch and redirect were each asked for once');
+    check(creates('/branches') === 1 && creates('/redirect_urls') === 1, 'the branch and the redirect were each created once');
     check(redirects(world).filter((url) => url === searchCallback).length === 1, 'there is exactly one redirect', redirects(world));
-    page.step('Neon and Clerk are asked what the dead workers left', 'branch and redirect are there, known as its own, recorded: exactly one of each');
+    page.step('The crashed workers left a Neon branch and a Clerk redirect', 'The new run finds and records both instead of creating duplicates');
     await lettersFromTheDead(world, page, dead, pull, bodies);
   },
 };
 
-/** A run whose two workers die: one killed by Neon after the create, one while its last write is still on the road. */
+/** Kills both workers of a run: one after Neon creates the branch, and one while the proxy holds its last ledger write. */
 async function twoDeaths(world: StoryWorld, page: Page): Promise<{ dead: Run; bodies: string[] }> {
   const { control } = world.house.sim;
   control.rule({ provider: 'neon', on: 'GET /projects/*/branches', hold: true });
@@ -53,14 +53,17 @@ async function twoDeaths(world: StoryWorld, page: Page): Promise<{ dead: Run; bo
   page.run(dead, 'workers killed');
   check((await leaseOf(world, pull))?.holder === dead.id, 'the dead run holds the lease');
   page.step(
-    `lou pushes ${short(pull.sha)}; Neon makes the branch, then kills the worker (SIGKILL) before it answers`,
-    'the ledger holds an intent: what was begun, and how to find it',
+    `lou pushes ${short(pull.sha)}; the worker is killed (SIGKILL) just after Neon creates the branch`,
+    'The ledger already holds an intent, which records the attempted write and how to find its result',
   );
-  page.step('a second worker dies too, while its last ledger write is stuck on the road', 'both queue messages are purged, so that nobody repeats the work');
+  page.step(
+    'A second worker is killed while its last ledger write is delayed in the network',
+    'The demo purges both queue messages, so the work is not retried',
+  );
   return { dead, bodies: [first, second].flatMap((one) => one.bodies) };
 }
 
-/** The worker at the database line is to die by Neon's hand: after the create, before its answer. */
+/** Has the fake Neon kill the database worker after the create and before the response. */
 function killedByNeon(world: StoryWorld): Invocation {
   const { control } = world.house.sim;
   const worker = workerOf(world, 'database');
@@ -69,38 +72,35 @@ function killedByNeon(world: StoryWorld): Invocation {
   return worker;
 }
 
-/** At once: a worker that gets no answer from the table soon sends its write again. */
+/** Kills at once, before the worker can retry its unanswered write. */
 function killed(worker: Invocation): Invocation {
   process.kill(worker.pid, 'SIGKILL');
   return worker;
 }
 
-/** The next commit: its run waits for the lease, takes it over, and meets the late write of the dead. */
+/** Pushes a commit whose run takes over the lease, then releases the dead worker's delayed write. */
 async function nextRun(world: StoryWorld, page: Page, dead: Run): Promise<{ pull: Pull; run: Run }> {
   const { control } = world.house.sim;
   control.rule({ provider: 'clerk', on: 'GET /redirect_urls', hold: true });
   const { pull } = await push(world, 'search', 'Search, next try', { 'src/search.js': 'export const fast = true;\n' });
   const waiting = await runOf(world, pull.sha, (run) => run.waitsUntil !== undefined);
   const lease = (await leaseOf(world, pull)) as Lease;
-  page.step(
-    `lou pushes ${short(pull.sha)}`,
-    `its run finds the lease held, and waits: nobody may force it, it ends by itself in ${Math.ceil((lease.expiresAt - Date.now()) / 60_000)} minutes`,
-  );
+  page.step(`lou pushes ${short(pull.sha)}`, `The new run waits for the lease, which expires in ${Math.ceil((lease.expiresAt - Date.now()) / 60_000)} minutes`);
   await untilHeld(world, 'the takeover of the lease');
   const taken = await leaseOf(world, pull);
   check(taken?.holder === waiting.id && taken.fence === lease.fence + 1, 'the lease is granted under the next fence', taken);
 
   page.step(
-    'the demo advances the clock until the lease expires',
-    `the waiting run is granted it under fence ${taken.fence}, and seals the ledger with that before it looks at anything`,
+    'The demo advances the clock until the lease expires',
+    `The new run takes the lease with fence ${taken.fence} and writes that fence to the ledger first`,
   );
   const late = await world.road.release();
   check(
     late.status === 400 && late.body.includes('ConditionalCheckFailed'),
     'the late write of the dead worker is refused (I9)',
-    `the table answered ${late.status}`,
+    `DynamoDB returned ${late.status}`,
   );
-  page.step('now the dead worker’s last write comes off the road', `it carries fence ${lease.fence}, the ledger is sealed at ${taken.fence}: refused`);
+  page.step('The dead worker’s delayed write reaches DynamoDB', `DynamoDB rejects it, because its fence is ${lease.fence} and the ledger’s is ${taken.fence}`);
   control.release();
   const run = await runOf(world, pull.sha);
   page.run(run, 'took over');
@@ -120,11 +120,11 @@ async function lettersFromTheDead(world: StoryWorld, page: Page, dead: Run, pull
   check(ended.outcome === 'fenced-out', 'the dead run ends fenced out', ended.outcome);
   check(writesSince(world, before).length === 0, 'it writes nothing at any provider', writesSince(world, before));
   check(JSON.stringify(await ledgerOf(world, pull)) === ledger, 'it writes nothing in the ledger');
-  page.step('the purged messages turn up after all, as SQS may deliver twice', 'the old run finds its lease gone and ends fenced-out: it writes nothing');
+  page.step('SQS delivers duplicates of the purged messages', 'The old run has lost its lease, so it ends as fenced-out without writing');
 }
 
 function workerOf(world: StoryWorld, line: string): Invocation {
   const found = world.journal.invocations().find((one) => !one.over && one.bodies.some((body) => (JSON.parse(body) as LineMessage).line === line));
-  check(found !== undefined, `a worker is at line ${line}`);
+  check(found !== undefined, `a worker is running line ${line}`);
   return found;
 }
