@@ -9,9 +9,6 @@ import { present } from '../../shared/ports/condition.ts';
 import { latestKey } from '../../shared/store/receipts/chain.ts';
 import { createRun } from '../../shared/store/runs/create-run.ts';
 import { runKey } from '../../shared/table/keys.ts';
-import { rests } from './house.ts';
-import { expectChain, expectLeftInOrder } from './invariants.ts';
-import { logged } from './sinks.ts';
 import {
   callback,
   chain,
@@ -22,17 +19,18 @@ import {
   linesOf,
   openAndRun,
   openPull,
-  openStage,
   planOf,
   pushAndRun,
   reportOf,
-  runsAtRest,
-  type Stage,
   scheduleOf,
   standing,
   until,
-  withProperties,
-} from './stage.ts';
+  untilRunsIdle,
+} from './harness/actions.ts';
+import { type EmulatorHarness, isPausedOrDone, openEmulatorHarness } from './harness/harness.ts';
+import { expectChain, expectCleanState } from './harness/invariants.ts';
+import { logged } from './harness/logs.ts';
+import { withProperties } from './harness/template.ts';
 
 /** Fewer receives and shorter visibility than deployed, so that a message is dead-lettered before its run's lease expires. */
 function fewerReceives(template: Template): Template {
@@ -45,75 +43,75 @@ function fewerReceives(template: Template): Template {
   return withProperties(control, 'AWS::Lambda::EventSourceMapping', 'FunctionsLineWorkerFromLines', () => ({ ScalingConfig: { MaximumConcurrency: 1 } }));
 }
 
-let stage: Stage;
+let harness: EmulatorHarness;
 beforeAll(async () => {
-  stage = await openStage({ isolatedWorker: true, template: fewerReceives });
+  harness = await openEmulatorHarness({ isolatedWorker: true, template: fewerReceives });
 });
-afterEach(() => expectLeftInOrder(stage));
-afterAll(() => stage?.stop());
+afterEach(() => expectCleanState(harness));
+afterAll(() => harness?.stop());
 
-const errorsSince = (from: number): string => logged({ ...stage.logs, lines: stage.logs.lines.slice(from) }, 'error').join('\n');
+const errorsSince = (from: number): string => logged({ ...harness.logs, lines: harness.logs.lines.slice(from) }, 'error').join('\n');
 
 describe('a message that dies', () => {
   it('of a line: the line is INTERRUPTED, the run fails, says so and leaves nothing, also of the write nobody saw the answer of', async () => {
-    const from = stage.logs.lines.length;
-    const pull = openPull(stage, 'dying', planOf(db('dying'), callback('dying', '[db]')));
-    await killedAt(stage, { provider: 'clerk', on: 'POST /redirect_urls' }, () => deliverPull(stage, pull, 'opened'));
+    const from = harness.logs.lines.length;
+    const pull = openPull(harness, 'dying', planOf(db('dying'), callback('dying', '[db]')));
+    await killedAt(harness, { provider: 'clerk', on: 'POST /redirect_urls' }, () => deliverPull(harness, pull, 'opened'));
     // The second attempt dies at its first look: it would find the redirect and finish.
-    await killedAt(stage, { provider: 'clerk', on: 'GET /redirect_urls' });
-    expect((await standing(stage, pull)).redirects).toHaveLength(1);
+    await killedAt(harness, { provider: 'clerk', on: 'GET /redirect_urls' });
+    expect((await standing(harness, pull)).redirects).toHaveLength(1);
 
-    const run = await stage.runOf(pull.sha, rests);
+    const run = await harness.runOf(pull.sha, isPausedOrDone);
 
     expect(run.outcome).toBe('failed');
-    const after = await standing(stage, pull);
+    const after = await standing(harness, pull);
     expect(after).toMatchObject({ branches: [], redirects: [], entries: [] });
     expect(after.comments[0]?.body).toContain('**INTERRUPTED**');
     expect(after.checks).toMatchObject([{ conclusion: 'failure' }]);
     expect(errorsSince(from)).toMatch(/"a line died".*"line":"callback"/);
-    await expectChain(stage, pull);
+    await expectChain(harness, pull);
   });
 
   it('of a control step: the run ends failed, says so and gives its lease back', async () => {
-    const from = stage.logs.lines.length;
-    const pull = openPull(stage, 'steps', chain('steps'));
+    const from = harness.logs.lines.length;
+    const pull = openPull(harness, 'steps', chain('steps'));
     // The intake asks once, and is answered: the run it starts is not.
-    stage.sim.control.rule({ provider: 'github', on: 'GET /repos/*/*/pulls/*', fail: { status: 500 }, skip: 1, times: 50 });
+    harness.sim.control.rule({ provider: 'github', on: 'GET /repos/*/*/pulls/*', fail: { status: 500 }, skip: 1, times: 50 });
 
-    await deliverPull(stage, pull, 'opened');
-    const run = await stage.runOf(pull.sha, rests);
+    await deliverPull(harness, pull, 'opened');
+    const run = await harness.runOf(pull.sha, isPausedOrDone);
 
     expect(run).toMatchObject({ outcome: 'failed', stopping: { cause: 'died' } });
-    expect((await reportOf(stage, run)).problem).toMatchObject({ code: 'INTERRUPTED' });
-    const after = await standing(stage, pull);
+    expect((await reportOf(harness, run)).problem).toMatchObject({ code: 'INTERRUPTED' });
+    const after = await standing(harness, pull);
     expect(after.comments[0]?.body).toContain('**INTERRUPTED**');
     expect(after).toMatchObject({ branches: [], entries: [] });
     expect(errorsSince(from)).toContain('a control step died');
   });
 
   it('of a settling step: the run ends failed, what it made stays known, and the next commit takes over its lease and finishes', async () => {
-    const from = stage.logs.lines.length;
-    const pull = openPull(stage, 'unsettled', planOf(db('unsettled')));
-    stage.sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', hold: true });
-    await deliverPull(stage, pull, 'opened');
-    await stage.sim.control.untilHeld();
+    const from = harness.logs.lines.length;
+    const pull = openPull(harness, 'unsettled', planOf(db('unsettled')));
+    harness.sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', hold: true });
+    await deliverPull(harness, pull, 'opened');
+    await harness.sim.control.untilHeld();
     // A receipt nobody can read comes to stand where the chain goes on, while the run is at work: no settle can link to it.
     const latest = latestKey(`${demo.repositoryId}/main/preview/pr-${pull.number}`);
-    await stage.objects.put(latest, 'no receipt', { ifAbsent: true });
-    stage.sim.control.release();
-    const run = await stage.runOf(pull.sha, rests);
+    await harness.objects.put(latest, 'no receipt', { ifAbsent: true });
+    harness.sim.control.release();
+    const run = await harness.runOf(pull.sha, isPausedOrDone);
 
     expect(run).toMatchObject({ outcome: 'failed', problem: { code: 'INTERRUPTED' } });
-    expect(await standing(stage, pull)).toMatchObject({ branches: ['unsettled'], entries: [{ createdBy: 'lockkeeper' }], lease: { holder: run.id } });
+    expect(await standing(harness, pull)).toMatchObject({ branches: ['unsettled'], entries: [{ createdBy: 'lockkeeper' }], lease: { holder: run.id } });
     expect(errorsSince(from)).toContain('a control step died');
 
-    const top = await stage.objects.get(latest);
-    await stage.objects.put(latest, JSON.stringify({ format: 1, run: 'none', round: 1, fence: 0, ledger: [], history: [], previous: null }), {
+    const top = await harness.objects.get(latest);
+    await harness.objects.put(latest, JSON.stringify({ format: 1, run: 'none', round: 1, fence: 0, ledger: [], history: [], previous: null }), {
       ifMatch: top?.etag ?? '',
     });
-    const next = await pushAndRun(stage, pull, planOf(db('unsettled')), { 'notes.md': 'mended' });
+    const next = await pushAndRun(harness, pull, planOf(db('unsettled')), { 'notes.md': 'mended' });
     expect(next.run).toMatchObject({ outcome: 'complete', tookOver: run.id });
-    expect(await standing(stage, next.pull)).toMatchObject({ branches: ['unsettled'], entries: [{ createdBy: 'lockkeeper' }], lease: { released: true } });
+    expect(await standing(harness, next.pull)).toMatchObject({ branches: ['unsettled'], entries: [{ createdBy: 'lockkeeper' }], lease: { released: true } });
   });
 });
 
@@ -121,61 +119,63 @@ describe('the sweep', () => {
   const old = () => new Date(Date.now() - 120_000).toISOString();
 
   it('finds a line whose message is lost, and the run finishes', async () => {
-    stage.sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', fail: { status: 429, retryAfter: 240 } });
-    const pull = openPull(stage, 'lost-line', chain('lost-line'));
-    await deliverPull(stage, pull, 'opened');
-    const run = await stage.runOf(pull.sha, (one) => one.phase === 'applying');
-    await until('the line to be put off', async () => ((await linesOf(stage, run)).some((line) => line.attempt === 1 && line.until === 0) ? true : undefined));
-    await stage.stack.idle({ ignoreDelayed: true });
-    await sqs(stage.stack.environment).send(new PurgeQueueCommand({ QueueUrl: stage.stack.functionEnvironment('line-worker')['LINES_QUEUE_URL'] }));
+    harness.sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', fail: { status: 429, retryAfter: 240 } });
+    const pull = openPull(harness, 'lost-line', chain('lost-line'));
+    await deliverPull(harness, pull, 'opened');
+    const run = await harness.runOf(pull.sha, (one) => one.phase === 'applying');
+    await until('the line to be put off', async () =>
+      (await linesOf(harness, run)).some((line) => line.attempt === 1 && line.until === 0) ? true : undefined,
+    );
+    await harness.stack.idle({ ignoreDelayed: true });
+    await sqs(harness.stack.environment).send(new PurgeQueueCommand({ QueueUrl: harness.stack.functionEnvironment('line-worker')['LINES_QUEUE_URL'] }));
 
     // The sweep has a minute's patience, counted from what the run item says: the test says it for the run.
-    await stage.table.write(runKey(run.id), { set: { since: old() } }, present);
-    stage.stack.fire(scheduleOf(stage));
+    await harness.table.write(runKey(run.id), { set: { since: old() } }, present);
+    harness.stack.fire(scheduleOf(harness));
 
-    expect((await stage.runOf(pull.sha)).outcome).toBe('complete');
-    expect(await standing(stage, pull)).toMatchObject({ branches: ['lost-line'], variables: ['APP_MODE', 'DATABASE_URL'] });
-    await expectChain(stage, pull);
+    expect((await harness.runOf(pull.sha)).outcome).toBe('complete');
+    expect(await standing(harness, pull)).toMatchObject({ branches: ['lost-line'], variables: ['APP_MODE', 'DATABASE_URL'] });
+    await expectChain(harness, pull);
   });
 
   it('finds a run that was recorded and never queued, once it has stood for a minute', async () => {
-    const { pull, run } = await openAndRun(stage, 'lost-run', planOf(db('lost-run')));
+    const { pull, run } = await openAndRun(harness, 'lost-run', planOf(db('lost-run')));
     const { intent, repository, plan, environment, scope, commit, branch, options } = run;
     const asked = { intent, repository, plan: { name: plan.name, path: plan.path }, environment, scope, commit, branch, options, pullRequest: pull.number };
     const dies = async () => {
       throw new Error('died before it queued');
     };
-    const ports = { table: stage.table, ids: ulids(), clock: systemClock, queues: { control: dies, lines: dies } };
+    const ports = { table: harness.table, ids: ulids(), clock: systemClock, queues: { control: dies, lines: dies } };
     await expect(createRun(ports, 'a start that died', asked)).rejects.toThrow('died');
-    const lost = (await standing(stage, pull)).runs.find((one) => one.phase === 'preparing');
+    const lost = (await standing(harness, pull)).runs.find((one) => one.phase === 'preparing');
 
-    stage.stack.fire(scheduleOf(stage));
-    await stage.stack.idle({ ignoreDelayed: true });
-    expect((await standing(stage, pull)).runs).toMatchObject([{ phase: 'preparing' }, { phase: 'done' }]);
+    harness.stack.fire(scheduleOf(harness));
+    await harness.stack.idle({ ignoreDelayed: true });
+    expect((await standing(harness, pull)).runs).toMatchObject([{ phase: 'preparing' }, { phase: 'done' }]);
 
-    await stage.table.write(runKey(lost?.id ?? ''), { set: { since: old() } }, present);
-    stage.stack.fire(scheduleOf(stage));
-    await runsAtRest(stage, pull, 2);
-    expect((await standing(stage, pull)).runs).toMatchObject([{ outcome: 'complete' }, { outcome: 'complete' }]);
+    await harness.table.write(runKey(lost?.id ?? ''), { set: { since: old() } }, present);
+    harness.stack.fire(scheduleOf(harness));
+    await untilRunsIdle(harness, pull, 2);
+    expect((await standing(harness, pull)).runs).toMatchObject([{ outcome: 'complete' }, { outcome: 'complete' }]);
   });
 
   it('tries a destroy again that failed, when its time has come', async () => {
-    const { pull } = await openAndRun(stage, 'stuck', chain('stuck'));
-    stage.sim.control.rule({ provider: 'neon', on: 'DELETE /projects/*/branches/*', fail: { status: 500 } });
-    const failed = await closeAndRun(stage, pull);
+    const { pull } = await openAndRun(harness, 'stuck', chain('stuck'));
+    harness.sim.control.rule({ provider: 'neon', on: 'DELETE /projects/*/branches/*', fail: { status: 500 } });
+    const failed = await closeAndRun(harness, pull);
     expect(failed.outcome).toBe('failed');
-    const after = await standing(stage, pull);
+    const after = await standing(harness, pull);
     expect(after).toMatchObject({ branches: ['stuck'], variables: [], redirects: [], entries: [{ op: 'branch' }], head: { tombstone: {} } });
     expect(after.comments[0]?.body).toContain('**DESTROY_FAILED**');
 
-    stage.stack.fire(scheduleOf(stage));
-    await stage.stack.idle({ ignoreDelayed: true });
-    expect((await standing(stage, pull)).branches).toEqual(['stuck']);
+    harness.stack.fire(scheduleOf(harness));
+    await harness.stack.idle({ ignoreDelayed: true });
+    expect((await standing(harness, pull)).branches).toEqual(['stuck']);
 
-    await stage.table.write(runKey(failed.id), { set: { since: old(), resumeAt: Date.now() - 1 } }, present);
-    stage.stack.fire(scheduleOf(stage));
-    await stage.runOf(pull.sha, (run) => run.id === failed.id && run.round === 2 && run.outcome === 'complete');
-    expect(await standing(stage, pull)).toMatchObject({ branches: [], entries: [] });
-    await expectChain(stage, pull);
+    await harness.table.write(runKey(failed.id), { set: { since: old(), resumeAt: Date.now() - 1 } }, present);
+    harness.stack.fire(scheduleOf(harness));
+    await harness.runOf(pull.sha, (run) => run.id === failed.id && run.round === 2 && run.outcome === 'complete');
+    expect(await standing(harness, pull)).toMatchObject({ branches: [], entries: [] });
+    await expectChain(harness, pull);
   });
 });

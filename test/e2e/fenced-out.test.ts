@@ -1,9 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { Template } from '../../infra/template.ts';
 import type { Run } from '../../shared/model/run/run.ts';
-import { type Frozen, freezable, freezeNext, restore } from './freeze.ts';
-import { rests } from './house.ts';
-import { expectChain, expectLeftInOrder } from './invariants.ts';
 import {
   callback,
   chain,
@@ -15,24 +12,25 @@ import {
   isManaged,
   openAndRun,
   openPull,
-  openStage,
   type Pull,
   planOf,
   pushAndRun,
   pushTo,
   reportOf,
-  type Stage,
   standing,
   whole,
-  withVariables,
-} from './stage.ts';
-import { advanceUntil } from './until.ts';
+} from './harness/actions.ts';
+import { type Frozen, freezable, freezeNext, restore } from './harness/freeze.ts';
+import { type EmulatorHarness, isPausedOrDone, openEmulatorHarness } from './harness/harness.ts';
+import { expectChain, expectCleanState } from './harness/invariants.ts';
+import { withVariables } from './harness/template.ts';
+import { advanceUntil } from './harness/until.ts';
 
-let stage: Stage;
-afterEach(() => expectLeftInOrder(stage));
+let harness: EmulatorHarness;
+afterEach(() => expectCleanState(harness));
 afterAll(async () => {
   restore();
-  await stage?.stop();
+  await harness?.stop();
 });
 
 describe('a worker that stood still until another run had taken its lease', () => {
@@ -44,35 +42,35 @@ describe('a worker that stood still until another run had taken its lease', () =
 
   // All three stand still together, all three leases run out and are taken, and then all three go on.
   beforeAll(async () => {
-    stage = await openStage({ template: brief, handlers: freezable });
-    const updated = await openAndRun(stage, 'fenced-update', chain('fenced-update'));
-    const removed = await openAndRun(stage, 'fenced-delete', chain('fenced-delete'));
+    harness = await openEmulatorHarness({ template: brief, handlers: freezable });
+    const updated = await openAndRun(harness, 'fenced-update', chain('fenced-update'));
+    const removed = await openAndRun(harness, 'fenced-delete', chain('fenced-delete'));
 
     const create = freezeNext((method, path) => method === 'POST' && path.endsWith('/branches'));
-    const made = openPull(stage, 'fenced-create', chain('fenced-create'));
-    await deliverPull(stage, made, 'opened');
+    const made = openPull(harness, 'fenced-create', chain('fenced-create'));
+    await deliverPull(harness, made, 'opened');
     await create.reached;
     const update = freezeNext((method) => method === 'PATCH');
-    const second = pushTo(stage, updated.pull, planOf(db('fenced-update'), env('fenced-update', 'second'), callback('fenced-update', '[env]')));
-    await deliverPush(stage, second, updated.pull.sha);
+    const second = pushTo(harness, updated.pull, planOf(db('fenced-update'), env('fenced-update', 'second'), callback('fenced-update', '[env]')));
+    await deliverPush(harness, second, updated.pull.sha);
     await update.reached;
     const remove = freezeNext((method, path) => method === 'DELETE' && path.includes('/branches/'));
-    stage.sim.control.edit('github.close', { number: removed.pull.number });
-    await deliverPull(stage, removed.pull, 'closed');
+    harness.sim.control.edit('github.close', { number: removed.pull.number });
+    await deliverPull(harness, removed.pull, 'closed');
     await remove.reached;
 
-    const firstOf = (pull: Pull, kind: 'apply' | 'destroy') => stage.runOf(pull.sha, (run) => run.kind === kind);
+    const firstOf = (pull: Pull, kind: 'apply' | 'destroy') => harness.runOf(pull.sha, (run) => run.kind === kind);
     const firsts = [await firstOf(made, 'apply'), await firstOf(second, 'apply'), await firstOf(removed.pull, 'destroy')] as const;
 
-    const takesCreate = pushTo(stage, made, chain('fenced-create'), { 'notes.md': 'next' });
-    await deliverPush(stage, takesCreate, made.sha);
-    const takesUpdate = pushTo(stage, second, planOf(db('fenced-update'), env('fenced-update', 'third'), callback('fenced-update', '[env]')));
-    await deliverPush(stage, takesUpdate, second.sha);
-    stage.sim.control.edit('github.reopen', { number: removed.pull.number });
-    const takesDelete = pushTo(stage, removed.pull, chain('fenced-delete'), { 'notes.md': 'next' });
-    await deliverPull(stage, takesDelete, 'reopened');
+    const takesCreate = pushTo(harness, made, chain('fenced-create'), { 'notes.md': 'next' });
+    await deliverPush(harness, takesCreate, made.sha);
+    const takesUpdate = pushTo(harness, second, planOf(db('fenced-update'), env('fenced-update', 'third'), callback('fenced-update', '[env]')));
+    await deliverPush(harness, takesUpdate, second.sha);
+    harness.sim.control.edit('github.reopen', { number: removed.pull.number });
+    const takesDelete = pushTo(harness, removed.pull, chain('fenced-delete'), { 'notes.md': 'next' });
+    await deliverPull(harness, takesDelete, 'reopened');
     for (const [at, pull] of [takesCreate, takesUpdate, takesDelete].entries()) {
-      const run = await stage.runOf(pull.sha, rests);
+      const run = await harness.runOf(pull.sha, isPausedOrDone);
       expect(run).toMatchObject({ outcome: 'complete', tookOver: firsts[at]?.id });
     }
     Object.assign(stood, {
@@ -85,86 +83,86 @@ describe('a worker that stood still until another run had taken its lease', () =
   async function goOn({ frozen, first }: { frozen: Frozen; first: Run }, then: () => void = () => undefined): Promise<{ status: number; run: Run }> {
     const status = await frozen.thaw();
     then();
-    const run = await advanceUntil(stage.stack, 'the end of the fenced-out run', async () =>
-      (await stage.runs()).find((one) => one.id === first.id && one.phase === 'done'),
+    const run = await advanceUntil(harness.stack, 'the end of the fenced-out run', async () =>
+      (await harness.runs()).find((one) => one.id === first.id && one.phase === 'done'),
     );
-    await stage.stack.idle({ ignoreDelayed: true });
+    await harness.stack.idle({ ignoreDelayed: true });
     return { status, run };
   }
 
   it('before a create: it records nothing, and one resource remains, in the ledger of the run that took over', async () => {
     const { pull, first } = stood.create;
-    const before = await standing(stage, pull);
+    const before = await standing(harness, pull);
 
     const { status, run } = await goOn(stood.create);
 
     expect(status).toBe(409);
     expect(run).toMatchObject({ outcome: 'fenced-out' });
-    expect((await reportOf(stage, run)).problem).toMatchObject({ code: 'LOCK_LOST' });
-    const after = await standing(stage, pull);
+    expect((await reportOf(harness, run)).problem).toMatchObject({ code: 'LOCK_LOST' });
+    const after = await standing(harness, pull);
     expect(after).toMatchObject(whole('fenced-create'));
     expect(after.entries).toEqual(before.entries);
     expect(after.entries.some((entry) => entry.run === first.id)).toBe(false);
-    expect((await expectChain(stage, pull)).map((receipt) => receipt.run)).not.toContain(first.id);
+    expect((await expectChain(harness, pull)).map((receipt) => receipt.run)).not.toContain(first.id);
   });
 
   it('before an update: the old value lands where nobody can fence, is recorded nowhere, and the next run calls it drift [SEC-56]', async () => {
     const { pull } = stood.update;
-    const before = await standing(stage, pull);
+    const before = await standing(harness, pull);
 
     const { status, run } = await goOn(stood.update);
 
     expect(status).toBe(200);
     expect(run).toMatchObject({ outcome: 'fenced-out' });
-    expect((await standing(stage, pull)).entries).toEqual(before.entries);
+    expect((await standing(harness, pull)).entries).toEqual(before.entries);
 
-    const next = await pushAndRun(stage, pull, planOf(db('fenced-update'), env('fenced-update', 'third'), callback('fenced-update', '[env]')), {
+    const next = await pushAndRun(harness, pull, planOf(db('fenced-update'), env('fenced-update', 'third'), callback('fenced-update', '[env]')), {
       'notes.md': 'look',
     });
     expect(next.run.outcome).toBe('failed');
-    expect((await standing(stage, next.pull)).comments[0]?.body).toContain('**DRIFT_CHANGED**');
+    expect((await standing(harness, next.pull)).comments[0]?.body).toContain('**DRIFT_CHANGED**');
   });
 
   it('before a delete: the resource is gone, its entry stays, and the next run calls it missing and makes it again', async () => {
     const { pull } = stood.delete;
-    const before = await standing(stage, pull);
+    const before = await standing(harness, pull);
     expect(before).toMatchObject(whole('fenced-delete'));
 
     const { status, run } = await goOn(stood.delete);
 
     expect(status).toBe(200);
     expect(run).toMatchObject({ outcome: 'fenced-out', kind: 'destroy' });
-    const after = await standing(stage, pull);
+    const after = await standing(harness, pull);
     expect(after).toMatchObject({ ...whole('fenced-delete'), branches: [] });
     expect(after.entries).toEqual(before.entries);
 
-    const next = await pushAndRun(stage, pull, chain('fenced-delete'), { 'notes.md': 'look' });
+    const next = await pushAndRun(harness, pull, chain('fenced-delete'), { 'notes.md': 'look' });
     expect(next.run.outcome).toBe('complete');
-    expect((await reportOf(stage, next.run)).drift.filter(isManaged)).toMatchObject([{ kind: 'missing', line: 'db' }]);
-    expect(await standing(stage, next.pull)).toMatchObject(whole('fenced-delete'));
-    expect((await closeAndRun(stage, next.pull)).outcome).toBe('complete');
-    expect(await standing(stage, next.pull)).toMatchObject({ branches: [], variables: [], redirects: [], entries: [] });
+    expect((await reportOf(harness, next.run)).drift.filter(isManaged)).toMatchObject([{ kind: 'missing', line: 'db' }]);
+    expect(await standing(harness, next.pull)).toMatchObject(whole('fenced-delete'));
+    expect((await closeAndRun(harness, next.pull)).outcome).toBe('complete');
+    expect(await standing(harness, next.pull)).toMatchObject({ branches: [], variables: [], redirects: [], entries: [] });
   });
 
   it('before a create, going on while the new holder has only begun: its record is refused, and the new holder takes the resource for its own', async () => {
     const frozen = freezeNext((method, path) => method === 'POST' && path.endsWith('/branches'));
-    const pull = openPull(stage, 'fenced-early', planOf(db('fenced-early')));
-    await deliverPull(stage, pull, 'opened');
+    const pull = openPull(harness, 'fenced-early', planOf(db('fenced-early')));
+    await deliverPull(harness, pull, 'opened');
     await frozen.reached;
-    const first = await stage.runOf(pull.sha, (run) => run.phase === 'applying');
-    stage.sim.control.rule({ provider: 'neon', on: 'GET /projects/*/branches', hold: true });
-    const next = pushTo(stage, pull, planOf(db('fenced-early')), { 'notes.md': 'next' });
-    await deliverPush(stage, next, pull.sha);
+    const first = await harness.runOf(pull.sha, (run) => run.phase === 'applying');
+    harness.sim.control.rule({ provider: 'neon', on: 'GET /projects/*/branches', hold: true });
+    const next = pushTo(harness, pull, planOf(db('fenced-early')), { 'notes.md': 'next' });
+    await deliverPush(harness, next, pull.sha);
 
     // The new holder has sealed the scope and not yet written: the ledger line has the version the old holder read.
-    await advanceUntil(stage.stack, 'the takeover', () => stage.sim.control.held() || undefined);
-    const { status, run } = await goOn({ frozen, first }, () => stage.sim.control.release());
+    await advanceUntil(harness.stack, 'the takeover', () => harness.sim.control.held() || undefined);
+    const { status, run } = await goOn({ frozen, first }, () => harness.sim.control.release());
 
     expect(status).toBe(201);
     expect(run).toMatchObject({ outcome: 'fenced-out' });
-    const second = await stage.runOf(next.sha);
+    const second = await harness.runOf(next.sha);
     expect(second).toMatchObject({ outcome: 'complete', tookOver: first.id });
-    expect(await standing(stage, next)).toMatchObject({ branches: ['fenced-early'], entries: [{ createdBy: 'lockkeeper', run: second.id, fence: 2 }] });
-    expect((await expectChain(stage, pull)).map((receipt) => receipt.run)).toEqual([second.id]);
+    expect(await standing(harness, next)).toMatchObject({ branches: ['fenced-early'], entries: [{ createdBy: 'lockkeeper', run: second.id, fence: 2 }] });
+    expect((await expectChain(harness, pull)).map((receipt) => receipt.run)).toEqual([second.id]);
   });
 });

@@ -6,55 +6,42 @@ import { submitDecision } from '../../shared/approvals/submit-decision.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { ulids } from '../../shared/platform/ids.ts';
-import { rests } from './house.ts';
-import { expectLeftInOrder } from './invariants.ts';
-import {
-  chain,
-  isAfterMerge,
-  openAndRun,
-  openPull,
-  openStage,
-  planOf,
-  providerWrites,
-  queuesOf,
-  runsAtRest,
-  type Stage,
-  scheduleOf,
-  standing,
-} from './stage.ts';
-import { advanceUntil } from './until.ts';
+import { chain, isAfterMerge, openAndRun, openPull, planOf, providerWrites, queuesOf, scheduleOf, standing, untilRunsIdle } from './harness/actions.ts';
+import { type EmulatorHarness, isPausedOrDone, openEmulatorHarness } from './harness/harness.ts';
+import { expectCleanState } from './harness/invariants.ts';
+import { advanceUntil } from './harness/until.ts';
 
 /** What the default branch, "Re-run" and a comment start, on the whole stack. */
-let stage: Stage;
+let harness: EmulatorHarness;
 beforeAll(async () => {
-  stage = await openStage();
-  stage.sim.control.edit('github.role', { login: 'robin', role: 'maintain' });
+  harness = await openEmulatorHarness();
+  harness.sim.control.edit('github.role', { login: 'robin', role: 'maintain' });
 });
-afterEach(() => expectLeftInOrder(stage));
-afterAll(() => stage?.stop());
+afterEach(() => expectCleanState(harness));
+afterAll(() => harness?.stop());
 
-const now = () => stage.sim.requests().at(-1)?.at ?? 0;
+const now = () => harness.sim.requests().at(-1)?.at ?? 0;
 const live = (mode: string) => planOf(`  - { id: live, adapter: vercel, op: env, target: production, values: { LIVE_MODE: ${mode} } }\n`);
 const tell = <Kind extends WebhookKind>(kind: Kind, input: WebhookInput[Kind]) =>
-  stage.sim.control.deliver(stage.webhookUrl, stage.sim.control.webhook(kind, input), stage.webhookSecret);
-const github = () => stage.sim.state().github.repositories[0];
+  harness.sim.control.deliver(harness.webhookUrl, harness.sim.control.webhook(kind, input), harness.webhookSecret);
+const github = () => harness.sim.state().github.repositories[0];
 const checksOf = (sha: string): CheckRun[] => latestChecks(github()?.checks).filter((check) => check.sha === sha && !isAfterMerge(check));
 const commentsOn = (number: number): string[] => (github()?.comments ?? []).filter((comment) => comment.issue === number).map(({ body }) => body);
 const asks = (run: Run) => run.phase === 'awaiting';
 
 /** A pull request with this plan, merged: its number and the commit it was merged as. */
 function merged(branch: string, plan: string | null): { number: number; sha: string; before: string | undefined } {
-  stage.sim.control.edit('github.push', { branch, files: { 'release.plan.yaml': plan, 'notes.md': branch } });
-  const { number } = stage.sim.control.edit('github.open', { branch });
-  return { number, ...stage.sim.control.edit('github.merge', { number }) };
+  harness.sim.control.edit('github.push', { branch, files: { 'release.plan.yaml': plan, 'notes.md': branch } });
+  const { number } = harness.sim.control.edit('github.open', { branch });
+  return { number, ...harness.sim.control.edit('github.merge', { number }) };
 }
 
 async function answer(run: Run, verdict: 'approve' | 'reject'): Promise<Run> {
   const timing = { leaseTtl: 900_000, skew: 0, functionTimeout: 100_000, storeTimeout: 5_000, httpTimeout: 30_000 };
   const quiet = { info: () => undefined, warn: () => undefined, error: () => undefined };
-  const world = { table: stage.table, queues: queuesOf(stage), clock: systemClock, ids: ulids(), log: quiet, timing };
+  const world = { table: harness.table, queues: queuesOf(harness), clock: systemClock, ids: ulids(), log: quiet, timing };
   await submitDecision(world, run, run.question as NonNullable<Run['question']>, { verdict, person: { name: 'robin', through: 'machine' } });
-  return stage.runOf(run.commit, rests);
+  return harness.runOf(run.commit, isPausedOrDone);
 }
 
 describe('a merge to the default branch', () => {
@@ -63,24 +50,24 @@ describe('a merge to the default branch', () => {
     const { number, sha, before = '' } = merged('first', live('first'));
     expect((await tell('push', { before })).status).toBe(202);
 
-    const asked = await stage.runOf(sha, asks);
+    const asked = await harness.runOf(sha, asks);
     expect(asked).toMatchObject({ environment: 'production', scope: 'main', triggeredBy: 'kim' });
-    expect(providerWrites(stage, since)).toEqual([]);
-    await advanceUntil(stage.stack, 'the question on the commit', () => checksOf(sha).find(({ conclusion }) => conclusion !== null));
+    expect(providerWrites(harness, since)).toEqual([]);
+    await advanceUntil(harness.stack, 'the question on the commit', () => checksOf(sha).find(({ conclusion }) => conclusion !== null));
     expect(commentsOn(number)).toEqual([expect.stringContaining('Waits for approval')]);
     expect(checksOf(sha)).toMatchObject([{ name: 'lockkeeper / production', conclusion: 'action_required', externalId: asked.id }]);
 
     expect((await answer(asked, 'approve')).outcome).toBe('complete');
-    const written = providerWrites(stage, since).length;
+    const written = providerWrites(harness, since).length;
     expect(written).toBeGreaterThan(0);
     expect(commentsOn(number)).toEqual([expect.stringContaining('1 line applied')]);
     expect(checksOf(sha)).toMatchObject([{ conclusion: 'success' }]);
 
     // Told again, and the pull request's closing, late: production stays as it is.
-    expect((await stage.sim.control.redeliver())?.status).toBe(202);
+    expect((await harness.sim.control.redeliver())?.status).toBe(202);
     await tell('pull_request.closed', { number });
-    await stage.stack.idle({ ignoreDelayed: true });
-    expect(providerWrites(stage, since)).toHaveLength(written);
+    await harness.stack.idle({ ignoreDelayed: true });
+    expect(providerWrites(harness, since)).toHaveLength(written);
     expect(checksOf(sha)).toHaveLength(1);
   });
 
@@ -88,21 +75,21 @@ describe('a merge to the default branch', () => {
     const since = now();
     const { sha, before = '' } = merged('planless', null);
     await tell('push', { before });
-    const [check] = await advanceUntil(stage.stack, 'a check', () => (checksOf(sha).length > 0 ? checksOf(sha) : undefined));
+    const [check] = await advanceUntil(harness.stack, 'a check', () => (checksOf(sha).length > 0 ? checksOf(sha) : undefined));
     expect(check).toMatchObject({ conclusion: 'neutral', title: 'No plan file; 1 resource still managed' });
-    expect(providerWrites(stage, since)).toEqual([]);
+    expect(providerWrites(harness, since)).toEqual([]);
   });
 
   it('rejected, can be asked for again by "Re-run" on its check, and is then another question', async () => {
     const { sha, before = '' } = merged('again', live('again'));
     await tell('push', { before });
-    const first = await answer(await stage.runOf(sha, asks), 'reject');
+    const first = await answer(await harness.runOf(sha, asks), 'reject');
     expect(first.outcome).toBe('rejected');
     const [check] = checksOf(sha);
     expect(check).toMatchObject({ conclusion: 'failure' });
 
     expect((await tell('check_run.rerequested', { id: check?.id ?? 0, sender: 'lou' })).status).toBe(202);
-    const second = await stage.runOf(sha, (run) => run.id !== first.id && asks(run));
+    const second = await harness.runOf(sha, (run) => run.id !== first.id && asks(run));
     expect(second).toMatchObject({ retryOf: first.id, triggeredBy: 'lou' });
     expect((await answer(second, 'approve')).outcome).toBe('complete');
     expect(checksOf(sha)).toMatchObject([{ conclusion: 'success', externalId: second.id }]);
@@ -111,65 +98,69 @@ describe('a merge to the default branch', () => {
 
 describe('a failed run of a pull request', () => {
   it('is run again by "Re-run all checks", by a comment of somebody who may push, and by nobody else', async () => {
-    stage.sim.control.rule({ provider: 'clerk', on: 'POST /redirect_urls', fail: { status: 422 }, times: 20 });
-    const { pull, run } = await openAndRun(stage, 'flaky', chain('flaky'));
+    harness.sim.control.rule({ provider: 'clerk', on: 'POST /redirect_urls', fail: { status: 422 }, times: 20 });
+    const { pull, run } = await openAndRun(harness, 'flaky', chain('flaky'));
     expect(run.outcome).toBe('failed');
     expect((await tell('check_suite.rerequested', { sha: pull.sha })).status).toBe(202);
-    expect((await runsAtRest(stage, pull, 2)).map(({ outcome }) => outcome)).toEqual(['failed', 'failed']);
-    stage.sim.control.clear();
+    expect((await untilRunsIdle(harness, pull, 2)).map(({ outcome }) => outcome)).toEqual(['failed', 'failed']);
+    harness.sim.control.clear();
 
     expect((await tell('issue_comment.created', { number: pull.number, body: '/lockkeeper retry', sender: 'stranger' })).status).toBe(202);
     expect((await tell('issue_comment.created', { number: pull.number, body: 'try /lockkeeper retry', sender: 'robin' })).status).toBe(204);
-    await stage.stack.idle({ ignoreDelayed: true });
-    expect((await standing(stage, pull)).runs).toHaveLength(2);
+    await harness.stack.idle({ ignoreDelayed: true });
+    expect((await standing(harness, pull)).runs).toHaveLength(2);
 
     expect((await tell('issue_comment.created', { number: pull.number, body: '/lockkeeper retry\r\n', sender: 'robin' })).status).toBe(202);
-    const [newest] = await runsAtRest(stage, pull, 3);
+    const [newest] = await untilRunsIdle(harness, pull, 3);
     expect(newest).toMatchObject({ outcome: 'complete', triggeredBy: 'robin' });
-    expect(await standing(stage, pull)).toMatchObject({ branches: ['flaky'], checks: [{ conclusion: 'success' }] });
+    expect(await standing(harness, pull)).toMatchObject({ branches: ['flaky'], checks: [{ conclusion: 'success' }] });
   });
 });
 
 describe('what never arrived', () => {
-  const fire = () => stage.stack.fire(scheduleOf(stage));
+  const fire = () => harness.stack.fire(scheduleOf(harness));
 
   it('is asked of GitHub once more by the schedule, and done then: a delivery that failed', async () => {
-    const pull = openPull(stage, 'undelivered', chain('undelivered'));
-    const guid = stage.sim.control.lose(stage.webhookUrl, stage.sim.control.webhook('pull_request.opened', { number: pull.number }), stage.webhookSecret);
+    const pull = openPull(harness, 'undelivered', chain('undelivered'));
+    const guid = harness.sim.control.lose(
+      harness.webhookUrl,
+      harness.sim.control.webhook('pull_request.opened', { number: pull.number }),
+      harness.webhookSecret,
+    );
     fire();
-    await stage.stack.idle({ ignoreDelayed: true });
-    expect(await stage.sim.control.tellAgain()).toEqual([]); // it may still be on its way
+    await harness.stack.idle({ ignoreDelayed: true });
+    expect(await harness.sim.control.tellAgain()).toEqual([]); // it may still be on its way
 
-    stage.sim.control.edit('github.age', { delivery: guid, minutes: 20 });
+    harness.sim.control.edit('github.age', { delivery: guid, minutes: 20 });
     fire();
-    await advanceUntil(stage.stack, 'GitHub is asked', () => stage.sim.state().github.askedAgain?.at(0));
-    expect(await stage.sim.control.tellAgain()).toMatchObject([{ id: guid, status: 202 }]);
-    expect((await stage.runOf(pull.sha)).outcome).toBe('complete');
+    await advanceUntil(harness.stack, 'GitHub is asked', () => harness.sim.state().github.askedAgain?.at(0));
+    expect(await harness.sim.control.tellAgain()).toMatchObject([{ id: guid, status: 202 }]);
+    expect((await harness.runOf(pull.sha)).outcome).toBe('complete');
 
     fire();
-    await stage.stack.idle({ ignoreDelayed: true });
-    expect(await stage.sim.control.tellAgain()).toEqual([]);
+    await harness.stack.idle({ ignoreDelayed: true });
+    expect(await harness.sim.control.tellAgain()).toEqual([]);
   });
 
   it('is found by the schedule where GitHub has nothing to deliver: an open pull request whose head has no run', async () => {
-    const pull = openPull(stage, 'untold', chain('untold'));
+    const pull = openPull(harness, 'untold', chain('untold'));
     fire();
-    await stage.stack.idle({ ignoreDelayed: true });
-    expect((await standing(stage, pull)).runs).toEqual([]);
+    await harness.stack.idle({ ignoreDelayed: true });
+    expect((await standing(harness, pull)).runs).toEqual([]);
 
-    stage.sim.control.edit('github.age', { pull: pull.number, minutes: 20 });
+    harness.sim.control.edit('github.age', { pull: pull.number, minutes: 20 });
     fire();
-    expect((await stage.runOf(pull.sha)).outcome).toBe('complete');
+    expect((await harness.runOf(pull.sha)).outcome).toBe('complete');
     fire();
-    await stage.stack.idle({ ignoreDelayed: true });
-    expect(await standing(stage, pull)).toMatchObject({ branches: ['untold'], runs: [{ outcome: 'complete' }] });
+    await harness.stack.idle({ ignoreDelayed: true });
+    expect(await standing(harness, pull)).toMatchObject({ branches: ['untold'], runs: [{ outcome: 'complete' }] });
   });
 
   it('waits while GitHub is down: the sweep does its work, and nothing becomes a dead letter', async () => {
-    stage.sim.control.rule({ provider: 'github', on: 'GET /**', fail: { status: 503 }, times: 100 });
+    harness.sim.control.rule({ provider: 'github', on: 'GET /**', fail: { status: 503 }, times: 100 });
     fire();
-    await advanceUntil(stage.stack, 'the look to give up', () => stage.logs.lines.find((line) => line.includes('could not look for')));
-    await stage.stack.idle({ ignoreDelayed: true });
-    expect(stage.logs.lines.some((line) => line.includes('"swept"'))).toBe(true);
+    await advanceUntil(harness.stack, 'the look to give up', () => harness.logs.lines.find((line) => line.includes('could not look for')));
+    await harness.stack.idle({ ignoreDelayed: true });
+    expect(harness.logs.lines.some((line) => line.includes('"swept"'))).toBe(true);
   });
 });

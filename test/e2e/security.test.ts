@@ -4,38 +4,39 @@ import type { Person } from '../../shared/model/approval/decision.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { ulids } from '../../shared/platform/ids.ts';
 import { readDecisions, recordDecision } from '../../shared/store/approvals/decision.ts';
-import { expectNoSecretAnywhere } from './invariants.ts';
-import { chain, deliverPull, openAndRun, openPull, openStage, type Pull, planOf, queuesOf, runsAtRest, type Stage, standing } from './stage.ts';
-import { advanceUntil } from './until.ts';
+import { chain, deliverPull, openAndRun, openPull, type Pull, planOf, queuesOf, standing, untilRunsIdle } from './harness/actions.ts';
+import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
+import { expectNoSecretAnywhere } from './harness/invariants.ts';
+import { advanceUntil } from './harness/until.ts';
 
 /** What SECURITY.md says somebody cannot do, tried. */
-let stage: Stage;
+let harness: EmulatorHarness;
 beforeAll(async () => {
-  stage = await openStage();
+  harness = await openEmulatorHarness();
 });
-afterEach(() => expectNoSecretAnywhere(stage));
-afterAll(() => stage?.stop());
+afterEach(() => expectNoSecretAnywhere(harness));
+afterAll(() => harness?.stop());
 
-const writes = (since: number) => stage.sim.writes({ since }).filter((write) => write.provider !== 'github');
-const now = () => stage.sim.requests().at(-1)?.at ?? 0;
+const writes = (since: number) => harness.sim.writes({ since }).filter((write) => write.provider !== 'github');
+const now = () => harness.sim.requests().at(-1)?.at ?? 0;
 /** Delivered by whoever has the webhook's secret. */
-const forge = (hook: Webhook) => stage.sim.control.deliver(stage.webhookUrl, hook, stage.webhookSecret);
-const onMain = (files: Record<string, string | null>) => stage.sim.control.edit('github.push', { branch: 'main', files });
+const forge = (hook: Webhook) => harness.sim.control.deliver(harness.webhookUrl, hook, harness.webhookSecret);
+const onMain = (files: Record<string, string | null>) => harness.sim.control.edit('github.push', { branch: 'main', files });
 const live = (name: string) => planOf(`  - { id: live, adapter: vercel, op: env, target: production, values: { ${name}: live } }\n`);
 
 function forkPull(branch: string): Pull {
   const fork = { owner: 'stranger', name: 'storefront' };
-  const { sha } = stage.sim.control.edit('github.forkPush', { fork, branch, files: { 'release.plan.yaml': chain(branch) } });
-  const { number } = stage.sim.control.edit('github.open', { branch, fork, sha });
+  const { sha } = harness.sim.control.edit('github.forkPush', { fork, branch, files: { 'release.plan.yaml': chain(branch) } });
+  const { number } = harness.sim.control.edit('github.open', { branch, fork, sha });
   return { number, branch, sha };
 }
 
 describe('whoever opens a pull request', () => {
   it('cannot write in production without being asked about it: the run parks and has written nothing [SEC-6]', async () => {
-    const pull = openPull(stage, 'to-live', live('LIVE_MODE'));
+    const pull = openPull(harness, 'to-live', live('LIVE_MODE'));
     const since = now();
-    await deliverPull(stage, pull, 'opened');
-    const run = await stage.runOf(pull.sha, (one) => one.phase === 'awaiting');
+    await deliverPull(harness, pull, 'opened');
+    const run = await harness.runOf(pull.sha, (one) => one.phase === 'awaiting');
     expect(run.question?.digest).toMatch(/^[0-9a-f]{64}$/);
     expect(writes(since)).toEqual([]);
   });
@@ -43,14 +44,14 @@ describe('whoever opens a pull request', () => {
   it('cannot be judged by a policy of their own: the one of the default branch holds [SEC-19]', async () => {
     onMain({ 'lockkeeper.yaml': 'version: 1\nenvironments:\n  preview: { providers: { clerk: [{}] } }\n' });
     const since = now();
-    const { sha } = stage.sim.control.edit('github.push', {
+    const { sha } = harness.sim.control.edit('github.push', {
       branch: 'own-policy',
       files: { 'release.plan.yaml': chain('own-policy'), 'lockkeeper.yaml': 'version: 1\nenvironments:\n  preview: { protected: false }\n' },
     });
-    const { number } = stage.sim.control.edit('github.open', { branch: 'own-policy' });
+    const { number } = harness.sim.control.edit('github.open', { branch: 'own-policy' });
     const pull = { number, branch: 'own-policy', sha };
-    await deliverPull(stage, pull, 'opened');
-    const run = await stage.runOf(sha);
+    await deliverPull(harness, pull, 'opened');
+    const run = await harness.runOf(sha);
     onMain({ 'lockkeeper.yaml': null });
     expect(run.outcome).toBe('failed');
     expect(run.problem?.code).toMatch(/^POLICY_/);
@@ -60,7 +61,7 @@ describe('whoever opens a pull request', () => {
   it('cannot reach a secret of another environment than their run’s: a reference is one name, and no path [SEC-20]', async () => {
     const since = now();
     const reaching = `  - { id: env, adapter: vercel, op: env, values: { KEY: { secret: 'env://../production/STRIPE_KEY' } } }\n`;
-    const { run } = await openAndRun(stage, 'reaching', planOf(reaching));
+    const { run } = await openAndRun(harness, 'reaching', planOf(reaching));
     expect(run).toMatchObject({ outcome: 'failed', problem: { code: 'PLAN_INVALID' } });
     expect(writes(since)).toEqual([]);
   });
@@ -69,47 +70,47 @@ describe('whoever opens a pull request', () => {
 describe('whoever has the webhook’s secret', () => {
   it('cannot pass a fork’s pull request off as a member’s [SEC-74]', async () => {
     const pull = forkPull('passed-off');
-    const hook = stage.sim.control.webhook('pull_request.opened', { number: pull.number });
+    const hook = harness.sim.control.webhook('pull_request.opened', { number: pull.number });
     const shown = hook.payload['pull_request'] as { head: object; base: { repo: object } };
     const since = now();
     expect((await forge({ ...hook, payload: { ...hook.payload, pull_request: { ...shown, head: { ...shown.head, repo: shown.base.repo } } } })).status).toBe(
       202,
     );
-    await stage.stack.idle({ ignoreDelayed: true });
+    await harness.stack.idle({ ignoreDelayed: true });
     expect(writes(since)).toEqual([]);
-    expect(await standing(stage, pull)).toMatchObject({ runs: [], branches: [], variables: [], comments: [], entries: [] });
+    expect(await standing(harness, pull)).toMatchObject({ runs: [], branches: [], variables: [], comments: [], entries: [] });
   });
 
   it('cannot have a commit applied that is not the head of an open pull request [SEC-73]', async () => {
-    const { pull } = await openAndRun(stage, 'head', chain('head'));
-    const { sha } = stage.sim.control.edit('github.push', { branch: 'aside', files: { 'release.plan.yaml': chain('aside') } });
-    const hook = stage.sim.control.webhook('pull_request.opened', { number: pull.number });
+    const { pull } = await openAndRun(harness, 'head', chain('head'));
+    const { sha } = harness.sim.control.edit('github.push', { branch: 'aside', files: { 'release.plan.yaml': chain('aside') } });
+    const hook = harness.sim.control.webhook('pull_request.opened', { number: pull.number });
     const shown = hook.payload['pull_request'] as { head: object };
     const since = now();
     await forge({ ...hook, payload: { ...hook.payload, pull_request: { ...shown, head: { ...shown.head, sha } } } });
-    const runs = await runsAtRest(stage, pull, 2);
+    const runs = await untilRunsIdle(harness, pull, 2);
     expect(runs.find((run) => run.commit === sha)?.outcome).toBe('superseded');
     expect(writes(since)).toEqual([]);
   });
 
   it('cannot destroy what an open pull request has by saying that it was closed [SEC-75]', async () => {
-    const { pull } = await openAndRun(stage, 'kept', chain('kept'));
-    const hook = stage.sim.control.webhook('pull_request.closed', { number: pull.number });
+    const { pull } = await openAndRun(harness, 'kept', chain('kept'));
+    const hook = harness.sim.control.webhook('pull_request.closed', { number: pull.number });
     const since = now();
     await forge(hook);
-    await runsAtRest(stage, pull, 2);
+    await untilRunsIdle(harness, pull, 2);
     expect(writes(since)).toEqual([]);
-    expect(await standing(stage, pull)).toMatchObject({ branches: ['kept'], variables: ['APP_MODE', 'DATABASE_URL'] });
+    expect(await standing(harness, pull)).toMatchObject({ branches: ['kept'], variables: ['APP_MODE', 'DATABASE_URL'] });
   });
 
   it('cannot name another default branch, and with it another policy [SEC-76]', async () => {
     onMain({ 'lockkeeper.yaml': 'version: 1\nenvironments:\n  preview: { providers: { clerk: [{}] } }\n' });
-    stage.sim.control.edit('github.push', { branch: 'mine', files: { 'lockkeeper.yaml': 'version: 1\n' } });
-    const pull = openPull(stage, 'other-default', chain('other-default'));
-    const hook = stage.sim.control.webhook('pull_request.opened', { number: pull.number });
+    harness.sim.control.edit('github.push', { branch: 'mine', files: { 'lockkeeper.yaml': 'version: 1\n' } });
+    const pull = openPull(harness, 'other-default', chain('other-default'));
+    const hook = harness.sim.control.webhook('pull_request.opened', { number: pull.number });
     const since = now();
     await forge({ ...hook, payload: { ...hook.payload, repository: { ...(hook.payload['repository'] as object), default_branch: 'mine' } } });
-    const run = await stage.runOf(pull.sha);
+    const run = await harness.runOf(pull.sha);
     onMain({ 'lockkeeper.yaml': null });
     expect(run.repository.defaultBranch).toBe('main');
     expect(run.problem?.code).toMatch(/^POLICY_/);
@@ -117,45 +118,45 @@ describe('whoever has the webhook’s secret', () => {
   });
 
   it('cannot open a second ledger for a repository by giving it another id [SEC-77]', async () => {
-    const pull = openPull(stage, 'other-id', chain('other-id'));
-    const hook = stage.sim.control.webhook('pull_request.opened', { number: pull.number });
+    const pull = openPull(harness, 'other-id', chain('other-id'));
+    const hook = harness.sim.control.webhook('pull_request.opened', { number: pull.number });
     const since = now();
     await forge({ ...hook, payload: { ...hook.payload, repository: { ...(hook.payload['repository'] as object), id: 4711 } } });
-    await stage.stack.idle({ ignoreDelayed: true });
-    expect((await standing(stage, pull)).runs).toEqual([]);
+    await harness.stack.idle({ ignoreDelayed: true });
+    expect((await standing(harness, pull)).runs).toEqual([]);
     expect(writes(since)).toEqual([]);
   });
 
   it('cannot make the author of a commit an approver of it by naming another sender [SEC-89]', async () => {
     knowPeople();
-    const { sha } = stage.sim.control.edit('github.push', { branch: 'by-robin', files: { 'release.plan.yaml': live('BY_ROBIN') }, author: 'robin' });
-    const { number } = stage.sim.control.edit('github.open', { branch: 'by-robin' });
-    await forge(stage.sim.control.webhook('pull_request.opened', { number, sender: 'alex' }));
-    const run = await stage.runOf(sha, (one) => one.phase === 'awaiting');
+    const { sha } = harness.sim.control.edit('github.push', { branch: 'by-robin', files: { 'release.plan.yaml': live('BY_ROBIN') }, author: 'robin' });
+    const { number } = harness.sim.control.edit('github.open', { branch: 'by-robin' });
+    await forge(harness.sim.control.webhook('pull_request.opened', { number, sender: 'alex' }));
+    const run = await harness.runOf(sha, (one) => one.phase === 'awaiting');
     const since = now();
-    expect(await answered(stage, run, throughAws('robin'))).toMatch(/robin wrote the commit or started the run/);
+    expect(await answered(harness, run, throughAws('robin'))).toMatch(/robin wrote the commit or started the run/);
     expect(writes(since)).toEqual([]);
-    expect((await stage.runOf(sha, () => true)).phase).toBe('awaiting');
+    expect((await harness.runOf(sha, () => true)).phase).toBe('awaiting');
   });
 });
 
 describe('whoever may answer in a person’s name', () => {
   it('cannot approve with write access alone, through a principal of nobody’s, or of somebody else’s', async () => {
     knowPeople();
-    const pull = openPull(stage, 'asked', live('ASKED'));
-    await deliverPull(stage, pull, 'opened');
-    const run = await stage.runOf(pull.sha, (one) => one.phase === 'awaiting');
+    const pull = openPull(harness, 'asked', live('ASKED'));
+    await deliverPull(harness, pull, 'opened');
+    const run = await harness.runOf(pull.sha, (one) => one.phase === 'awaiting');
     const since = now();
-    stage.sim.control.edit('github.role', { login: 'alex', role: 'write' });
-    expect(await answered(stage, run, throughAws('alex'))).toMatch(/alex may not maintain the repository/);
-    expect(await answered(stage, run, { ...throughAws('robin'), principal: 'arn:aws:iam::123456789012:user/stranger' })).toMatch(/to nobody/);
-    expect(await answered(stage, run, { ...throughAws('Robin'), principal: throughAws('alex').principal as string })).toMatch(/to alex, not to Robin/);
+    harness.sim.control.edit('github.role', { login: 'alex', role: 'write' });
+    expect(await answered(harness, run, throughAws('alex'))).toMatch(/alex may not maintain the repository/);
+    expect(await answered(harness, run, { ...throughAws('robin'), principal: 'arn:aws:iam::123456789012:user/stranger' })).toMatch(/to nobody/);
+    expect(await answered(harness, run, { ...throughAws('Robin'), principal: throughAws('alex').principal as string })).toMatch(/to alex, not to Robin/);
     expect(writes(since)).toEqual([]);
-    expect((await stage.runOf(pull.sha, () => true)).phase).toBe('awaiting');
+    expect((await harness.runOf(pull.sha, () => true)).phase).toBe('awaiting');
   });
 
   it('cannot pass for somebody at a machine on a stack that is not embedded', async () => {
-    const deployed = await openStage({ environment: { EMBEDDED_STACK: 'no' } });
+    const deployed = await openEmulatorHarness({ environment: { EMBEDDED_STACK: 'no' } });
     try {
       const pull = openPull(deployed, 'asked', live('ASKED'));
       await deliverPull(deployed, pull, 'opened');
@@ -177,7 +178,7 @@ function knowPeople(): void {
 }
 
 /** Writes an approval, as whoever may write one, and wakes the run. Returns why it does not count. */
-async function answered(at: Stage, run: Run, person: Person): Promise<string> {
+async function answered(at: EmulatorHarness, run: Run, person: Person): Promise<string> {
   const question = { ...(run.question as NonNullable<Run['question']>), run: run.id };
   await recordDecision({ table: at.table, ids: ulids() }, question, { verdict: 'approve', person, at: new Date().toISOString() });
   await queuesOf(at).control({ format: 1, run: run.id, group: run.repository.id });

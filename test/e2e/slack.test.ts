@@ -2,20 +2,20 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { textOf } from '../../infra/simulator/slack/block-kit.ts';
 import { buttonsOf } from '../../infra/simulator/slack/press.ts';
 import type { Run } from '../../shared/model/run/run.ts';
-import { canaries } from './house.ts';
-import { askInSlack, cardsIn, deliverTo, newestCard, press } from './in-slack.ts';
-import { everyItem, everyVersion } from './sinks.ts';
-import { openStage, planOf, type Stage } from './stage.ts';
-import { advanceUntil } from './until.ts';
+import { planOf } from './harness/actions.ts';
+import { canaries, type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
+import { askInSlack, cardsIn, deliverTo, newestCard, press } from './harness/slack.ts';
+import { everyItem, everyVersion } from './harness/stored.ts';
+import { advanceUntil } from './harness/until.ts';
 
 /** Slack over the wire, and the function that takes its clicks, on the whole stack. */
-let stage: Stage;
+let harness: EmulatorHarness;
 beforeAll(async () => {
-  stage = await openStage();
-  for (const login of ['robin', 'alex']) stage.sim.control.edit('github.role', { login, role: 'maintain' });
-  askInSlack(stage);
+  harness = await openEmulatorHarness();
+  for (const login of ['robin', 'alex']) harness.sim.control.edit('github.role', { login, role: 'maintain' });
+  askInSlack(harness);
 });
-afterAll(() => stage?.stop());
+afterAll(() => harness?.stop());
 
 const asks = (run: Run): boolean => run.phase === 'awaiting';
 const secret = (name: string) =>
@@ -23,48 +23,49 @@ const secret = (name: string) =>
 
 /** A merge that asks before production. */
 async function asked(branch: string): Promise<Run> {
-  const { control } = stage.sim;
+  const { control } = harness.sim;
   control.edit('github.push', { branch, files: { 'release.plan.yaml': secret(branch.toUpperCase()) } });
   const { number } = control.edit('github.open', { branch });
   const { sha, before = '' } = control.edit('github.merge', { number });
-  await control.deliver(stage.webhookUrl, control.webhook('push', { before }), stage.webhookSecret);
-  return stage.runOf(sha, asks);
+  await control.deliver(harness.webhookUrl, control.webhook('push', { before }), harness.webhookSecret);
+  return harness.runOf(sha, asks);
 }
 
 describe('a question in Slack', () => {
   it('is a card that whoever may decides by one click, and its end is shown there (I7)', async () => {
     const run = await asked('first');
-    const card = await newestCard(stage, 1);
+    const card = await newestCard(harness, 1);
     expect(textOf(card.blocks)).toContain(`FIRST_MODE`);
-    expect(await press(stage, { user: 'U0000ROBIN', button: 'Approve' })).toBe(200);
-    expect((await stage.runOf(run.commit, (one) => one.phase === 'done')).outcome).toBe('complete');
-    const shown = await advanceUntil(stage.stack, 'the end on the card', () =>
-      buttonsOf(cardsIn(stage)[0]?.blocks ?? []).length === 0 && textOf(cardsIn(stage)[0]?.blocks).includes('applied') ? cardsIn(stage)[0] : undefined,
+    expect(await press(harness, { user: 'U0000ROBIN', button: 'Approve' })).toBe(200);
+    expect((await harness.runOf(run.commit, (one) => one.phase === 'done')).outcome).toBe('complete');
+    const shown = await advanceUntil(harness.stack, 'the end on the card', () =>
+      buttonsOf(cardsIn(harness)[0]?.blocks ?? []).length === 0 && textOf(cardsIn(harness)[0]?.blocks).includes('applied') ? cardsIn(harness)[0] : undefined,
     );
     expect(textOf(shown.blocks)).toContain('robin approved plan');
-    expect(cardsIn(stage)).toHaveLength(1);
+    expect(cardsIn(harness)).toHaveLength(1);
   });
 
   it('is decided by nobody whom policy does not map, and by no forged request', async () => {
     const run = await asked('second');
-    await newestCard(stage, 2);
-    expect(await press(stage, { user: 'U0STRANGER', button: 'Approve' })).toBe(200);
-    const told = await advanceUntil(stage.stack, 'the stranger is told', () => stage.sim.state().slack.whispers.find(({ user }) => user === 'U0STRANGER'));
+    await newestCard(harness, 2);
+    expect(await press(harness, { user: 'U0STRANGER', button: 'Approve' })).toBe(200);
+    const told = await advanceUntil(harness.stack, 'the stranger is told', () => harness.sim.state().slack.whispers.find(({ user }) => user === 'U0STRANGER'));
     expect(told.text).toContain('slack: U0STRANGER');
     expect(
-      await deliverTo(stage, {
+      await deliverTo(harness, {
         headers: { 'x-slack-request-timestamp': String(Math.floor(Date.now() / 1000)), 'x-slack-signature': `v0=${'0'.repeat(64)}` },
         body: 'payload={}',
       }),
     ).toBe(401);
-    expect(await press(stage, { user: 'U0000ALEX', button: 'Reject' })).toBe(200);
-    expect((await stage.runOf(run.commit, (one) => one.phase === 'done')).outcome).toBe('rejected');
+    expect(await press(harness, { user: 'U0000ALEX', button: 'Reject' })).toBe(200);
+    expect((await harness.runOf(run.commit, (one) => one.phase === 'done')).outcome).toBe('rejected');
   });
 
   it('shows no secret, and leaves none of Slack’s own anywhere (I1) [SEC-66]', async () => {
-    await stage.stack.idle({ ignoreDelayed: true });
-    const seen = JSON.stringify([stage.sim.state().slack, await everyItem(stage), await everyVersion(stage), stage.logs.lines], (_key, value: unknown) =>
-      value instanceof Set ? [...value] : value,
+    await harness.stack.idle({ ignoreDelayed: true });
+    const seen = JSON.stringify(
+      [harness.sim.state().slack, await everyItem(harness), await everyVersion(harness), harness.logs.lines],
+      (_key, value: unknown) => (value instanceof Set ? [...value] : value),
     );
     expect(seen).toContain('FIRST_MODE');
     for (const canary of [canaries.STRIPE_KEY, canaries.SLACK_TOKEN, canaries.SLACK_SIGNING, 'responseurlsecret', 'legacy-verification-token'])

@@ -9,22 +9,26 @@ import { execute } from '../../functions/cli/execute.ts';
 import type { Reporter, Surroundings } from '../../functions/cli/model/context.ts';
 import type { Invocation } from '../../functions/cli/model/input.ts';
 import { recordedTool } from '../support/tools/terraform/play.ts';
-import { everyItem, everyVersion } from './sinks.ts';
-import { allowStacks, approve, cancel, created, openStackPull, roleOf } from './stack-lines.ts';
-import { deliverPull, linesOf, openStage, type Stage, until } from './stage.ts';
-import { advanceUntilStopped } from './until.ts';
+import { deliverPull, linesOf, until } from './harness/actions.ts';
+import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
+import { allowStacks, approve, cancel, created, openStackPull, roleOf } from './harness/stack-lines.ts';
+import { everyItem, everyVersion } from './harness/stored.ts';
+import { advanceUntilStopped } from './harness/until.ts';
 
 let folder: string;
-let stage: Stage;
+let harness: EmulatorHarness;
 let tool: ReturnType<typeof recordedTool>;
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'lockkeeper-stacks-'));
   tool = recordedTool(folder, { ...created, apply: [{ recording: 'terraform/apply-create.ndjson' }, { hangs: true, deaf: true }] });
-  stage = await openStage({ toolProgram: join(import.meta.dirname, '../contract/iam/hasty-job.fixture.ts'), toolPath: `${tool.bin}:${process.env['PATH']}` });
+  harness = await openEmulatorHarness({
+    toolProgram: join(import.meta.dirname, '../contract/iam/hasty-job.fixture.ts'),
+    toolPath: `${tool.bin}:${process.env['PATH']}`,
+  });
 });
 afterAll(async () => {
-  await stage?.stop();
+  await harness?.stop();
   rmSync(folder, { recursive: true, force: true });
 });
 
@@ -44,24 +48,24 @@ const rolesOf = (calls: ReturnType<typeof tool.calls>): string[] =>
 async function showFull(digest: string): Promise<unknown> {
   const clone = cloned({ 'README.md': '' });
   onTestFinished(clone.remove);
-  vi.spyOn(outputs, 'outputsOf').mockResolvedValueOnce(stage.stack.outputs as Record<string, string>);
+  vi.spyOn(outputs, 'outputsOf').mockResolvedValueOnce(harness.stack.outputs as Record<string, string>);
   const { invocation } = parseCommandLine(['show', digest, '--full', '--stack', 'Lockkeeper'], '1') as { invocation: Invocation };
   const reporter: Reporter = { note: vi.fn(), progress: { show: vi.fn(), clear: vi.fn() } };
-  const answer = await execute('show', invocation, { reporter, cwd: clone.folder, environment: stage.stack.environment } as Surroundings);
+  const answer = await execute('show', invocation, { reporter, cwd: clone.folder, environment: harness.stack.environment } as Surroundings);
   return answer.document['diffs'];
 }
 
 describe('a stack of a pull request', () => {
   it('is asked about and applied by builds of the two projects, each with its own role and nothing of Lockkeeper’s', async () => {
-    allowStacks(stage, { protected: true });
-    const pull = openStackPull(stage, 'net');
-    await deliverPull(stage, pull, 'opened');
-    const asked = await stage.runOf(pull.sha, ({ phase }) => phase === 'awaiting');
+    allowStacks(harness, { protected: true });
+    const pull = openStackPull(harness, 'net');
+    await deliverPull(harness, pull, 'opened');
+    const asked = await harness.runOf(pull.sha, ({ phase }) => phase === 'awaiting');
     const planned = tool.calls();
     expect(new Set(rolesOf(planned).map((one) => one.split(' as ')[1]))).toEqual(new Set(['lockkeeper-stack-plan']));
-    await approve(stage, asked);
-    const run = await stage.runOf(pull.sha);
-    const [line] = await linesOf(stage, run);
+    await approve(harness, asked);
+    const run = await harness.runOf(pull.sha);
+    const [line] = await linesOf(harness, run);
     expect([run.outcome, line?.result?.status, line?.result?.notes]).toEqual(['complete', 'applied', undefined]);
     const applied = tool.calls().slice(planned.length);
     expect(rolesOf(applied)).toContain('apply as lockkeeper-stack-apply');
@@ -76,21 +80,21 @@ describe('a stack of a pull request', () => {
   });
 
   it('that is cancelled while its tool is at work, and deaf, ends with every process of it', async () => {
-    const pull = openStackPull(stage, 'deaf');
-    await deliverPull(stage, pull, 'opened');
-    await approve(stage, await stage.runOf(pull.sha, ({ phase }) => phase === 'awaiting'));
+    const pull = openStackPull(harness, 'deaf');
+    await deliverPull(harness, pull, 'opened');
+    await approve(harness, await harness.runOf(pull.sha, ({ phase }) => phase === 'awaiting'));
     const deaf = await until('the tool is at work', () => tool.calls().filter(({ call }) => call === 'apply')[1]);
-    const [job] = stage.stack.buildPids();
-    await cancel(stage, await stage.runOf(pull.sha, () => true));
-    await advanceUntilStopped(stage.stack, job);
-    const run = await stage.runOf(pull.sha);
+    const [job] = harness.stack.buildPids();
+    await cancel(harness, await harness.runOf(pull.sha, () => true));
+    await advanceUntilStopped(harness.stack, job);
+    const run = await harness.runOf(pull.sha);
     expect(run.outcome).toBe('cancelled');
     expect([job, deaf.pid].map(isThere)).toEqual([false, false]);
-    expect(stage.stack.buildPids()).toEqual([]);
+    expect(harness.stack.buildPids()).toEqual([]);
   });
 
   it('leaves the credentials of its roles, and what the tool saved, nowhere in clear', async () => {
-    const seen = [...stage.logs.lines, JSON.stringify(await everyItem(stage)), ...(await everyVersion(stage)).map(({ body }) => body)].join('\n');
+    const seen = [...harness.logs.lines, JSON.stringify(await everyItem(harness)), ...(await everyVersion(harness)).map(({ body }) => body)].join('\n');
     for (const canary of [`secret-of-${roleOf('plan')}`, `secret-of-${roleOf('apply')}`, 'the saved plan', Buffer.from('the saved plan').toString('base64')])
       expect(seen.includes(canary), canary).toBe(false);
     expect(seen).toContain('lko1.');

@@ -5,49 +5,48 @@ import { type ParsedEvent, parseEvent } from '../../functions/github-webhook/par
 import { recordAndQueue } from '../../functions/github-webhook/record.ts';
 import { deliveryHeaders } from '../../infra/simulator/github/deliver.ts';
 import { ulids } from '../../shared/platform/ids.ts';
-import { expectChain, expectLeftInOrder } from './invariants.ts';
-import { everyItem, everyVersion } from './sinks.ts';
 import {
   chain,
   closeAndRun,
   deliverPull,
   openAndRun,
   openPull,
-  openStage,
   providerWrites,
   pushAndRun,
   pushTo,
   queuesOf,
-  runsAtRest,
-  type Stage,
   scheduleOf,
   standing,
-} from './stage.ts';
-import { advanceUntil } from './until.ts';
+  untilRunsIdle,
+} from './harness/actions.ts';
+import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
+import { expectChain, expectCleanState } from './harness/invariants.ts';
+import { everyItem, everyVersion } from './harness/stored.ts';
+import { advanceUntil } from './harness/until.ts';
 
-let stage: Stage;
+let harness: EmulatorHarness;
 beforeAll(async () => {
-  stage = await openStage();
+  harness = await openEmulatorHarness();
   // Keys, app token and webhook secret are read once per process: from here on every read of a secret is a run's own.
-  await openAndRun(stage, 'warm', chain('warm'));
+  await openAndRun(harness, 'warm', chain('warm'));
 });
-afterEach(() => expectLeftInOrder(stage));
-afterAll(() => stage?.stop());
+afterEach(() => expectCleanState(harness));
+afterAll(() => harness?.stop());
 
-const writes = (since: number) => providerWrites(stage, since);
-const now = () => stage.sim.requests().at(-1)?.at ?? 0;
+const writes = (since: number) => providerWrites(harness, since);
+const now = () => harness.sim.requests().at(-1)?.at ?? 0;
 
 /** Everything that is stored or shown, for a comparison of before and after. */
 async function world(): Promise<unknown> {
-  await stage.stack.idle({ ignoreDelayed: true });
-  const { neon, vercel, clerk, github } = stage.sim.state();
+  await harness.stack.idle({ ignoreDelayed: true });
+  const { neon, vercel, clerk, github } = harness.sim.state();
   const { comments = [], checks = [] } = github.repositories[0] ?? {};
-  return { items: await everyItem(stage), objects: await everyVersion(stage), comments, checks, neon, vercel, clerk };
+  return { items: await everyItem(harness), objects: await everyVersion(harness), comments, checks, neon, vercel, clerk };
 }
 
 describe('the webhook’s answers', () => {
   const payload = (change: object = {}) => {
-    const hook = stage.sim.control.webhook('pull_request.opened', { number: 1 });
+    const hook = harness.sim.control.webhook('pull_request.opened', { number: 1 });
     return JSON.stringify({ ...hook.payload, ...change });
   };
   const elsewhere = () => {
@@ -55,7 +54,7 @@ describe('the webhook’s answers', () => {
     return payload({ repository: { ...repository, id: 1, name: 'elsewhere', owner: { login: 'somebody' } } });
   };
   const post = (body: string, headers: Record<string, string> = {}, event = 'pull_request') =>
-    fetch(stage.webhookUrl, { method: 'POST', body, headers: { ...deliveryHeaders(event, body, stage.webhookSecret, randomUUID()), ...headers } });
+    fetch(harness.webhookUrl, { method: 'POST', body, headers: { ...deliveryHeaders(event, body, harness.webhookSecret, randomUUID()), ...headers } });
   const forged = { 'x-hub-signature-256': `sha256=${'0'.repeat(64)}` };
 
   it.each([
@@ -71,25 +70,25 @@ describe('the webhook’s answers', () => {
     ['400 for a delivery without a proper id', 400, () => post(payload(), { 'x-github-delivery': 'a b' })],
     ['403 for a repository that is not on the allow-list', 403, () => post(elsewhere())],
   ])('are %s; nothing is stored and nothing queued [SEC-57]', async (_, status, send) => {
-    await stage.stack.idle({ ignoreDelayed: true });
-    const before = await everyItem(stage);
-    await stage.stack.resetCounts();
+    await harness.stack.idle({ ignoreDelayed: true });
+    const before = await everyItem(harness);
+    await harness.stack.resetCounts();
 
     const answer = await send();
 
     expect(answer.status).toBe(status);
-    expect((await stage.stack.counts()).functions).toEqual({});
-    expect(await everyItem(stage)).toEqual(before);
+    expect((await harness.stack.counts()).functions).toEqual({});
+    expect(await everyItem(harness)).toEqual(before);
   });
 
   it('are 202 for what starts a run, with one write and one message', async () => {
-    await stage.stack.idle({ ignoreDelayed: true });
-    await stage.stack.resetCounts();
-    const pull = openPull(stage, 'accepted', null);
-    expect((await deliverPull(stage, pull, 'opened')).status).toBe(202);
-    await stage.stack.idle({ ignoreDelayed: true });
+    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.stack.resetCounts();
+    const pull = openPull(harness, 'accepted', null);
+    expect((await deliverPull(harness, pull, 'opened')).status).toBe(202);
+    await harness.stack.idle({ ignoreDelayed: true });
     // What else is counted is the intake step's: it reads the item and marks it done.
-    expect((await stage.stack.counts()).functions).toEqual({
+    expect((await harness.stack.counts()).functions).toEqual({
       'dynamodb.PutItem': 1,
       'sqs.SendMessage': 1,
       'dynamodb.GetItem': expect.any(Number),
@@ -101,154 +100,154 @@ describe('the webhook’s answers', () => {
 
 describe('what was seen before (I10)', () => {
   it('changes nothing when GitHub delivers it again, when its queue messages come again, and when the schedule fires [SEC-78]', async () => {
-    const { pull, run } = await openAndRun(stage, 'again', chain('again'));
+    const { pull, run } = await openAndRun(harness, 'again', chain('again'));
     const before = await world();
 
-    expect((await stage.sim.control.redeliver())?.status).toBe(202);
-    const { control, lines } = queuesOf(stage);
+    expect((await harness.sim.control.redeliver())?.status).toBe(202);
+    const { control, lines } = queuesOf(harness);
     const group = run.repository.id;
     await control({ format: 1, run: run.id, group });
     await lines(['db', 'env', 'callback'].map((line) => ({ format: 1, run: run.id, round: 1, phase: 'applying', line, group })));
-    stage.stack.fire(scheduleOf(stage));
+    harness.stack.fire(scheduleOf(harness));
 
     expect(await world()).toEqual(before);
-    await expectChain(stage, pull);
+    await expectChain(harness, pull);
   });
 
   it('writes nothing at any provider when the same commit comes under another delivery id', async () => {
-    const { pull } = await openAndRun(stage, 'twice', chain('twice'));
+    const { pull } = await openAndRun(harness, 'twice', chain('twice'));
     const since = now();
-    await deliverPull(stage, pull, 'reopened');
-    const runs = await runsAtRest(stage, pull, 2);
+    await deliverPull(harness, pull, 'reopened');
+    const runs = await untilRunsIdle(harness, pull, 2);
     expect(runs.map((run) => run.outcome)).toEqual(['complete', 'complete']);
     expect(writes(since)).toEqual([]);
-    expect((await standing(stage, pull)).comments).toHaveLength(1);
-    expect(await expectChain(stage, pull)).toHaveLength(2);
+    expect((await standing(harness, pull)).comments).toHaveLength(1);
+    expect(await expectChain(harness, pull)).toHaveLength(2);
   });
 
   it('is found by the sweep when the webhook died between recording and queueing', async () => {
-    const pull = openPull(stage, 'unqueued', chain('unqueued'));
-    const hook = stage.sim.control.webhook('pull_request.opened', { number: pull.number });
+    const pull = openPull(harness, 'unqueued', chain('unqueued'));
+    const hook = harness.sim.control.webhook('pull_request.opened', { number: pull.number });
     const dies = async () => {
       throw new Error('died before it queued');
     };
     // The sweep leaves alone what is younger than a minute: this delivery came two minutes ago.
-    const ports = { table: stage.table, queues: { control: dies }, clock: { now: () => Date.now() - 120_000 }, ids: ulids() };
+    const ports = { table: harness.table, queues: { control: dies }, clock: { now: () => Date.now() - 120_000 }, ids: ulids() };
     await expect(recordAndQueue(ports, randomUUID(), parseEvent(hook.event, hook.payload) as ParsedEvent)).rejects.toThrow('died');
-    expect(await stage.runs()).not.toContainEqual(expect.objectContaining({ commit: pull.sha }));
+    expect(await harness.runs()).not.toContainEqual(expect.objectContaining({ commit: pull.sha }));
 
-    stage.stack.fire(scheduleOf(stage));
+    harness.stack.fire(scheduleOf(harness));
 
-    expect((await stage.runOf(pull.sha)).outcome).toBe('complete');
-    expect(await standing(stage, pull)).toMatchObject({ branches: ['unqueued'], runs: [{ outcome: 'complete' }] });
+    expect((await harness.runOf(pull.sha)).outcome).toBe('complete');
+    expect(await standing(harness, pull)).toMatchObject({ branches: ['unqueued'], runs: [{ outcome: 'complete' }] });
   });
 });
 
 describe('a pull request', () => {
   it('without a plan file gets no run, no comment and no check', async () => {
-    const pull = openPull(stage, 'planless', null);
-    expect((await deliverPull(stage, pull, 'opened')).status).toBe(202);
-    await stage.stack.idle({ ignoreDelayed: true });
-    expect(await standing(stage, pull)).toMatchObject({ lease: undefined, head: undefined, runs: [], comments: [], checks: [] });
-    stage.sim.control.edit('github.close', { number: pull.number });
-    await deliverPull(stage, pull, 'closed');
-    await stage.stack.idle({ ignoreDelayed: true });
-    expect(await standing(stage, pull)).toMatchObject({ runs: [], comments: [], checks: [] });
+    const pull = openPull(harness, 'planless', null);
+    expect((await deliverPull(harness, pull, 'opened')).status).toBe(202);
+    await harness.stack.idle({ ignoreDelayed: true });
+    expect(await standing(harness, pull)).toMatchObject({ lease: undefined, head: undefined, runs: [], comments: [], checks: [] });
+    harness.sim.control.edit('github.close', { number: pull.number });
+    await deliverPull(harness, pull, 'closed');
+    await harness.stack.idle({ ignoreDelayed: true });
+    expect(await standing(harness, pull)).toMatchObject({ runs: [], comments: [], checks: [] });
   });
 
   it('that takes its plan file away keeps what is managed and is told so by a check; closing removes it', async () => {
-    const { pull } = await openAndRun(stage, 'removed', chain('removed'));
+    const { pull } = await openAndRun(harness, 'removed', chain('removed'));
     const since = now();
 
-    const next = pushTo(stage, pull, null);
-    await stage.sim.control.deliver(
-      stage.webhookUrl,
-      stage.sim.control.webhook('pull_request.synchronize', { number: pull.number, before: pull.sha }),
-      stage.webhookSecret,
+    const next = pushTo(harness, pull, null);
+    await harness.sim.control.deliver(
+      harness.webhookUrl,
+      harness.sim.control.webhook('pull_request.synchronize', { number: pull.number, before: pull.sha }),
+      harness.webhookSecret,
     );
-    await advanceUntil(stage.stack, 'a check on the new commit', async () => ((await standing(stage, next)).checks.length > 0 ? true : undefined));
+    await advanceUntil(harness.stack, 'a check on the new commit', async () => ((await standing(harness, next)).checks.length > 0 ? true : undefined));
 
     expect(writes(since)).toEqual([]);
-    const after = await standing(stage, next);
+    const after = await standing(harness, next);
     expect(after.checks).toMatchObject([{ conclusion: 'neutral', title: 'No plan file; 4 resources still managed' }]);
     expect(after.checks[0]?.text).toContain('env:preview:removed:DATABASE_URL');
     expect(after.runs).toHaveLength(1);
     expect(after.entries).toHaveLength(4);
 
-    expect((await closeAndRun(stage, next)).outcome).toBe('complete');
-    expect(await standing(stage, next)).toMatchObject({ branches: [], variables: [], redirects: [], entries: [] });
+    expect((await closeAndRun(harness, next)).outcome).toBe('complete');
+    expect(await standing(harness, next)).toMatchObject({ branches: [], variables: [], redirects: [], entries: [] });
   });
 
   it('from a fork gets no secret read, no run and no write [SEC-1]', async () => {
-    await stage.stack.resetCounts();
-    await openAndRun(stage, 'member', chain('member'));
-    await stage.stack.idle({ ignoreDelayed: true });
-    expect((await stage.stack.counts()).functions).toHaveProperty(['aws.GetSecretValue']);
+    await harness.stack.resetCounts();
+    await openAndRun(harness, 'member', chain('member'));
+    await harness.stack.idle({ ignoreDelayed: true });
+    expect((await harness.stack.counts()).functions).toHaveProperty(['aws.GetSecretValue']);
 
     const fork = { owner: 'stranger', name: 'storefront' };
-    const { sha } = stage.sim.control.edit('github.forkPush', { fork, branch: 'gift', files: { 'release.plan.yaml': chain('gift') } });
-    const { number } = stage.sim.control.edit('github.open', { branch: 'gift', fork, sha });
+    const { sha } = harness.sim.control.edit('github.forkPush', { fork, branch: 'gift', files: { 'release.plan.yaml': chain('gift') } });
+    const { number } = harness.sim.control.edit('github.open', { branch: 'gift', fork, sha });
     const pull = { number, branch: 'gift', sha };
     const since = now();
-    await stage.stack.resetCounts();
+    await harness.stack.resetCounts();
 
-    expect((await deliverPull(stage, pull, 'opened')).status).toBe(202);
-    await stage.stack.idle({ ignoreDelayed: true });
+    expect((await deliverPull(harness, pull, 'opened')).status).toBe(202);
+    await harness.stack.idle({ ignoreDelayed: true });
 
-    expect((await stage.stack.counts()).functions).not.toHaveProperty(['aws.GetSecretValue']);
+    expect((await harness.stack.counts()).functions).not.toHaveProperty(['aws.GetSecretValue']);
     expect(writes(since)).toEqual([]);
-    expect(await standing(stage, pull)).toMatchObject({ runs: [], comments: [], branches: [], variables: [], redirects: [] });
+    expect(await standing(harness, pull)).toMatchObject({ runs: [], comments: [], branches: [], variables: [], redirects: [] });
   });
 
   it('that is closed before its opening is looked at gets nothing made', async () => {
-    const pull = openPull(stage, 'hasty', chain('hasty'));
-    const opened = stage.sim.control.webhook('pull_request.opened', { number: pull.number });
-    stage.sim.control.edit('github.close', { number: pull.number });
+    const pull = openPull(harness, 'hasty', chain('hasty'));
+    const opened = harness.sim.control.webhook('pull_request.opened', { number: pull.number });
+    harness.sim.control.edit('github.close', { number: pull.number });
     const since = now();
 
-    await deliverPull(stage, pull, 'closed');
-    await stage.sim.control.deliver(stage.webhookUrl, opened, stage.webhookSecret);
-    const runs = await runsAtRest(stage, pull, 1);
+    await deliverPull(harness, pull, 'closed');
+    await harness.sim.control.deliver(harness.webhookUrl, opened, harness.webhookSecret);
+    const runs = await untilRunsIdle(harness, pull, 1);
 
     expect(runs.map((run) => run.outcome)).toEqual(['complete']);
     expect(writes(since)).toEqual([]);
-    expect(await standing(stage, pull)).toMatchObject({ branches: [], entries: [], comments: [] });
+    expect(await standing(harness, pull)).toMatchObject({ branches: [], entries: [], comments: [] });
   });
 
   it('that is closed stays empty when its opening comes once more, and is built again when it is reopened', async () => {
-    const { pull } = await openAndRun(stage, 'back', chain('back'));
-    const opened = stage.sim.control.webhook('pull_request.opened', { number: pull.number });
-    await closeAndRun(stage, pull);
+    const { pull } = await openAndRun(harness, 'back', chain('back'));
+    const opened = harness.sim.control.webhook('pull_request.opened', { number: pull.number });
+    await closeAndRun(harness, pull);
     const since = now();
 
-    await stage.sim.control.deliver(stage.webhookUrl, opened, stage.webhookSecret);
-    await runsAtRest(stage, pull, 3);
+    await harness.sim.control.deliver(harness.webhookUrl, opened, harness.webhookSecret);
+    await untilRunsIdle(harness, pull, 3);
     expect(writes(since)).toEqual([]);
-    expect(await standing(stage, pull)).toMatchObject({ branches: [], entries: [], head: { tombstone: {} } });
+    expect(await standing(harness, pull)).toMatchObject({ branches: [], entries: [], head: { tombstone: {} } });
 
-    stage.sim.control.edit('github.reopen', { number: pull.number });
-    await deliverPull(stage, pull, 'reopened');
-    await runsAtRest(stage, pull, 4);
-    const after = await standing(stage, pull);
+    harness.sim.control.edit('github.reopen', { number: pull.number });
+    await deliverPull(harness, pull, 'reopened');
+    await untilRunsIdle(harness, pull, 4);
+    const after = await standing(harness, pull);
     expect(after).toMatchObject({ branches: ['back'], variables: ['APP_MODE', 'DATABASE_URL'], redirects: ['https://back.acme.example/cb'] });
     expect(after.head?.tombstone).toBeUndefined();
     expect(after.comments).toHaveLength(1);
-    await expectChain(stage, pull);
+    await expectChain(harness, pull);
   });
 
   it('is not moved back by the late webhook of an older commit: that run is superseded and says nothing', async () => {
-    const { pull } = await openAndRun(stage, 'older', chain('older'));
-    const late = stage.sim.control.webhook('pull_request.opened', { number: pull.number });
-    const next = await pushAndRun(stage, pull, chain('older').replace('preview', 'newer'), { 'notes.md': 'newer' });
-    const before = (await standing(stage, next.pull)).comments[0]?.body;
+    const { pull } = await openAndRun(harness, 'older', chain('older'));
+    const late = harness.sim.control.webhook('pull_request.opened', { number: pull.number });
+    const next = await pushAndRun(harness, pull, chain('older').replace('preview', 'newer'), { 'notes.md': 'newer' });
+    const before = (await standing(harness, next.pull)).comments[0]?.body;
     const since = now();
 
-    await stage.sim.control.deliver(stage.webhookUrl, late, stage.webhookSecret);
-    const runs = await runsAtRest(stage, pull, 3);
+    await harness.sim.control.deliver(harness.webhookUrl, late, harness.webhookSecret);
+    const runs = await untilRunsIdle(harness, pull, 3);
 
     expect(runs.map((run) => run.outcome)).toEqual(['superseded', 'complete', 'complete']);
     expect(writes(since)).toEqual([]);
-    expect((await standing(stage, next.pull)).comments.map((comment) => comment.body)).toEqual([before]);
-    expect(await expectChain(stage, pull)).toHaveLength(2);
+    expect((await standing(harness, next.pull)).comments.map((comment) => comment.body)).toEqual([before]);
+    expect(await expectChain(harness, pull)).toHaveLength(2);
   });
 });

@@ -8,7 +8,7 @@ import { opening } from '../e2e/demo/steps/opening.ts';
 import { refusal } from '../e2e/demo/steps/refusal.ts';
 import { unchanged } from '../e2e/demo/steps/unchanged.ts';
 import { deployment } from './chapters/deployment.ts';
-import { door } from './chapters/door.ts';
-import { tick } from './chapters/tick.ts';
+import { signatures } from './chapters/signatures.ts';
+import { sweep } from './chapters/sweep.ts';
 
-export const chapters: readonly Chapter[] = [door, opening, again, unchanged, consoleEdit, deployment, neighbour, refusal, tick, closing];
+export const chapters: readonly Chapter[] = [signatures, opening, again, unchanged, consoleEdit, deployment, neighbour, refusal, sweep, closing];

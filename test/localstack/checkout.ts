@@ -1,7 +1,7 @@
 import { type Clone, cloned } from '../../functions/cli/checkout/clone.fixture.ts';
 import type { Sim } from '../../infra/simulator/sim.ts';
-import { check } from '../e2e/demo/expect.ts';
-import { canaries } from '../e2e/house.ts';
+import { check } from '../e2e/demo/chapter.ts';
+import { canaries } from '../e2e/harness/harness.ts';
 import type { Endpoint } from './endpoint.ts';
 import { type Ended, lockkeeper } from './lockkeeper.ts';
 import type { Person } from './person.ts';
@@ -20,7 +20,7 @@ export interface Checkout extends Pick<Clone, 'folder' | 'git' | 'write' | 'comm
   /** Runs a CLI command as the given user, or as the root user. */
   type(person: Person | undefined, ...args: string[]): Promise<Ended>;
   /** Runs a CLI command with `--json`. */
-  ask(person: Person | undefined, ...args: string[]): Promise<{ readonly exit: number | null; readonly document: Document }>;
+  json(person: Person | undefined, ...args: string[]): Promise<{ readonly exit: number | null; readonly document: Document }>;
 }
 
 export function checkoutOf(endpoint: Endpoint, sim: Sim): Checkout {
@@ -41,7 +41,7 @@ export function checkoutOf(endpoint: Endpoint, sim: Sim): Checkout {
       return sha;
     },
     type,
-    async ask(person, ...args) {
+    async json(person, ...args) {
       const { exit, stdout, stderr } = await type(person, ...args, '--json');
       if (!stdout.startsWith('{')) throw new Error(`lockkeeper ${args.join(' ')} printed no document (${exit}): ${stderr}`);
       return { exit, document: JSON.parse(stdout) as Document };

@@ -11,7 +11,7 @@ export interface Left {
   readonly secrets: readonly string[];
 }
 
-export async function whatIsLeft(clients: Clients): Promise<Left> {
+export async function retainedResources(clients: Clients): Promise<Left> {
   const { TableNames = [] } = await clients.dynamo.send(new ListTablesCommand({}));
   const { Buckets = [] } = await clients.s3.send(new ListBucketsCommand({}));
   const secrets: string[] = [];
@@ -24,7 +24,7 @@ export async function whatIsLeft(clients: Clients): Promise<Left> {
 }
 
 export async function clear(clients: Clients): Promise<void> {
-  const left = await whatIsLeft(clients);
+  const left = await retainedResources(clients);
   for (const name of left.tables) await deleteTable(clients, name);
   for (const name of left.buckets) await deleteBucket(clients.s3, name);
   for (const name of left.secrets) await deleteSecret(clients.secrets, name);

@@ -49,9 +49,9 @@ export const account = '000000000000';
 /** Instructions for starting an endpoint. */
 export const needsOf = (
   environment: Variables,
-): string => `No LocalStack-compatible endpoint answers at ${addressIn(environment)} (AWS_ENDPOINT_URL names another).
+): string => `No LocalStack-compatible endpoint answers at ${addressIn(environment)} (AWS_ENDPOINT_URL overrides the address).
 
-One without Docker, started for this run alone and stopped after it (Python 3.10 or later):
+Run with a temporary MiniStack, without Docker (Python 3.10 or later):
   test/localstack/ministack.sh npm run test:localstack
 
 Or LocalStack, which needs Docker and an account token:

@@ -11,7 +11,7 @@ import { type Endpoint, findEndpoint, needsOf } from './endpoint.ts';
 const usage = `npm run test:localstack -- [--proof] [--keep]
 
   --proof   writes docs/deploy-proof.md
-  --keep    leaves the stack where it is
+  --keep    keeps the deployment
 `;
 
 process.exitCode = await main(process.argv.slice(2));

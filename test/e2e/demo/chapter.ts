@@ -1,5 +1,13 @@
-import type { Page } from './page.ts';
-import type { StoryWorld } from './world.ts';
+import type { Run } from '../../../shared/model/run/run.ts';
+import type { DemoContext } from './context.ts';
+
+/** Collects a chapter's output. */
+export interface Page {
+  /** Reports an external event and Lockkeeper's response. */
+  step(outside: string, lockkeeper: string): void;
+  /** Adds a run to the summary table. */
+  run(run: Run, note?: string): void;
+}
 
 export interface Chapter {
   readonly name: string;
@@ -9,5 +17,16 @@ export interface Chapter {
   /** Returns a reason to skip the chapter on this machine, if there is one. */
   needs?(): Promise<string | undefined>;
   /** Runs the chapter and checks its result. @throws DemoFailed */
-  tell(world: StoryWorld, page: Page): Promise<void>;
+  run(context: DemoContext, page: Page): Promise<void>;
+}
+
+/** A check in the demo failed. */
+export class DemoFailed extends Error {
+  override readonly name = 'StoryFailed';
+}
+
+/** @throws DemoFailed with the expectation and the actual value. */
+export function check(holds: boolean, sentence: string, instead?: unknown): asserts holds {
+  if (holds) return;
+  throw new DemoFailed(instead === undefined ? sentence : `${sentence}; instead: ${typeof instead === 'string' ? instead : JSON.stringify(instead)}`);
 }

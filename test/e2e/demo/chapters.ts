@@ -30,7 +30,7 @@ export const chapters: readonly Chapter[] = [
 ];
 
 /** Returns the named chapters and their prerequisites in order, or all chapters if none is named. */
-export function chosen(names: readonly string[]): readonly Chapter[] {
+export function selectChapters(names: readonly string[]): readonly Chapter[] {
   if (names.length === 0) return chapters;
   const wanted = new Set(names);
   for (const chapter of chapters.toReversed()) if (wanted.has(chapter.name)) for (const name of chapter.after) wanted.add(name);

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { deliveryHeaders } from '../../../infra/simulator/github/deliver.ts';
-import { push, runOf } from './moves.ts';
+import { push, runOf } from './actions.ts';
+import type { DemoContext } from './context.ts';
 import { checkoutPlan } from './plans.ts';
-import type { StoryWorld } from './world.ts';
 
 /** The endpoints and example commands that `--keep` prints. */
 export interface Kept {
@@ -21,22 +21,22 @@ export interface Kept {
 const branch = 'playground';
 
 /** Opens a pull request for the user to experiment with. */
-export async function playground(world: StoryWorld): Promise<Kept> {
-  const { stack, sim, webhookUrl, webhookSecret } = world.house;
-  const { pull } = await push(world, branch, 'Playground', { 'release.plan.yaml': checkoutPlan('preview') });
-  await runOf(world, pull.sha);
+export async function playground(context: DemoContext): Promise<Kept> {
+  const { stack, sim, webhookUrl, webhookSecret } = context.harness;
+  const { pull } = await push(context, branch, 'Playground', { 'release.plan.yaml': checkoutPlan('preview') });
+  await runOf(context, pull.sha);
   const hook = sim.control.webhook('pull_request.opened', { number: pull.number });
   const body = JSON.stringify(hook.payload);
-  const file = join(world.folder, 'pull_request.opened.json');
+  const file = join(context.folder, 'pull_request.opened.json');
   writeFileSync(file, body);
   const names = stack.functionEnvironment('run-controller');
   return {
     webhook: webhookUrl,
     fakes: sim.urls,
     control: sim.controlUrl,
-    aws: { ...stack.environment, TABLE_NAME: String(names['TABLE_NAME']), BUCKET_NAME: String(names['BUCKET_NAME']), LINES_QUEUE_URL: world.linesQueue.url },
-    functionsLog: world.log.file,
-    messages: world.journal.file,
+    aws: { ...stack.environment, TABLE_NAME: String(names['TABLE_NAME']), BUCKET_NAME: String(names['BUCKET_NAME']), LINES_QUEUE_URL: context.linesQueue.url },
+    functionsLog: context.log.file,
+    messages: context.journal.file,
     pullRequest: pull.number,
     tries: tries(sim.controlUrl, pull.number, signed(webhookUrl, file, deliveryHeaders(hook.event, body, webhookSecret, 'DELIVERY'))),
   };

@@ -1,24 +1,24 @@
 import { readFileSync } from 'node:fs';
-import { canaries } from '../house.ts';
+import { canaries } from '../harness/harness.ts';
+import type { DemoContext } from './context.ts';
 import { everyItem, versionsOf } from './stored.ts';
-import type { StoryWorld } from './world.ts';
 
 /** Text that must contain no secrets, by location. */
 export type Sinks = Readonly<Record<string, readonly string[]>>;
 
 /** Returns the kind and location of each leaked secret, never its value. */
-export function leaksIn(world: StoryWorld, sinks: Sinks): string[] {
-  const secrets = secretsOf(world);
+export function leaksIn(context: DemoContext, sinks: Sinks): string[] {
+  const secrets = secretsOf(context);
   return Object.entries(sinks).flatMap(([sink, texts]) =>
     texts.flatMap((text) => secrets.filter(({ value }) => spellings(value).some((one) => text.includes(one))).map(({ name }) => `${name} in ${sink}`)),
   );
 }
 
 /** The planted credentials, and every database password the fake Neon has now. */
-function secretsOf(world: StoryWorld): { name: string; value: string }[] {
+function secretsOf(context: DemoContext): { name: string; value: string }[] {
   const planted = Object.entries(canaries).map(([name, value]) => ({ name, value }));
-  const roles = world.house.sim.state().neon.projects.flatMap((project) => project.branches.flatMap((branch) => branch.roles));
-  const urls = (world.house.sim.state().vercel.projects[0]?.variables ?? []).filter((variable) => variable.key === 'DATABASE_URL');
+  const roles = context.harness.sim.state().neon.projects.flatMap((project) => project.branches.flatMap((branch) => branch.roles));
+  const urls = (context.harness.sim.state().vercel.projects[0]?.variables ?? []).filter((variable) => variable.key === 'DATABASE_URL');
   return [
     ...planted,
     ...roles.map((role) => ({ name: 'a database password', value: role.password })),
@@ -38,12 +38,12 @@ function spellings(value: string): string[] {
 }
 
 /** Collects everything that Lockkeeper stored, published, logged or queued. */
-export async function everySink(world: StoryWorld): Promise<Sinks> {
+export async function everySink(context: DemoContext): Promise<Sinks> {
   return {
-    'the table': await everyItem(world),
-    'the bucket': await versionsOf(world),
-    'requests to GitHub': world.house.sim.requests({ provider: 'github' }).map((request) => `${request.path}?${request.query}\n${request.body}`),
-    'the functions’ log': [readFileSync(world.log.file, 'utf8')],
-    messages: world.journal.invocations().flatMap((one) => one.bodies),
+    'the table': await everyItem(context),
+    'the bucket': await versionsOf(context),
+    'requests to GitHub': context.harness.sim.requests({ provider: 'github' }).map((request) => `${request.path}?${request.query}\n${request.body}`),
+    'the functions’ log': [readFileSync(context.log.file, 'utf8')],
+    messages: context.journal.invocations().flatMap((one) => one.bodies),
   };
 }

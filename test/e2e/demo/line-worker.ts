@@ -8,13 +8,13 @@ const required = (name: string): string => {
   return value;
 };
 
-process.env['AWS_ENDPOINT_URL_DYNAMODB'] = required('STORY_ROAD');
-const log = required('STORY_LOG');
+process.env['AWS_ENDPOINT_URL_DYNAMODB'] = required('DEMO_PROXY');
+const log = required('DEMO_LOG');
 process.stdout.write = ((chunk: string | Uint8Array) => {
   appendFileSync(log, chunk);
   return true;
 }) as typeof process.stdout.write;
 
-const product = await import(required('STORY_WORKER'));
+const product = await import(required('DEMO_WORKER'));
 
-export const handler = journaled(required('STORY_JOURNAL'), 'line-worker', product.handler as Parameters<typeof journaled>[2]);
+export const handler = journaled(required('DEMO_JOURNAL'), 'line-worker', product.handler as Parameters<typeof journaled>[2]);

@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { entries } from '../../../infra/bundle.ts';
 import { chapters } from './chapters.ts';
-import { bundleOf } from './world.ts';
+import { bundleOf } from './context.ts';
 
-export interface StoryOptions {
+export interface DemoOptions {
   readonly json: boolean;
   readonly keep: boolean;
   readonly help: boolean;
@@ -14,19 +14,18 @@ export interface StoryOptions {
 
 export const usage = `npm start -- [options]
 
-Tells one release from a pull request to a receipt: real handlers, queues and conditional writes on an embedded AWS stack,
-against a fake Neon, Vercel, Clerk and GitHub. No account, no network. Ends with exit code 0 when every chapter ended as it should.
+Demonstrates releases from pull request to receipt. The real handlers run on a local AWS emulator against simulated
+Neon, Vercel, Clerk and GitHub. No account or network is needed. Exits 0 if every check passes.
 
-  --json            the same story as one JSON document, and nothing else, on standard output
-                    (npm prints two lines of its own before it, unless it is called as npm start --silent -- --json)
-  --keep            leaves everything up, prints where it listens and what to try, and waits for Ctrl-C
-  --chapter <name>  tells one chapter, with those it builds on; may be given several times
+  --json            print only a JSON summary (use npm start --silent -- --json to hide npm's own output)
+  --keep            keep the emulator running until Ctrl-C, and print its endpoints and example commands
+  --chapter <name>  run one chapter and its prerequisites; repeatable
                     (${chapters.map((chapter) => chapter.name).join(', ')})
-  --bundles <dir>   runs the functions of an existing build, such as dist, instead of bundling the sources
-  --help            this text
+  --bundles <dir>   use an existing build, such as dist, instead of bundling the sources
+  --help            show this help
 `;
 
-export function readOptions(args: readonly string[]): StoryOptions | { readonly wrong: string } {
+export function readOptions(args: readonly string[]): DemoOptions | { readonly wrong: string } {
   try {
     const { values } = parseArgs({
       args: [...args],

@@ -7,7 +7,7 @@ export interface Step {
   readonly lockkeeper: string;
 }
 
-export interface ToldRun {
+export interface RunSummary {
   readonly id: string;
   readonly kind: string;
   readonly status: string;
@@ -21,7 +21,7 @@ export interface ChapterResult {
   readonly ok: boolean;
   readonly problem?: string;
   readonly steps: readonly Step[];
-  readonly runs: readonly ToldRun[];
+  readonly runs: readonly RunSummary[];
   /** Write requests to Neon, Vercel or Clerk. */
   readonly providerWrites: number;
   /** The chapter's range in the simulator's request log, start exclusive (`GET /_control/requests?since=`). */

@@ -2,13 +2,13 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import type { StoryWorld } from './world.ts';
+import type { DemoContext } from './context.ts';
 
 /** Runs the locally installed Terraform or OpenTofu. */
 
 const run = promisify(execFile);
 
-export async function toolHere(): Promise<'terraform' | 'tofu' | undefined> {
+export async function installedTool(): Promise<'terraform' | 'tofu' | undefined> {
   for (const tool of ['terraform', 'tofu'] as const) {
     const answer = await run(tool, ['version'], { env: bare }).catch(() => undefined);
     if (answer) return tool;
@@ -19,9 +19,9 @@ export async function toolHere(): Promise<'terraform' | 'tofu' | undefined> {
 const bare = { PATH: process.env['PATH'] ?? '', CHECKPOINT_DISABLE: '1' };
 
 /** A root module with its state outside the repository, in place of a remote backend. */
-export const shopRoot = (world: StoryWorld): string => `terraform {
+export const shopRoot = (context: DemoContext): string => `terraform {
   backend "local" {
-    path = ${JSON.stringify(join(world.folder, 'shop.tfstate'))}
+    path = ${JSON.stringify(join(context.folder, 'shop.tfstate'))}
   }
 }
 
@@ -43,8 +43,8 @@ output "queue" {
 `;
 
 /** Applies the root outside Lockkeeper. */
-export async function applyByHand(world: StoryWorld, tool: string, root: string, size: number): Promise<void> {
-  const folder = join(world.folder, 'by-hand');
+export async function applyByHand(context: DemoContext, tool: string, root: string, size: number): Promise<void> {
+  const folder = join(context.folder, 'by-hand');
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, 'main.tf'), root);
   const options = { cwd: folder, env: { ...bare, HOME: folder } };

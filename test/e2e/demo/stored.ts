@@ -1,14 +1,14 @@
 import { DynamoDBClient, ScanCommand, type ScanCommandOutput } from '@aws-sdk/client-dynamodb';
 import { GetObjectCommand, ListObjectVersionsCommand, type ListObjectVersionsCommandOutput, S3Client } from '@aws-sdk/client-s3';
 import { pollerAgent } from '../../../infra/local/data-plane/request-counts.ts';
-import type { StoryWorld } from './world.ts';
+import type { DemoContext } from './context.ts';
 
 /** Everything that is stored, read past Lockkeeper's own code. */
 
 const common = { region: 'us-east-1', credentials: { accessKeyId: 'local', secretAccessKey: 'local' }, customUserAgent: pollerAgent };
 
 /** Every item of the table, as DynamoDB's JSON. */
-export async function everyItem({ house: { stack } }: StoryWorld): Promise<string[]> {
+export async function everyItem({ harness: { stack } }: DemoContext): Promise<string[]> {
   const client = new DynamoDBClient({ ...common, endpoint: String(stack.environment['AWS_ENDPOINT_URL_DYNAMODB']) });
   const TableName = String(stack.functionEnvironment('run-controller')['TABLE_NAME']);
   const items: string[] = [];
@@ -23,7 +23,7 @@ export async function everyItem({ house: { stack } }: StoryWorld): Promise<strin
 }
 
 /** Bodies of every version of every object below a prefix, oldest first within a key. */
-export async function versionsOf({ house: { stack } }: StoryWorld, Prefix = ''): Promise<string[]> {
+export async function versionsOf({ harness: { stack } }: DemoContext, Prefix = ''): Promise<string[]> {
   const client = new S3Client({ ...common, endpoint: String(stack.environment['AWS_ENDPOINT_URL_S3']), forcePathStyle: true });
   const Bucket = String(stack.functionEnvironment('run-controller')['BUCKET_NAME']);
   const bodies: string[] = [];

@@ -1,20 +1,20 @@
+import { checksOf, mark, push, redirects, reportOf, runOf, short, statuses, writesSince } from '../../e2e/demo/actions.ts';
 import type { Chapter } from '../../e2e/demo/chapter.ts';
-import { check } from '../../e2e/demo/expect.ts';
-import { checksOf, mark, push, redirects, reportOf, runOf, short, statuses, writesSince } from '../../e2e/demo/moves.ts';
+import { check } from '../../e2e/demo/chapter.ts';
+import { untilIdle } from '../../e2e/demo/context.ts';
 import { checkoutPlan } from '../../e2e/demo/plans.ts';
-import { quiet } from '../../e2e/demo/world.ts';
 
 export const deployment: Chapter = {
   name: 'deployment',
   title: 'The plan file is updated and the deployment finishes',
   after: ['console'],
-  async tell(world, page) {
-    const { sim, webhookUrl, webhookSecret } = world.house;
-    const before = mark(world);
-    const { pull } = await push(world, 'checkout', 'Checkout in debug mode', { 'release.plan.yaml': checkoutPlan('debug') });
-    const waiting = await runOf(world, pull.sha);
+  async run(context, page) {
+    const { sim, webhookUrl, webhookSecret } = context.harness;
+    const before = mark(context);
+    const { pull } = await push(context, 'checkout', 'Checkout in debug mode', { 'release.plan.yaml': checkoutPlan('debug') });
+    const waiting = await runOf(context, pull.sha);
     check(waiting.outcome === 'partial', 'the live value matches the plan', waiting.outcome);
-    check(writesSince(world, before).length === 0, 'nothing is written', writesSince(world, before));
+    check(writesSince(context, before).length === 0, 'nothing is written', writesSince(context, before));
     page.step(
       `kim sets “debug” in the plan file and pushes ${short(pull.sha)}`,
       'The plan matches Vercel, so no write is needed; the redirect still waits for the deployment',
@@ -28,15 +28,15 @@ export const deployment: Chapter = {
       'both deliveries are accepted',
       twice.map(({ status }) => status),
     );
-    const run = await runOf(world, pull.sha, (one) => one.phase === 'done');
+    const run = await runOf(context, pull.sha, (one) => one.phase === 'done');
     page.run(run);
-    await quiet(world);
-    const creates = writesSince(world, before).filter(({ provider }) => provider === 'clerk');
+    await untilIdle(context);
+    const creates = writesSince(context, before).filter(({ provider }) => provider === 'clerk');
     check(run.outcome === 'complete', 'the run that waited is complete', run.outcome);
-    check(statuses(await reportOf(world, run))['login'] === 'applied', 'the line that waited is applied');
-    check(redirects(world).filter((one) => one.startsWith(`https://${url}`)).length === 1, 'the redirect is on Clerk’s list', redirects(world));
+    check(statuses(await reportOf(context, run))['login'] === 'applied', 'the line that waited is applied');
+    check(redirects(context).filter((one) => one.startsWith(`https://${url}`)).length === 1, 'the redirect is on Clerk’s list', redirects(context));
     check(creates.length === 1, 'Clerk receives exactly one write', creates.length);
-    const [shown] = checksOf(world, pull.sha);
+    const [shown] = checksOf(context, pull.sha);
     check(shown?.conclusion === 'success', 'the check run turns green', shown?.conclusion);
     page.step(
       'Vercel finishes the deployment, and deployment_status is delivered twice concurrently',

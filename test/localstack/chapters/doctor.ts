@@ -1,6 +1,6 @@
 import type { Chapter } from '../../e2e/demo/chapter.ts';
-import { check } from '../../e2e/demo/expect.ts';
-import { canaries } from '../../e2e/house.ts';
+import { check } from '../../e2e/demo/chapter.ts';
+import { canaries } from '../../e2e/harness/harness.ts';
 import { stackName } from '../cdk.ts';
 import type { Endpoint } from '../endpoint.ts';
 import { lockkeeper } from '../lockkeeper.ts';
@@ -15,9 +15,9 @@ export const doctor = (endpoint: Endpoint): Chapter => ({
   name: 'doctor',
   title: 'lockkeeper doctor checks the installation',
   after: [],
-  async tell(world, page) {
-    const webhookUrl = String(world.house.stack.outputs['WebhookUrl']);
-    const { sim } = world.house;
+  async run(context, page) {
+    const webhookUrl = String(context.harness.stack.outputs['WebhookUrl']);
+    const { sim } = context.harness;
     const sendTo = (url: string) => sim.control.edit('github.hook', { url });
     const ask = async (stack: string) => {
       const { exit, stdout, stderr } = await lockkeeper(endpoint, ['doctor', '--stack', stack, '--json'], { GITHUB_API_URL: sim.urls.github });

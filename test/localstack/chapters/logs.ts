@@ -1,15 +1,15 @@
 import { runEndedLine, sweptLine } from '../../../infra/alarms.ts';
 import type { Chapter } from '../../e2e/demo/chapter.ts';
-import { check } from '../../e2e/demo/expect.ts';
+import { check } from '../../e2e/demo/chapter.ts';
 import { leaksIn } from '../../e2e/demo/leaks.ts';
-import { canaries } from '../../e2e/house.ts';
+import { canaries } from '../../e2e/harness/harness.ts';
 
 /** Checks the functions' logs and passes them to the final secret search. */
 export const logs = (read: () => Promise<readonly string[]>): Chapter => ({
   name: 'logs',
   title: 'Function logs reach CloudWatch without secrets',
   after: [],
-  async tell(world, page) {
+  async run(context, page) {
     const lines = await read();
     check(
       lines.some((line) => line.includes('"level"')),
@@ -18,9 +18,9 @@ export const logs = (read: () => Promise<readonly string[]>): Chapter => ({
     );
     const counted = (message: string, field: string) => lines.filter((line) => line.includes(`"message":"${message}"`) && line.includes(`"${field}":`));
     check(counted(runEndedLine, 'status').length > 0 && counted(sweptLine, 'oldestQuestionSeconds').length > 0, 'the logs contain the lines that alarms count');
-    check(leaksIn(world, { 'a planted line': [canaries.NEON_API_KEY] }).length > 0, 'the search detects a planted secret');
-    check(leaksIn(world, { logs: lines }).length === 0, 'the logs contain no secret');
-    for (const line of lines) world.log.note(line);
+    check(leaksIn(context, { 'a planted line': [canaries.NEON_API_KEY] }).length > 0, 'the search detects a planted secret');
+    check(leaksIn(context, { logs: lines }).length === 0, 'the logs contain no secret');
+    for (const line of lines) context.log.note(line);
     page.step('The test reads every log group', `The ${lines.length} lines include those that alarms count, and contain no secret`);
   },
 });

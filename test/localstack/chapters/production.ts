@@ -1,9 +1,9 @@
 import { demo } from '../../../infra/simulator/seed.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
+import { mark, short, writesSince } from '../../e2e/demo/actions.ts';
 import type { Chapter } from '../../e2e/demo/chapter.ts';
-import { check } from '../../e2e/demo/expect.ts';
-import { mark, short, writesSince } from '../../e2e/demo/moves.ts';
-import { quiet } from '../../e2e/demo/world.ts';
+import { check } from '../../e2e/demo/chapter.ts';
+import { untilIdle } from '../../e2e/demo/context.ts';
 import { stackName } from '../cdk.ts';
 import type { Checkout, Document } from '../checkout.ts';
 import type { Person } from '../person.ts';
@@ -19,13 +19,13 @@ changes:
   - { id: live, adapter: vercel, op: env, target: production, values: { LIVE_MODE: ${mode} } }
 `;
 
-interface Asked {
+interface JsonResult {
   readonly exit: number | null;
   readonly document: Document;
 }
 
 /** The first twelve digits of the digest that a command printed. */
-function digestIn({ exit, document }: Asked): string {
+function digestIn({ exit, document }: JsonResult): string {
   const digest = String(document['digest']);
   check(
     exit === 2 && document.error?.code === 'ENV_NOT_APPROVED' && /^[0-9a-f]{64}$/.test(digest),
@@ -35,31 +35,31 @@ function digestIn({ exit, document }: Asked): string {
   return digest.slice(0, 12);
 }
 
-const receiptIn = ({ document }: Asked): RunReport => document['receipt'] as RunReport;
+const receiptIn = ({ document }: JsonResult): RunReport => document['receipt'] as RunReport;
 
 /** A production release that waits in Step Functions, with approvers identified by their AWS principals. */
 export const production = (checkout: Checkout, ada: Person, grace: Person): Chapter => ({
   name: 'production',
   title: 'A production release is approved from the CLI',
   after: ['terminal'],
-  async tell(world, page) {
-    const before = mark(world);
-    const nothing = (sentence: string) => check(writesSince(world, before).length === 0, sentence, writesSince(world, before));
+  async run(context, page) {
+    const before = mark(context);
+    const nothing = (sentence: string) => check(writesSince(context, before).length === 0, sentence, writesSince(context, before));
     const commit = checkout.push('main', { 'release.plan.yaml': livePlan('first') });
-    const digest = digestIn(await checkout.ask(grace, 'apply', ...there));
+    const digest = digestIn(await checkout.json(grace, 'apply', ...there));
     nothing('nothing is written before approval');
     page.step(
       `grace runs lockkeeper apply --env production for ${short(commit)}`,
       'The run waits for approval in Step Functions; the command exits 2 and prints the digest',
     );
 
-    const own = await checkout.ask(grace, 'approve', digest, ...here);
+    const own = await checkout.json(grace, 'approve', digest, ...here);
     check(own.exit === 2 && own.document.error?.code === 'NOT_AN_APPROVER', 'self-approval is refused', own);
-    const withdrawn = await checkout.ask(grace, 'withdraw', digest, ...here);
+    const withdrawn = await checkout.json(grace, 'withdraw', digest, ...here);
     check(withdrawn.exit === 0, 'she can withdraw that approval', withdrawn);
-    const nobody = await checkout.ask(undefined, 'approve', digest, ...here);
+    const nobody = await checkout.json(undefined, 'approve', digest, ...here);
     check(nobody.exit === 2 && nobody.document.error?.code === 'APPROVER_NOT_A_PERSON', 'an unmapped principal cannot approve', nobody);
-    const wrong = await checkout.ask(ada, 'approve', 'f'.repeat(12), ...here);
+    const wrong = await checkout.json(ada, 'approve', 'f'.repeat(12), ...here);
     check(wrong.document.error?.code === 'QUESTION_UNKNOWN', 'an unknown digest is refused', wrong);
     nothing('the refused approvals write nothing');
     page.step(
@@ -67,12 +67,12 @@ export const production = (checkout: Checkout, ada: Person, grace: Person): Chap
       'Refused with NOT_AN_APPROVER, APPROVER_NOT_A_PERSON and QUESTION_UNKNOWN; the run keeps waiting',
     );
 
-    const approved = await checkout.ask(ada, 'approve', digest, ...here);
+    const approved = await checkout.json(ada, 'approve', digest, ...here);
     const receipt = receiptIn(approved);
     check(approved.exit === 0 && receipt.status === 'complete', 'the approved plan is applied', approved);
     const [decision] = receipt.decisions ?? [];
     check(decision?.person === 'ada' && decision.standing === 'verified', 'the receipt names who approved it, verified', receipt.decisions);
-    check(writesSince(world, before).length > 0, 'the live variable is written');
+    check(writesSince(context, before).length > 0, 'the live variable is written');
     page.step(`ada runs lockkeeper approve ${digest}`, 'Lockkeeper verifies and applies the plan; the receipt records ada’s verified approval');
 
     await shown(checkout, ada, receipt);
@@ -80,15 +80,15 @@ export const production = (checkout: Checkout, ada: Person, grace: Person): Chap
 
     await rejected(checkout, ada, grace);
     page.step('ada rejects the next plan, then retries the run', 'The first run ends as rejected; the retry requests approval again, and grace approves it');
-    await quiet(world);
+    await untilIdle(context);
   },
 });
 
 async function shown(checkout: Checkout, ada: Person, { run }: RunReport): Promise<void> {
-  const runs = await checkout.ask(ada, 'runs', ...here);
+  const runs = await checkout.json(ada, 'runs', ...here);
   const listed = (runs.document['runs'] as { run: string; status: string; environment: string }[]).find((one) => one.run === run);
   check(listed?.status === 'complete' && listed.environment === 'production', 'the run is listed', runs);
-  const log = await checkout.ask(ada, 'log', run, ...here);
+  const log = await checkout.json(ada, 'log', run, ...here);
   check(
     (log.document['events'] as { event: string }[]).some(({ event }) => event === 'asked'),
     'the log records the approval request',
@@ -100,7 +100,7 @@ async function shown(checkout: Checkout, ada: Person, { run }: RunReport): Promi
     'its log names who withdrew',
     log,
   );
-  const receipt = await checkout.ask(ada, 'receipt', ...there);
+  const receipt = await checkout.json(ada, 'receipt', ...there);
   check(
     receiptIn(receipt).run === run && (receipt.document['chain'] as { holds: boolean }).holds,
     'the receipt of production is shown, and its chain holds',
@@ -110,10 +110,10 @@ async function shown(checkout: Checkout, ada: Person, { run }: RunReport): Promi
 
 async function rejected(checkout: Checkout, ada: Person, grace: Person): Promise<void> {
   checkout.push('main', { 'release.plan.yaml': livePlan('second') });
-  const asked = await checkout.ask(grace, 'apply', ...there);
-  const rejection = await checkout.ask(ada, 'reject', digestIn(asked), ...here);
+  const asked = await checkout.json(grace, 'apply', ...there);
+  const rejection = await checkout.json(ada, 'reject', digestIn(asked), ...here);
   check(rejection.exit === 0 && receiptIn(rejection).status === 'rejected', 'the run ends as rejected', rejection);
-  const again = await checkout.ask(ada, 'retry', receiptIn(rejection).run, ...here);
-  const approved = await checkout.ask(grace, 'approve', digestIn(again), ...here);
+  const again = await checkout.json(ada, 'retry', receiptIn(rejection).run, ...here);
+  const approved = await checkout.json(grace, 'approve', digestIn(again), ...here);
   check(approved.exit === 0 && receiptIn(approved).status === 'complete', 'the retry is applied after another user approves', approved);
 }

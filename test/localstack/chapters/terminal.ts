@@ -1,9 +1,9 @@
 import { demo } from '../../../infra/simulator/seed.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
+import { mark, short, writesSince } from '../../e2e/demo/actions.ts';
 import type { Chapter } from '../../e2e/demo/chapter.ts';
-import { check } from '../../e2e/demo/expect.ts';
-import { mark, short, writesSince } from '../../e2e/demo/moves.ts';
-import { quiet } from '../../e2e/demo/world.ts';
+import { check } from '../../e2e/demo/chapter.ts';
+import { untilIdle } from '../../e2e/demo/context.ts';
 import { stackName } from '../cdk.ts';
 import type { Checkout } from '../checkout.ts';
 import type { Person } from '../person.ts';
@@ -31,85 +31,85 @@ export const terminal = (checkout: Checkout, ada: Person, grace: Person): Chapte
   name: 'terminal',
   title: 'The CLI runs commands through the installation',
   after: [],
-  async tell(world, page) {
+  async run(context, page) {
     checkout.push('main', { 'lockkeeper.yaml': policyOf(ada, grace) });
     const commit = checkout.push('terminal', { [planFile]: variablePlan('first') });
-    const before = mark(world);
+    const before = mark(context);
 
-    const second = await checkout.ask(ada, 'apply');
+    const second = await checkout.json(ada, 'apply');
     check(second.exit === 2 && second.document.error?.code === 'STACK_EXISTS', 'a second ledger is refused', second);
     page.step(
       'lockkeeper.yaml names an installation, and ada runs lockkeeper apply without --stack',
       `Refused with STACK_EXISTS. ${second.document.error.hint}`,
     );
 
-    const nobody = await checkout.ask(undefined, 'apply', ...here);
+    const nobody = await checkout.json(undefined, 'apply', ...here);
     check(nobody.exit === 2 && nobody.document.error?.code === 'APPROVER_NOT_A_PERSON', 'an unmapped principal is refused', nobody);
     checkout.write({ [planFile]: variablePlan('dirty') });
-    const dirty = await checkout.ask(ada, 'apply', ...here);
+    const dirty = await checkout.json(ada, 'apply', ...here);
     check(dirty.exit === 2 && dirty.document.error?.code === 'COMMIT_NOT_PUSHED', 'a dirty plan file is refused', dirty);
     checkout.git('checkout', '--quiet', '--', planFile);
-    const elsewhere = await checkout.ask(ada, 'apply', '--stack', 'Nowhere');
+    const elsewhere = await checkout.json(ada, 'apply', '--stack', 'Nowhere');
     check(elsewhere.document.error?.code === 'STACK_EXISTS', 'a different installation is refused', elsewhere);
-    check(writesSince(world, before).length === 0, 'the refused commands write nothing', writesSince(world, before));
+    check(writesSince(context, before).length === 0, 'the refused commands write nothing', writesSince(context, before));
     page.step(
       'The command runs as the root user, with an uncommitted plan file, and with the wrong --stack',
       'Refused with APPROVER_NOT_A_PERSON, COMMIT_NOT_PUSHED and STACK_EXISTS',
     );
 
-    const plan = await checkout.ask(ada, 'plan', ...here);
+    const plan = await checkout.json(ada, 'plan', ...here);
     check(plan.exit === 0, 'the plan is made', plan);
-    const applied = await checkout.ask(ada, 'apply', ...here);
+    const applied = await checkout.json(ada, 'apply', ...here);
     const receipt = applied.document['receipt'] as RunReport;
     check(applied.exit === 0 && receipt.status === 'complete' && receipt.commit === commit, 'the stack applies the pushed commit', applied);
-    check(writesSince(world, before).length > 0, 'the functions have written at Vercel');
-    await quiet(world);
-    const again = mark(world);
-    const unchanged = await checkout.ask(ada, 'apply', ...here);
-    check(unchanged.exit === 0 && writesSince(world, again).length === 0, 'a second apply writes nothing (I3)', unchanged);
+    check(writesSince(context, before).length > 0, 'the functions have written at Vercel');
+    await untilIdle(context);
+    const again = mark(context);
+    const unchanged = await checkout.json(ada, 'apply', ...here);
+    check(unchanged.exit === 0 && writesSince(context, again).length === 0, 'a second apply writes nothing (I3)', unchanged);
     page.step(`ada pushes ${short(commit)} and runs lockkeeper apply --stack ${stackName}`, 'The deployed functions apply it; a second apply changes nothing');
 
-    await mistaken(checkout, ada);
+    await checkConnectionErrors(checkout, ada);
     page.step(
       'A command runs without credentials, against a missing stack, and against an unrelated stack',
       'It fails with AWS_ACCESS or STACK_UNKNOWN and a hint, without a stack trace',
     );
 
-    await look(checkout, ada, receipt);
+    await checkQueries(checkout, ada, receipt);
     page.step('lockkeeper runs, log, show and receipt --stack', 'They show three runs, a run log, the managed resources and an intact receipt chain');
 
-    const destroyed = await checkout.ask(ada, 'destroy', ...here);
+    const destroyed = await checkout.json(ada, 'destroy', ...here);
     check(destroyed.exit === 0, 'destroy succeeds', destroyed);
     page.step('lockkeeper destroy --stack', 'The branch’s resources are destroyed');
-    await quiet(world);
+    await untilIdle(context);
   },
 });
 
-async function mistaken(checkout: Checkout, ada: Person): Promise<void> {
+async function checkConnectionErrors(checkout: Checkout, ada: Person): Promise<void> {
   const without = {
     ...ada,
     credentials: { AWS_ACCESS_KEY_ID: '', AWS_SECRET_ACCESS_KEY: '', AWS_CONFIG_FILE: '/dev/null', AWS_SHARED_CREDENTIALS_FILE: '/dev/null' },
   };
-  const unknown = await checkout.ask(without, 'runs', ...here);
+  const unknown = await checkout.json(without, 'runs', ...here);
   check(unknown.exit === 1 && unknown.document.error?.code === 'AWS_ACCESS', 'no credentials', unknown);
-  const nowhere = await checkout.ask(ada, 'runs', '--stack', 'Nowhere');
+  const nowhere = await checkout.json(ada, 'runs', '--stack', 'Nowhere');
   check(nowhere.exit === 2 && nowhere.document.error?.code === 'STACK_UNKNOWN', 'no such stack', nowhere);
-  const foreign = await checkout.ask(ada, 'runs', '--stack', 'CDKToolkit');
+  const foreign = await checkout.json(ada, 'runs', '--stack', 'CDKToolkit');
   check(foreign.document.error?.code === 'STACK_UNKNOWN' && foreign.document.error.message.includes('TableName'), 'an unrelated stack is refused', foreign);
   const said = await checkout.type(without, 'runs', ...here);
   check(said.exit === 1 && /^error AWS_ACCESS .*\n {4}\S.*\n$/.test(said.stderr), 'one problem and one hint, no stack trace', said);
 }
 
-async function look(checkout: Checkout, ada: Person, receipt: RunReport): Promise<void> {
-  const runs = await checkout.ask(ada, 'runs', ...here);
+async function checkQueries(checkout: Checkout, ada: Person, receipt: RunReport): Promise<void> {
+  const runs = await checkout.json(ada, 'runs', ...here);
   const listed = (runs.document['runs'] as { run: string; scope: string }[]).filter(({ scope }) => scope === 'branch-terminal');
   check(runs.document['repository'] === String(demo.repositoryId) && listed.length === 3, 'the plan and both applies are listed under the repository id', runs);
-  const log = await checkout.ask(ada, 'log', receipt.run.slice(0, 12), ...here);
+  const log = await checkout.json(ada, 'log', receipt.run.slice(0, 12), ...here);
   const events = (log.document['events'] as { event: string }[]).map(({ event }) => event);
   check(events.includes('prepared') && events.includes('settled'), 'the log lists the run’s events', log);
-  const show = await checkout.ask(ada, 'show', ...here);
+  const show = await checkout.json(ada, 'show', ...here);
   check((show.document['managed'] as unknown[]).length === 2 && show.document['lock'] === null, 'show lists the managed resources and no lease holder', show);
-  const latest = await checkout.ask(ada, 'receipt', ...here);
+  const latest = await checkout.json(ada, 'receipt', ...here);
   check((latest.document['chain'] as { holds: boolean; links: number }).holds, 'the chain of receipts holds', latest);
   const one = await checkout.type(ada, 'receipt', receipt.run, ...here);
   check(one.exit === 0 && one.stdout.includes(receipt.run), 'a run’s own receipt is shown', one);

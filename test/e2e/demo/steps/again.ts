@@ -1,25 +1,25 @@
+import { mark, pullOf } from '../actions.ts';
 import type { Chapter } from '../chapter.ts';
-import { check } from '../expect.ts';
-import { mark, pullOf } from '../moves.ts';
-import { quiet } from '../world.ts';
+import { check } from '../chapter.ts';
+import { untilIdle } from '../context.ts';
 
 export const again: Chapter = {
   name: 'again',
   title: 'GitHub delivers the same webhook again',
   after: ['opening'],
-  async tell(world, page) {
-    const pull = pullOf(world, 'checkout');
-    const { sim } = world.house;
-    const before = mark(world);
-    const runs = await world.house.runs();
+  async run(context, page) {
+    const pull = pullOf(context, 'checkout');
+    const { sim } = context.harness;
+    const before = mark(context);
+    const runs = await context.harness.runs();
     const delivery = await sim.control.redeliver();
-    await quiet(world);
+    await untilIdle(context);
     check(delivery?.status === 202, 'the duplicate delivery is accepted', delivery);
-    const now = await world.house.runs();
+    const now = await context.harness.runs();
     check(now.length === runs.length, 'there is no second run', now.length);
     check(now[0]?.version === runs[0]?.version, 'the run is unchanged');
     check(
-      mark(world) === before,
+      mark(context) === before,
       'no external request is made',
       sim.requests({ since: before }).map((one) => `${one.method} ${one.path}`),
     );

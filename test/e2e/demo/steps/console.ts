@@ -1,18 +1,18 @@
+import { checksOf, commentOf, mark, push, reportOf, runOf, short, statuses, variablesOf, writesSince } from '../actions.ts';
 import type { Chapter } from '../chapter.ts';
-import { check } from '../expect.ts';
-import { checksOf, commentOf, mark, push, reportOf, runOf, short, statuses, variablesOf, writesSince } from '../moves.ts';
+import { check } from '../chapter.ts';
 
 export const consoleEdit: Chapter = {
   name: 'console',
   title: 'A value is changed in the Vercel console',
   after: ['opening'],
-  async tell(world, page) {
-    world.house.sim.control.edit('vercel.set', { key: 'CHECKOUT_MODE', branch: 'checkout', value: 'debug' });
-    const before = mark(world);
-    const { pull } = await push(world, 'checkout', 'Fix a typo', { 'README.md': '# The storefront\n' });
-    const run = await runOf(world, pull.sha);
+  async run(context, page) {
+    context.harness.sim.control.edit('vercel.set', { key: 'CHECKOUT_MODE', branch: 'checkout', value: 'debug' });
+    const before = mark(context);
+    const { pull } = await push(context, 'checkout', 'Fix a typo', { 'README.md': '# The storefront\n' });
+    const run = await runOf(context, pull.sha);
     page.run(run, 'DRIFT_CHANGED');
-    const report = await reportOf(world, run);
+    const report = await reportOf(context, run);
     const refused = report.lines.find((line) => line.id === 'variables');
     check(run.outcome === 'failed' && refused?.problem?.code === 'DRIFT_CHANGED', 'the line is refused with DRIFT_CHANGED', statuses(report));
     check(
@@ -20,10 +20,10 @@ export const consoleEdit: Chapter = {
       'the report lists the drift',
       report.drift,
     );
-    check(variablesOf(world, 'checkout')['CHECKOUT_MODE'] === 'debug', 'the edited value is kept');
-    check(writesSince(world, before).length === 0, 'nothing is written at any provider', writesSince(world, before));
-    check(commentOf(world, pull).includes('DRIFT_CHANGED'), 'the comment reports the drift');
-    const [shown] = checksOf(world, pull.sha);
+    check(variablesOf(context, 'checkout')['CHECKOUT_MODE'] === 'debug', 'the edited value is kept');
+    check(writesSince(context, before).length === 0, 'nothing is written at any provider', writesSince(context, before));
+    check(commentOf(context, pull).includes('DRIFT_CHANGED'), 'the comment reports the drift');
+    const [shown] = checksOf(context, pull.sha);
     check(shown?.conclusion === 'failure', 'the check run fails', shown?.conclusion);
     page.step(
       `A user sets CHECKOUT_MODE to “debug” in Vercel, then kim pushes ${short(pull.sha)}`,

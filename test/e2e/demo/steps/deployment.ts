@@ -1,25 +1,25 @@
 import { SendMessageCommand } from '@aws-sdk/client-sqs';
 import type { LineMessage } from '../../../../events/line-message.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
-import { until } from '../../until.ts';
+import { until } from '../../harness/until.ts';
+import { checksOf, mark, push, redirects, reportOf, runOf, short, statuses, untilHeld, writesSince } from '../actions.ts';
 import type { Chapter } from '../chapter.ts';
-import { check } from '../expect.ts';
+import { check } from '../chapter.ts';
+import { type DemoContext, untilIdle } from '../context.ts';
 import type { Invocation } from '../journal.ts';
-import { checksOf, mark, push, redirects, reportOf, runOf, short, statuses, untilHeld, writesSince } from '../moves.ts';
 import { checkoutPlan } from '../plans.ts';
-import { quiet, type StoryWorld } from '../world.ts';
 
 export const deployment: Chapter = {
   name: 'deployment',
   title: 'The plan file is updated and the deployment finishes',
   after: ['console'],
-  async tell(world, page) {
-    const { sim, webhookUrl, webhookSecret } = world.house;
-    const before = mark(world);
-    const { pull } = await push(world, 'checkout', 'Checkout in debug mode', { 'release.plan.yaml': checkoutPlan('debug') });
-    const waiting = await runOf(world, pull.sha);
+  async run(context, page) {
+    const { sim, webhookUrl, webhookSecret } = context.harness;
+    const before = mark(context);
+    const { pull } = await push(context, 'checkout', 'Checkout in debug mode', { 'release.plan.yaml': checkoutPlan('debug') });
+    const waiting = await runOf(context, pull.sha);
     check(waiting.outcome === 'partial', 'the live value matches the plan', waiting.outcome);
-    check(writesSince(world, before).length === 0, 'nothing is written', writesSince(world, before));
+    check(writesSince(context, before).length === 0, 'nothing is written', writesSince(context, before));
     page.step(
       `kim sets “debug” in the plan file and pushes ${short(pull.sha)}`,
       'The plan matches Vercel, so no write is needed; the redirect still waits for the deployment',
@@ -30,20 +30,20 @@ export const deployment: Chapter = {
     sim.control.rule({ provider: 'clerk', on: 'POST /redirect_urls', hold: true });
     await sim.control.deliver(webhookUrl, hook, webhookSecret);
     await sim.control.deliver(webhookUrl, hook, webhookSecret);
-    await untilHeld(world, 'the request for the redirect');
-    const twin = await deliverTwice(world, waiting);
+    await untilHeld(context, 'the request for the redirect');
+    const twin = await deliverTwice(context, waiting);
     check(twin.handedBack, 'the second worker returns the claimed job to the queue');
     sim.control.release();
 
-    const run = await runOf(world, pull.sha, (one) => one.round === 2 && one.phase === 'done');
-    await quiet(world);
+    const run = await runOf(context, pull.sha, (one) => one.round === 2 && one.phase === 'done');
+    await untilIdle(context);
     page.run(run);
-    const creates = writesSince(world, before).filter((write) => write.provider === 'clerk');
+    const creates = writesSince(context, before).filter((write) => write.provider === 'clerk');
     check(run.outcome === 'complete', 'the run that waited is complete', run.outcome);
-    check(statuses(await reportOf(world, run))['login'] === 'applied', 'the line that waited is applied');
-    check(redirects(world).filter((one) => one.startsWith(`https://${url}`)).length === 1, 'the redirect is on Clerk’s list', redirects(world));
+    check(statuses(await reportOf(context, run))['login'] === 'applied', 'the line that waited is applied');
+    check(redirects(context).filter((one) => one.startsWith(`https://${url}`)).length === 1, 'the redirect is on Clerk’s list', redirects(context));
     check(creates.length === 1, 'Clerk receives exactly one write', creates.length);
-    const [shown] = checksOf(world, pull.sha);
+    const [shown] = checksOf(context, pull.sha);
     check(shown?.conclusion === 'success', 'the check run turns green', shown?.conclusion);
     page.step('Vercel finishes the deployment, and deployment_status is delivered twice', 'The run resumes once and creates the redirect; the check passes');
     page.step('Clerk responds slowly, and SQS delivers the same job again', 'The second worker sees that the job is claimed, so only one redirect is created');
@@ -51,13 +51,13 @@ export const deployment: Chapter = {
 };
 
 /** Sends the running job's message again and returns the resulting invocation. */
-async function deliverTwice(world: StoryWorld, run: Run): Promise<Invocation> {
+async function deliverTwice(context: DemoContext, run: Run): Promise<Invocation> {
   const isJob = (one: Invocation) => one.bodies.some((body) => isLogin(body, run.id));
-  const first = world.journal.invocations().find((one) => isJob(one) && !one.over);
+  const first = context.journal.invocations().find((one) => isJob(one) && !one.over);
   check(first !== undefined, 'a worker is creating the redirect');
-  const earlier = new Set(world.journal.invocations().map(({ id }) => id));
-  await world.linesQueue.client.send(new SendMessageCommand({ QueueUrl: world.linesQueue.url, MessageBody: String(first.bodies[0]) }));
-  return until('the second delivery', () => world.journal.invocations().find((one) => isJob(one) && !earlier.has(one.id) && one.over));
+  const earlier = new Set(context.journal.invocations().map(({ id }) => id));
+  await context.linesQueue.client.send(new SendMessageCommand({ QueueUrl: context.linesQueue.url, MessageBody: String(first.bodies[0]) }));
+  return until('the second delivery', () => context.journal.invocations().find((one) => isJob(one) && !earlier.has(one.id) && one.over));
 }
 
 function isLogin(body: string, run: string): boolean {

@@ -1,49 +1,49 @@
+import { mark, reportOf, runOf, short, statuses, writesSince } from '../actions.ts';
+import { approve, digestOf, productionVariables, pushToMain, untilApprovalRequested } from '../approvals.ts';
 import type { Chapter } from '../chapter.ts';
-import { dashboardOf, rescan, tickBox } from '../dashboard.ts';
-import { check } from '../expect.ts';
-import { approve, askedAbout, digestOf, productionVariables, pushToMain } from '../gate.ts';
-import { mark, reportOf, runOf, short, statuses, writesSince } from '../moves.ts';
+import { check } from '../chapter.ts';
+import { dashboardOf, rescan, selectCheckbox } from '../dashboard.ts';
 import { stackPlan, stackPolicy } from '../plans.ts';
-import { applyByHand, shopRoot, toolHere } from '../stack-tool.ts';
+import { applyByHand, installedTool, shopRoot } from '../stack-tool.ts';
 
 export const stack: Chapter = {
   name: 'stack',
   title: 'Terraform changes use the same approval flow',
   after: ['production', 'drift'],
   async needs() {
-    return (await toolHere()) ? undefined : 'neither `terraform` nor `tofu` is installed';
+    return (await installedTool()) ? undefined : 'neither `terraform` nor `tofu` is installed';
   },
-  async tell(world, page) {
-    const tool = (await toolHere()) ?? 'terraform';
-    const root = shopRoot(world);
-    const before = mark(world);
-    const first = await pushToMain(world, 'A queue for the shop', {
+  async run(context, page) {
+    const tool = (await installedTool()) ?? 'terraform';
+    const root = shopRoot(context);
+    const before = mark(context);
+    const first = await pushToMain(context, 'A queue for the shop', {
       'infra/main.tf': root,
       'lockkeeper.yaml': stackPolicy,
       'release.plan.yaml': stackPlan(tool, 2),
     });
-    const asked = await askedAbout(world, first);
-    check(writesSince(world, before).length === 0, 'nothing is written before approval');
+    const asked = await untilApprovalRequested(context, first);
+    check(writesSince(context, before).length === 0, 'nothing is written before approval');
     page.step(
       `kim adds a ${tool} root module and a line for it, and pushes ${short(first)}`,
       `A tool job saves the plan file, and Lockkeeper requests approval of ${digestOf(asked).slice(0, 12)}`,
     );
-    await approve(world, asked);
-    const run = await runOf(world, first, (one) => one.phase === 'done');
+    await approve(context, asked);
+    const run = await runOf(context, first, (one) => one.phase === 'done');
     page.run(run, 'approved');
-    check(run.outcome === 'complete', 'the approved run is complete', statuses(await reportOf(world, run)));
-    check(productionVariables(world)['ORDERS_QUEUE'] === 'shop-orders', 'the output of the stack is a variable of the site', productionVariables(world));
+    check(run.outcome === 'complete', 'the approved run is complete', statuses(await reportOf(context, run)));
+    check(productionVariables(context)['ORDERS_QUEUE'] === 'shop-orders', 'the output of the stack is a variable of the site', productionVariables(context));
     page.step('kim approves the plan', 'Lockkeeper applies the saved plan and copies its output to the Vercel variable ORDERS_QUEUE');
 
-    await applyByHand(world, tool, root, 3);
-    const { number } = await dashboardOf(world, '0 pending');
-    page.run(await rescan(world, number, 'robin'));
-    await dashboardOf(world, '1 pending');
+    await applyByHand(context, tool, root, 3);
+    const { number } = await dashboardOf(context, '0 pending');
+    page.run(await rescan(context, number, 'robin'));
+    await dashboardOf(context, '1 pending');
     page.step('lou applies the module manually with a different size, and robin selects “Rescan all”', `#${number} shows the stack with pending changes`);
-    const tick = await tickBox(world, number, 'apply', 'robin', 'shop');
+    const tick = await selectCheckbox(context, number, 'apply', 'robin', 'shop');
     page.run(tick, 'ticked');
-    check(tick.outcome === 'complete', 'the run requested from the dashboard is complete', statuses(await reportOf(world, tick)));
-    await dashboardOf(world, '0 pending');
+    check(tick.outcome === 'complete', 'the run requested from the dashboard is complete', statuses(await reportOf(context, tick)));
+    await dashboardOf(context, '0 pending');
     page.step('robin selects the stack’s checkbox', 'Lockkeeper plans again, confirms that the changes match the dashboard, and applies them');
   },
 };

@@ -2,56 +2,55 @@ import { PurgeQueueCommand, SendMessageCommand } from '@aws-sdk/client-sqs';
 import type { LineMessage } from '../../../../events/line-message.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import type { Lease } from '../../../../shared/store/lease/lease.ts';
-import { until, untilWaiting } from '../../until.ts';
-import type { Chapter } from '../chapter.ts';
-import { check } from '../expect.ts';
+import { until, untilWaiting } from '../../harness/until.ts';
+import { branchNames, leaseOf, ledgerOf, mark, push, redirects, reportOf, runOf, short, untilHeld, writesSince } from '../actions.ts';
+import type { Chapter, Page } from '../chapter.ts';
+import { check } from '../chapter.ts';
+import { type DemoContext, type Pull, untilIdle } from '../context.ts';
 import { type Invocation, isAlive } from '../journal.ts';
-import { branchNames, leaseOf, ledgerOf, mark, push, redirects, reportOf, runOf, short, untilHeld, writesSince } from '../moves.ts';
-import type { Page } from '../page.ts';
 import { callbackPlan, searchCallback } from '../plans.ts';
-import { type Pull, quiet, type StoryWorld } from '../world.ts';
 
 export const takeover: Chapter = {
   name: 'takeover',
   title: 'Two workers crash while their run holds the lease',
   after: [],
-  async tell(world, page) {
-    const before = mark(world);
-    const { dead, bodies } = await twoDeaths(world, page);
-    const { pull, run } = await nextRun(world, page, dead);
-    const creates = (path: string) => writesSince(world, before).filter((write) => write.path.endsWith(path) && write.method === 'POST').length;
+  async run(context, page) {
+    const before = mark(context);
+    const { dead, bodies } = await killTwoWorkers(context, page);
+    const { pull, run } = await nextRun(context, page, dead);
+    const creates = (path: string) => writesSince(context, before).filter((write) => write.path.endsWith(path) && write.method === 'POST').length;
     check(run.outcome === 'complete' && run.tookOver === dead.id, 'the next run takes over and is complete', [run.outcome, run.tookOver]);
-    check((await reportOf(world, run)).tookOver === dead.id, 'its receipt says whose lease it took over');
-    check(branchNames(world).filter((name) => name.endsWith(`/pr-${pull.number}`)).length === 1, 'there is exactly one Neon branch', branchNames(world));
+    check((await reportOf(context, run)).tookOver === dead.id, 'its receipt says whose lease it took over');
+    check(branchNames(context).filter((name) => name.endsWith(`/pr-${pull.number}`)).length === 1, 'there is exactly one Neon branch', branchNames(context));
     check(creates('/branches') === 1 && creates('/redirect_urls') === 1, 'the branch and the redirect were each created once');
-    check(redirects(world).filter((url) => url === searchCallback).length === 1, 'there is exactly one redirect', redirects(world));
+    check(redirects(context).filter((url) => url === searchCallback).length === 1, 'there is exactly one redirect', redirects(context));
     page.step('The crashed workers left a Neon branch and a Clerk redirect', 'The new run finds and records both instead of creating duplicates');
-    await lettersFromTheDead(world, page, dead, pull, bodies);
+    await redeliverOldMessages(context, page, dead, pull, bodies);
   },
 };
 
 /** Kills both workers of a run: one after Neon creates the branch, and one while the proxy holds its last ledger write. */
-async function twoDeaths(world: StoryWorld, page: Page): Promise<{ dead: Run; bodies: string[] }> {
-  const { control } = world.house.sim;
+async function killTwoWorkers(context: DemoContext, page: Page): Promise<{ dead: Run; bodies: string[] }> {
+  const { control } = context.harness.sim;
   control.rule({ provider: 'neon', on: 'GET /projects/*/branches', hold: true });
   let stuck: Invocation | undefined;
-  void world.road
+  void context.proxy
     .hold((body) => body.includes('LEDGER#callback') && body.includes('{"S":"lockkeeper"}'))
     .then(() => {
-      stuck = killed(workerOf(world, 'callback'));
+      stuck = killed(workerOf(context, 'callback'));
     });
-  const { pull } = await push(world, 'search', 'Search with a login of its own', { 'release.plan.yaml': callbackPlan });
+  const { pull } = await push(context, 'search', 'Search with a login of its own', { 'release.plan.yaml': callbackPlan });
   const [first, second] = await Promise.all([
-    untilHeld(world, 'the request for Neon’s branches').then(() => killedByNeon(world)),
+    untilHeld(context, 'the request for Neon’s branches').then(() => killedByNeon(context)),
     until('a worker’s last ledger write', () => stuck),
   ]);
-  await untilWaiting(world.house.stack);
+  await untilWaiting(context.harness.stack);
   check(![first.pid, second.pid].some(isAlive), 'both workers are dead');
-  await world.linesQueue.client.send(new PurgeQueueCommand({ QueueUrl: world.linesQueue.url }));
+  await context.linesQueue.client.send(new PurgeQueueCommand({ QueueUrl: context.linesQueue.url }));
 
-  const dead = await runOf(world, pull.sha, (run) => run.phase === 'applying');
+  const dead = await runOf(context, pull.sha, (run) => run.phase === 'applying');
   page.run(dead, 'workers killed');
-  check((await leaseOf(world, pull))?.holder === dead.id, 'the dead run holds the lease');
+  check((await leaseOf(context, pull))?.holder === dead.id, 'the dead run holds the lease');
   page.step(
     `lou pushes ${short(pull.sha)}; the worker is killed (SIGKILL) just after Neon creates the branch`,
     'The ledger already holds an intent, which records the attempted write and how to find its result',
@@ -64,9 +63,9 @@ async function twoDeaths(world: StoryWorld, page: Page): Promise<{ dead: Run; bo
 }
 
 /** Has the fake Neon kill the database worker after the create and before the response. */
-function killedByNeon(world: StoryWorld): Invocation {
-  const { control } = world.house.sim;
-  const worker = workerOf(world, 'database');
+function killedByNeon(context: DemoContext): Invocation {
+  const { control } = context.harness.sim;
+  const worker = workerOf(context, 'database');
   control.rule({ provider: 'neon', on: 'POST /projects/*/branches', kill: worker.pid });
   control.release();
   return worker;
@@ -79,22 +78,22 @@ function killed(worker: Invocation): Invocation {
 }
 
 /** Pushes a commit whose run takes over the lease, then releases the dead worker's delayed write. */
-async function nextRun(world: StoryWorld, page: Page, dead: Run): Promise<{ pull: Pull; run: Run }> {
-  const { control } = world.house.sim;
+async function nextRun(context: DemoContext, page: Page, dead: Run): Promise<{ pull: Pull; run: Run }> {
+  const { control } = context.harness.sim;
   control.rule({ provider: 'clerk', on: 'GET /redirect_urls', hold: true });
-  const { pull } = await push(world, 'search', 'Search, next try', { 'src/search.js': 'export const fast = true;\n' });
-  const waiting = await runOf(world, pull.sha, (run) => run.waitsUntil !== undefined);
-  const lease = (await leaseOf(world, pull)) as Lease;
+  const { pull } = await push(context, 'search', 'Search, next try', { 'src/search.js': 'export const fast = true;\n' });
+  const waiting = await runOf(context, pull.sha, (run) => run.waitsUntil !== undefined);
+  const lease = (await leaseOf(context, pull)) as Lease;
   page.step(`lou pushes ${short(pull.sha)}`, `The new run waits for the lease, which expires in ${Math.ceil((lease.expiresAt - Date.now()) / 60_000)} minutes`);
-  await untilHeld(world, 'the takeover of the lease');
-  const taken = await leaseOf(world, pull);
+  await untilHeld(context, 'the takeover of the lease');
+  const taken = await leaseOf(context, pull);
   check(taken?.holder === waiting.id && taken.fence === lease.fence + 1, 'the lease is granted under the next fence', taken);
 
   page.step(
     'The demo advances the clock until the lease expires',
     `The new run takes the lease with fence ${taken.fence} and writes that fence to the ledger first`,
   );
-  const late = await world.road.release();
+  const late = await context.proxy.release();
   check(
     late.status === 400 && late.body.includes('ConditionalCheckFailed'),
     'the late write of the dead worker is refused (I9)',
@@ -102,29 +101,29 @@ async function nextRun(world: StoryWorld, page: Page, dead: Run): Promise<{ pull
   );
   page.step('The dead worker’s delayed write reaches DynamoDB', `DynamoDB rejects it, because its fence is ${lease.fence} and the ledger’s is ${taken.fence}`);
   control.release();
-  const run = await runOf(world, pull.sha);
+  const run = await runOf(context, pull.sha);
   page.run(run, 'took over');
-  const foreign = (await ledgerOf(world, pull)).flatMap((line) => line.entries).filter((entry) => entry.createdBy === 'intent' || entry.id === undefined);
+  const foreign = (await ledgerOf(context, pull)).flatMap((line) => line.entries).filter((entry) => entry.createdBy === 'intent' || entry.id === undefined);
   check(dead.id !== run.id && foreign.length === 0, 'no intent is left', foreign);
   return { pull, run };
 }
 
 /** SQS may deliver any message twice, also one that was thought lost. */
-async function lettersFromTheDead(world: StoryWorld, page: Page, dead: Run, pull: Pull, bodies: readonly string[]): Promise<void> {
-  const before = mark(world);
-  const ledger = JSON.stringify(await ledgerOf(world, pull));
-  for (const body of bodies) await world.linesQueue.client.send(new SendMessageCommand({ QueueUrl: world.linesQueue.url, MessageBody: body }));
-  const ended = await runOf(world, dead.commit, (run) => run.phase === 'done');
-  await quiet(world);
+async function redeliverOldMessages(context: DemoContext, page: Page, dead: Run, pull: Pull, bodies: readonly string[]): Promise<void> {
+  const before = mark(context);
+  const ledger = JSON.stringify(await ledgerOf(context, pull));
+  for (const body of bodies) await context.linesQueue.client.send(new SendMessageCommand({ QueueUrl: context.linesQueue.url, MessageBody: body }));
+  const ended = await runOf(context, dead.commit, (run) => run.phase === 'done');
+  await untilIdle(context);
   page.run(ended, 'LOCK_LOST');
   check(ended.outcome === 'fenced-out', 'the dead run ends fenced out', ended.outcome);
-  check(writesSince(world, before).length === 0, 'it writes nothing at any provider', writesSince(world, before));
-  check(JSON.stringify(await ledgerOf(world, pull)) === ledger, 'it writes nothing in the ledger');
+  check(writesSince(context, before).length === 0, 'it writes nothing at any provider', writesSince(context, before));
+  check(JSON.stringify(await ledgerOf(context, pull)) === ledger, 'it writes nothing in the ledger');
   page.step('SQS delivers duplicates of the purged messages', 'The old run has lost its lease, so it ends as fenced-out without writing');
 }
 
-function workerOf(world: StoryWorld, line: string): Invocation {
-  const found = world.journal.invocations().find((one) => !one.over && one.bodies.some((body) => (JSON.parse(body) as LineMessage).line === line));
+function workerOf(context: DemoContext, line: string): Invocation {
+  const found = context.journal.invocations().find((one) => !one.over && one.bodies.some((body) => (JSON.parse(body) as LineMessage).line === line));
   check(found !== undefined, `a worker is running line ${line}`);
   return found;
 }

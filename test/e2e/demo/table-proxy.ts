@@ -1,43 +1,43 @@
 import { createServer, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { listenOnLoopback } from '../../../infra/local/http/loopback.ts';
 
-export interface Arrival {
+export interface ProxyResponse {
   readonly status: number;
   readonly body: string;
 }
 
 /** A proxy between the workers and DynamoDB that can delay one request until after its sender has been killed. */
-export interface Road {
+export interface TableProxy {
   readonly url: string;
-  leadTo(endpoint: string): void;
+  setTarget(endpoint: string): void;
   /** Holds the next request whose body matches. Resolves when it arrives. */
   hold(matches: (body: string) => boolean): Promise<void>;
   /** Forwards the held request and returns DynamoDB's response. */
-  release(): Promise<Arrival>;
+  release(): Promise<ProxyResponse>;
   close(): Promise<void>;
 }
 
-interface Passage {
+interface ProxiedRequest {
   readonly headers: IncomingHttpHeaders;
   readonly body: string;
 }
 
-export async function openRoad(): Promise<Road> {
+export async function openTableProxy(): Promise<TableProxy> {
   let endpoint = '';
   let barrier: { readonly matches: (body: string) => boolean; readonly arrived: () => void } | undefined;
-  let held: Passage | undefined;
+  let held: ProxiedRequest | undefined;
 
   const server = createServer((request, response) => {
     void read(request).then(async (body) => {
-      const passage = { headers: request.headers, body };
+      const proxied = { headers: request.headers, body };
       if (barrier?.matches(body)) {
-        held = passage;
+        held = proxied;
         barrier.arrived();
         barrier = undefined;
         return;
       }
       try {
-        const { status, headers, text } = await pass(endpoint, passage);
+        const { status, headers, text } = await pass(endpoint, proxied);
         response.writeHead(status, headers).end(text);
       } catch {
         response.destroy(); // DynamoDB has stopped, so the sender sees a broken connection
@@ -48,7 +48,7 @@ export async function openRoad(): Promise<Road> {
 
   return {
     url,
-    leadTo: (to) => {
+    setTarget: (to) => {
       endpoint = to;
     },
     hold: (matches) =>
@@ -67,7 +67,7 @@ export async function openRoad(): Promise<Road> {
 
 const hopByHop = new Set(['host', 'connection', 'content-length', 'transfer-encoding', 'keep-alive', 'expect']);
 
-async function pass(endpoint: string, { headers, body }: Passage): Promise<{ status: number; headers: Record<string, string>; text: string }> {
+async function pass(endpoint: string, { headers, body }: ProxiedRequest): Promise<{ status: number; headers: Record<string, string>; text: string }> {
   const forwarded = Object.entries(headers).flatMap(([name, value]) => (typeof value === 'string' && !hopByHop.has(name) ? [[name, value] as const] : []));
   const answer = await fetch(endpoint, { method: 'POST', headers: Object.fromEntries(forwarded), body });
   const kept = [...answer.headers].filter(([name]) => !hopByHop.has(name) && name !== 'content-encoding');

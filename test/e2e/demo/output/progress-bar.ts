@@ -1,5 +1,5 @@
 import pc from 'picocolors';
-import type { Screen } from './teller.ts';
+import type { Screen } from './printer.ts';
 
 const width = 30;
 const redrawMs = 100;

@@ -1,41 +1,41 @@
 import { demo } from '../../../infra/simulator/seed.ts';
 import { digestOf, latestKey } from '../../../shared/store/receipts/chain.ts';
 import type { LatestReceipt } from '../../../shared/store/receipts/receipt.ts';
-import { check } from './expect.ts';
-import { productionScope } from './gate.ts';
+import { checksOf, commentsOf, leaseOf, ledgerOf, readScopeLease } from './actions.ts';
+import { productionScope } from './approvals.ts';
+import { check } from './chapter.ts';
+import { type DemoContext, untilIdle } from './context.ts';
 import { everySink, leaksIn } from './leaks.ts';
-import { checksOf, commentsOf, leaseOf, ledgerOf, readScopeLease } from './moves.ts';
 import { versionsOf } from './stored.ts';
-import { quiet, type StoryWorld } from './world.ts';
 
 /** Checks the invariants that must hold after any selection of chapters. @throws DemoFailed */
-export async function judgeEnding(world: StoryWorld): Promise<string[]> {
-  await quiet(world);
+export async function checkFinalState(context: DemoContext): Promise<string[]> {
+  await untilIdle(context);
   const proven: string[] = [];
   const prove = (holds: boolean, sentence: string, instead?: unknown) => {
     check(holds, sentence, instead);
     proven.push(sentence);
   };
-  const depths = await world.house.stack.queueDepths();
+  const depths = await context.harness.stack.queueDepths();
   const dead = Object.entries(depths).reduce((sum, [id, { visible, inFlight }]) => sum + (id.includes('Dead') ? visible + inFlight : 0), 0);
   prove(dead === 0, 'the dead-letter queues are empty', dead);
 
-  const runs = await world.house.runs();
-  for (const pull of world.pulls.values()) {
-    const lease = await leaseOf(world, pull);
+  const runs = await context.harness.runs();
+  for (const pull of context.pulls.values()) {
+    const lease = await leaseOf(context, pull);
     check(lease === undefined || lease.released, `the lease of pr-${pull.number} is released`, lease);
-    const markers = commentsOf(world, pull).map(({ body }) => /^<!-- .* -->/.exec(body)?.[0]);
+    const markers = commentsOf(context, pull).map(({ body }) => /^<!-- .* -->/.exec(body)?.[0]);
     check(markers.length > 0 && new Set(markers).size === markers.length, `#${pull.number} has one comment of each kind`, markers);
-    await judgeChain(world, `preview/pr-${pull.number}`);
-    const intents = (await ledgerOf(world, pull)).flatMap((line) => line.entries).filter((entry) => entry.createdBy === 'intent');
+    await checkReceiptChain(context, `preview/pr-${pull.number}`);
+    const intents = (await ledgerOf(context, pull)).flatMap((line) => line.entries).filter((entry) => entry.createdBy === 'intent');
     check(intents.length === 0, `no intent is left in pr-${pull.number}`, intents);
   }
   if (runs.some((run) => run.environment === 'production')) {
-    check((await readScopeLease(world, productionScope))?.released === true, 'the production lease is released');
-    await judgeChain(world, 'production/main');
+    check((await readScopeLease(context, productionScope))?.released === true, 'the production lease is released');
+    await checkReceiptChain(context, 'production/main');
   }
   for (const commit of new Set(runs.map((run) => run.commit))) {
-    const checks = checksOf(world, commit);
+    const checks = checksOf(context, commit);
     const waits = (id: string): boolean => runs.some((run) => run.id === id && run.phase === 'waiting');
     const stuck = checks.filter(({ status, externalId }) => status !== 'completed' && !waits(externalId)).map(({ name }) => name);
     check(checks.length > 0 && stuck.length === 0, `commit ${commit.slice(0, 7)} has check runs, and only those of waiting runs are in progress`, stuck);
@@ -43,14 +43,14 @@ export async function judgeEnding(world: StoryWorld): Promise<string[]> {
   prove(true, 'all leases are released and no write is left unfinished');
   prove(true, 'each pull request has one comment per environment, and finished runs have completed their checks');
   prove(true, 'the receipts form an unbroken hash chain');
-  const leaks = leaksIn(world, await everySink(world));
+  const leaks = leaksIn(context, await everySink(context));
   prove(leaks.length === 0, 'no secret appears in the table, bucket, GitHub, queue messages or logs, plain or encoded', leaks);
   return proven;
 }
 
 /** Every version of `latest.json` names the digest of the one it replaced (P5). */
-async function judgeChain(world: StoryWorld, scope: string): Promise<void> {
-  const bodies = await versionsOf(world, latestKey(`${demo.repositoryId}/main/${scope}`));
+async function checkReceiptChain(context: DemoContext, scope: string): Promise<void> {
+  const bodies = await versionsOf(context, latestKey(`${demo.repositoryId}/main/${scope}`));
   check(bodies.length > 0, `${scope} has a receipt`);
   for (const [at, body] of bodies.entries()) {
     const wanted = at === 0 ? null : digestOf(String(bodies[at - 1]));

@@ -5,31 +5,32 @@ import { fileURLToPath } from 'node:url';
 import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { S3Client } from '@aws-sdk/client-s3';
 import { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
-import { pollerAgent } from '../../infra/local/data-plane/request-counts.ts';
-import { type LocalStack, type LocalStackOptions, startLocalStack } from '../../infra/local/stack.ts';
-import { type Sim, startSim } from '../../infra/simulator/sim.ts';
-import { synthesizeTemplate, type Template } from '../../infra/template.ts';
-import { awsTiming, type Timing } from '../../infra/timing.ts';
-import type { Run } from '../../shared/model/run/run.ts';
-import { dynamoTable } from '../../shared/platform/aws/dynamo-table.ts';
-import { s3Objects } from '../../shared/platform/aws/s3-objects.ts';
-import { systemClock } from '../../shared/platform/clock.ts';
-import type { Objects } from '../../shared/ports/objects.ts';
-import type { Table } from '../../shared/ports/table.ts';
+import { pollerAgent } from '../../../infra/local/data-plane/request-counts.ts';
+import { type LocalStack, type LocalStackOptions, startLocalStack } from '../../../infra/local/stack.ts';
+import { type Sim, startSim } from '../../../infra/simulator/sim.ts';
+import { synthesizeTemplate, type Template } from '../../../infra/template.ts';
+import { awsTiming, type Timing } from '../../../infra/timing.ts';
+import type { Run } from '../../../shared/model/run/run.ts';
+import { dynamoTable } from '../../../shared/platform/aws/dynamo-table.ts';
+import { s3Objects } from '../../../shared/platform/aws/s3-objects.ts';
+import { systemClock } from '../../../shared/platform/clock.ts';
+import type { Objects } from '../../../shared/ports/objects.ts';
+import type { Table } from '../../../shared/ports/table.ts';
+import { captureLogs, type Logs } from './logs.ts';
 import { type RunsOf, readRuns } from './read-runs.ts';
 import { advanceUntil } from './until.ts';
 
-const root = new URL('../../', import.meta.url);
+const root = new URL('../../../', import.meta.url);
 
 /** Loads each entry point from source. */
 export const handlers: LocalStackOptions['handlers'] = {
-  'github-webhook': async () => (await import('../../functions/github-webhook/handler.ts')).handler,
-  'slack-interaction': async () => (await import('../../functions/slack-interaction/handler.ts')).handler,
-  'cli-api': async () => (await import('../../functions/cli-api/handler.ts')).handler,
-  'run-controller': async () => (await import('../../functions/run-controller/handler.ts')).handler,
-  'line-worker': async () => (await import('../../functions/line-worker/handler.ts')).handler,
-  'dead-letter': async () => (await import('../../functions/dead-letter/handler.ts')).handler,
-  schedule: async () => (await import('../../functions/schedule/handler.ts')).handler,
+  'github-webhook': async () => (await import('../../../functions/github-webhook/handler.ts')).handler,
+  'slack-interaction': async () => (await import('../../../functions/slack-interaction/handler.ts')).handler,
+  'cli-api': async () => (await import('../../../functions/cli-api/handler.ts')).handler,
+  'run-controller': async () => (await import('../../../functions/run-controller/handler.ts')).handler,
+  'line-worker': async () => (await import('../../../functions/line-worker/handler.ts')).handler,
+  'dead-letter': async () => (await import('../../../functions/dead-letter/handler.ts')).handler,
+  schedule: async () => (await import('../../../functions/schedule/handler.ts')).handler,
 };
 
 /** Planted credentials that must never appear in any output. */
@@ -43,20 +44,23 @@ export const canaries = {
   SLACK_SIGNING: 'canary-slack-signing-8d0f2b4c6e',
 } as const;
 
-export interface House {
+export interface EmulatorHarness {
   readonly stack: LocalStack;
   readonly sim: Sim;
   readonly table: Table;
   readonly objects: Objects;
   readonly webhookUrl: string;
   readonly webhookSecret: string;
+  readonly template: Template;
+  /** Empty unless stdout is captured. */
+  readonly logs: Pick<Logs, 'lines'>;
   runs(of?: RunsOf): Promise<Run[]>;
   /** Waits until a commit's newest run satisfies `when`; by default, until it is paused or finished. */
   runOf(commit: string, when?: (run: Run) => boolean, withinMs?: number): Promise<Run>;
   stop(): Promise<void>;
 }
 
-export interface HouseOptions {
+export interface EmulatorHarnessOptions {
   /** Runs in real time with these timeouts. By default the deployed timeouts apply, and `runOf` and `idle` advance the clock over waits. */
   readonly timing?: Timing;
   /** The repository allowlist. Defaults to the demo repository. */
@@ -72,6 +76,8 @@ export interface HouseOptions {
   readonly toolProgram?: string;
   /** The `PATH` of tool jobs. */
   readonly toolPath?: string;
+  /** False leaves stdout, where the functions log, to the caller. */
+  readonly captureStdout?: boolean;
   readonly log?: LocalStackOptions['log'];
   readonly accountConcurrency?: number;
   readonly folder?: string;
@@ -79,18 +85,21 @@ export interface HouseOptions {
 }
 
 /** Whether the run is finished or waiting for an external event. */
-export const rests = (run: Run): boolean => run.phase === 'done' || run.phase === 'waiting';
+export const isPausedOrDone = (run: Run): boolean => run.phase === 'done' || run.phase === 'waiting';
 
-export async function openHouse(options: HouseOptions = {}): Promise<House> {
+export async function openEmulatorHarness(options: EmulatorHarnessOptions = {}): Promise<EmulatorHarness> {
   const sim = options.sim ?? (await startSim());
   const { privateKey } = generateKeyPairSync('rsa', {
     modulusLength: 2048,
     privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
     publicKeyEncoding: { type: 'spki', format: 'pem' },
   });
-  const template = synthesizeTemplate({ timing: options.timing ?? awsTiming });
+  const synthesized = synthesizeTemplate({ timing: options.timing ?? awsTiming });
+  const template = options.template?.(synthesized) ?? synthesized;
+  const logs = options.captureStdout === false ? undefined : captureLogs();
+  const log = options.log ?? logs?.note;
   const stack = await startLocalStack({
-    template: (options.template ? options.template(template) : template) as unknown as LocalStackOptions['template'],
+    template: template as unknown as LocalStackOptions['template'],
     handlers: options.handlers ?? handlers,
     programs: { 'tool-job': { file: options.toolProgram ?? fileURLToPath(new URL('functions/tool-job/main.ts', root)) } },
     ...(options.toolPath === undefined ? {} : { buildPath: options.toolPath }),
@@ -101,43 +110,49 @@ export async function openHouse(options: HouseOptions = {}): Promise<House> {
     ...(options.accountConcurrency === undefined ? {} : { accountConcurrency: options.accountConcurrency }),
     skipWaits: options.timing === undefined,
     ...(options.folder === undefined ? {} : { folder: options.folder }),
-    ...(options.log ? { log: options.log } : {}),
+    ...(log ? { log } : {}),
     ...(options.isolatedWorker ? { isolated: [isolatedWorker(options)] } : {}),
   });
   // Loading a module blocks this process, so it must not happen while another function's request is timed.
   for (const entry of Object.keys(options.handlers ?? handlers)) await stack.initialize(entry);
-  const name = stack.functionEnvironment('run-controller');
-  const observer = observerClients(stack.environment);
-  const table = dynamoTable({ name: name['TABLE_NAME'] as string, writes: observer.dynamo, reads: observer.dynamo, writeTimeout: 120_000 });
-  const objects = s3Objects({ bucket: name['BUCKET_NAME'] as string, writes: observer.s3, reads: observer.s3, clock: systemClock });
+  const clients = observerClients(stack.environment);
+  async function stop(): Promise<void> {
+    clients.dynamo.destroy();
+    clients.s3.destroy();
+    await stack.stop();
+    if (!options.sim) await sim.stop();
+    logs?.restore();
+  }
+  return { ...attachHarness({ stack, sim, template }, clients), ...(logs ? { logs } : {}), stop };
+}
 
+/** Builds a harness for an installation that is already running. The caller stops the installation. */
+export function attachHarness(parts: Pick<EmulatorHarness, 'stack' | 'sim' | 'template'>, { dynamo, s3 }: ReturnType<typeof observerClients>): EmulatorHarness {
+  const { stack } = parts;
+  const names = stack.functionEnvironment('run-controller');
+  const table = dynamoTable({ name: String(names['TABLE_NAME']), writes: dynamo, reads: dynamo, writeTimeout: 120_000 });
   return {
-    stack,
-    sim,
+    ...parts,
     table,
-    objects,
-    webhookUrl: stack.outputs['WebhookUrl'] as string,
+    objects: s3Objects({ bucket: String(names['BUCKET_NAME']), writes: s3, reads: s3, clock: systemClock }),
+    logs: { lines: [] },
+    webhookUrl: String(stack.outputs['WebhookUrl']),
     webhookSecret: canaries.WEBHOOK,
     runs: (of) => readRuns(table, of),
-    runOf(commit, when = rests, withinMs) {
+    runOf(commit, when = isPausedOrDone, withinMs) {
       let run: Run | undefined;
       const find = async (working: boolean): Promise<Run | undefined> => {
         [run] = await readRuns(table, { commit });
         // A run is marked finished before it publishes its report and releases its lease.
-        return run && when(run) && !(working && rests(run)) ? run : undefined;
+        return run && when(run) && !(working && isPausedOrDone(run)) ? run : undefined;
       };
       return advanceUntil(stack, () => `the run of ${commit.slice(0, 7)}: ${JSON.stringify(run ?? 'no run')}`, find, withinMs);
     },
-    async stop() {
-      observer.dynamo.destroy();
-      observer.s3.destroy();
-      await stack.stop();
-      if (!options.sim) await sim.stop();
-    },
+    stop: async () => undefined,
   };
 }
 
-const isolatedWorker = ({ workerModule = productWorker }: HouseOptions) => ({
+const isolatedWorker = ({ workerModule = productWorker }: EmulatorHarnessOptions) => ({
   entry: 'line-worker',
   module: workerModule,
 });

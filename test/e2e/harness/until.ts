@@ -1,7 +1,7 @@
 /** Waits for emulator states without depending on machine speed. */
 import { setTimeout } from 'node:timers/promises';
-import { skipTo } from '../../infra/local/idle.ts';
-import type { LocalStack } from '../../infra/local/stack.ts';
+import { skipTo } from '../../../infra/local/idle.ts';
+import type { LocalStack } from '../../../infra/local/stack.ts';
 
 /** Real milliseconds after which a wait counts as hung. */
 const hangMs = 300_000;

@@ -6,10 +6,10 @@ import { SQSClient } from '@aws-sdk/client-sqs';
 import { bundleFunctions, entries } from '../../../infra/bundle.ts';
 import { pollerAgent } from '../../../infra/local/data-plane/request-counts.ts';
 import type { HandlerLoader } from '../../../infra/local/lambda/runner.ts';
-import { type House, openHouse } from '../house.ts';
-import { divertOutput, type FunctionLog } from './function-log.ts';
+import { type EmulatorHarness, openEmulatorHarness } from '../harness/harness.ts';
 import { type Journal, journaled, openJournal } from './journal.ts';
-import { openRoad, type Road } from './road.ts';
+import { divertOutput, type FunctionLog } from './output/function-log.ts';
+import { openTableProxy, type TableProxy } from './table-proxy.ts';
 
 export interface Pull {
   readonly number: number;
@@ -19,12 +19,12 @@ export interface Pull {
 }
 
 /** The harness, plus the demo's tools for observing workers and injecting faults. */
-export interface StoryWorld {
-  readonly house: House;
+export interface DemoContext {
+  readonly harness: EmulatorHarness;
   readonly folder: string;
   readonly log: FunctionLog;
   readonly journal: Journal;
-  readonly road: Road;
+  readonly proxy: TableProxy;
   /** Used to duplicate and purge messages. */
   readonly linesQueue: { readonly url: string; readonly client: SQSClient };
   /** Open pull requests, by branch. */
@@ -37,44 +37,45 @@ export interface StoryWorld {
 export const bundleOf = (build: string, entry: string): string => resolve(build, 'functions', entry, 'index.mjs');
 
 /** Starts the emulator with the bundles in `build`, or with fresh ones. */
-export async function openStory(build?: string): Promise<StoryWorld> {
-  const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-story-'));
+export async function openDemo(build?: string): Promise<DemoContext> {
+  const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-demo-'));
   if (build === undefined) await bundleFunctions(join(import.meta.dirname, '../../..'), folder);
   const moduleOf = (entry: string): string => pathToFileURL(bundleOf(build ?? folder, entry)).href;
   const log = divertOutput(join(folder, 'functions.log'));
   const journal = openJournal(join(folder, 'journal.jsonl'));
-  const road = await openRoad();
+  const proxy = await openTableProxy();
   const loaderOf =
     (entry: string): HandlerLoader =>
     async () =>
       journaled(journal.file, entry, (await import(moduleOf(entry))).handler);
-  const house = await openHouse({
+  const harness = await openEmulatorHarness({
     isolatedWorker: true,
     workerModule: new URL('line-worker.ts', import.meta.url).href,
     toolProgram: bundleOf(build ?? folder, 'tool-job'),
-    environment: { STORY_WORKER: moduleOf('line-worker'), STORY_ROAD: road.url, STORY_LOG: log.file, STORY_JOURNAL: journal.file },
+    environment: { DEMO_WORKER: moduleOf('line-worker'), DEMO_PROXY: proxy.url, DEMO_LOG: log.file, DEMO_JOURNAL: journal.file },
     handlers: Object.fromEntries(entries.map((entry) => [entry, loaderOf(entry)])),
+    captureStdout: false,
     log: log.note,
   });
-  road.leadTo(String(house.stack.environment['AWS_ENDPOINT_URL_DYNAMODB']));
+  proxy.setTarget(String(harness.stack.environment['AWS_ENDPOINT_URL_DYNAMODB']));
   const client = new SQSClient({
-    endpoint: String(house.stack.environment['AWS_ENDPOINT_URL_SQS']),
-    region: String(house.stack.environment['AWS_REGION']),
+    endpoint: String(harness.stack.environment['AWS_ENDPOINT_URL_SQS']),
+    region: String(harness.stack.environment['AWS_REGION']),
     credentials: { accessKeyId: 'local', secretAccessKey: 'local' },
     customUserAgent: pollerAgent,
   });
   return {
-    house,
+    harness,
     folder,
     log,
     journal,
-    road,
-    linesQueue: { url: String(house.stack.functionEnvironment('run-controller')['LINES_QUEUE_URL']), client },
+    proxy,
+    linesQueue: { url: String(harness.stack.functionEnvironment('run-controller')['LINES_QUEUE_URL']), client },
     pulls: new Map(),
     async close(keepNotes) {
       client.destroy();
-      await house.stop();
-      await road.close();
+      await harness.stop();
+      await proxy.close();
       log.restore();
       if (!keepNotes) rmSync(folder, { recursive: true, force: true });
     },
@@ -82,4 +83,4 @@ export async function openStory(build?: string): Promise<StoryWorld> {
 }
 
 /** Resolves when nothing is running and only delayed messages are queued. */
-export const quiet = (world: StoryWorld): Promise<void> => world.house.stack.idle({ ignoreDelayed: true });
+export const untilIdle = (context: DemoContext): Promise<void> => context.harness.stack.idle({ ignoreDelayed: true });

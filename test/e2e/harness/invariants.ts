@@ -1,19 +1,18 @@
 import { expect } from 'vitest';
-import type { Entry } from '../../shared/model/ledger/entry.ts';
-import { identityHash } from '../../shared/model/ledger/identity.ts';
-import type { Run } from '../../shared/model/run/run.ts';
-import type { Item } from '../../shared/ports/table.ts';
-import { digestOf } from '../../shared/store/receipts/chain.ts';
-import type { LatestReceipt } from '../../shared/store/receipts/receipt.ts';
-import { canaries, type House, rests } from './house.ts';
-import { everyItem, everyVersion } from './sinks.ts';
-import type { Stage } from './stage.ts';
+import type { Entry } from '../../../shared/model/ledger/entry.ts';
+import { identityHash } from '../../../shared/model/ledger/identity.ts';
+import type { Run } from '../../../shared/model/run/run.ts';
+import type { Item } from '../../../shared/ports/table.ts';
+import { digestOf } from '../../../shared/store/receipts/chain.ts';
+import type { LatestReceipt } from '../../../shared/store/receipts/receipt.ts';
+import { canaries, type EmulatorHarness, isPausedOrDone } from './harness.ts';
+import { everyItem, everyVersion } from './stored.ts';
 
 const passwords = new Set<string>();
 
 /** The planted credentials and every Neon password seen so far. */
-function secretValues(house: House): string[] {
-  for (const project of house.sim.state().neon.projects) {
+function secretValues(harness: EmulatorHarness): string[] {
+  for (const project of harness.sim.state().neon.projects) {
     for (const branch of project.branches) for (const role of branch.roles) passwords.add(role.password);
   }
   return [...Object.values(canaries), ...passwords];
@@ -27,13 +26,13 @@ const spellings = (secret: string): string[] => [
 ];
 
 /** I1: no secret appears in any item, object version, GitHub request or log line. Reads them without Lockkeeper's own code. */
-export async function expectNoSecretAnywhere(stage: Stage): Promise<void> {
-  const wanted = secretValues(stage).flatMap(spellings);
+export async function expectNoSecretAnywhere(harness: EmulatorHarness): Promise<void> {
+  const wanted = secretValues(harness).flatMap(spellings);
   const sinks = {
-    table: (await everyItem(stage)).map((item) => JSON.stringify(item, (_, value) => (value instanceof Set ? [...value] : value))),
-    bucket: (await everyVersion(stage)).map(({ key, body }) => `${key}\n${body}`),
-    github: stage.sim.requests({ provider: 'github' }).map(({ path, query, body }) => `${path}?${query}\n${body}`),
-    log: stage.logs.lines,
+    table: (await everyItem(harness)).map((item) => JSON.stringify(item, (_, value) => (value instanceof Set ? [...value] : value))),
+    bucket: (await everyVersion(harness)).map(({ key, body }) => `${key}\n${body}`),
+    github: harness.sim.requests({ provider: 'github' }).map(({ path, query, body }) => `${path}?${query}\n${body}`),
+    log: harness.logs.lines,
   };
   expect(Object.values(sinks).every((texts) => texts.length > 0)).toBe(true);
   const leaks = Object.entries(sinks).flatMap(([sink, texts]) =>
@@ -43,30 +42,30 @@ export async function expectNoSecretAnywhere(stage: Stage): Promise<void> {
 }
 
 /** Call after each test. Clears fault rules and checks the invariants. */
-export async function expectLeftInOrder(stage: Stage): Promise<void> {
-  stage.sim.control.clear();
-  await expectAtRest(stage);
-  await expectNoSecretAnywhere(stage);
+export async function expectCleanState(harness: EmulatorHarness): Promise<void> {
+  harness.sim.control.clear();
+  await expectIdleInvariants(harness);
+  await expectNoSecretAnywhere(harness);
 }
 
 /**
  * Once idle, leases must be released and fenced, runs paused or finished without leftover work or secrets, intents resolved, and claims equal
  * to ledger entries.
  */
-export async function expectAtRest(stage: Stage): Promise<void> {
-  await stage.stack.idle({ ignoreDelayed: true });
-  const items = await everyItem(stage);
+export async function expectIdleInvariants(harness: EmulatorHarness): Promise<void> {
+  await harness.stack.idle({ ignoreDelayed: true });
+  const items = await everyItem(harness);
   const runs = items.filter((item) => item['item'] === 'run') as unknown as Run[];
   const done = new Set(runs.filter((run) => run.phase === 'done').map((run) => `RUN#${run.id}`));
   const entriesOf = (item: Item) => item['entries'] as Entry[];
   const ledger = items.filter((item) => item.sk.startsWith('LEDGER#'));
   expect({
     heldLeases: items.filter((item) => item.sk === 'LEASE' && (item['released'] !== true || item['sealedAt'] !== item['fence'])),
-    movingRuns: runs.filter((run) => !rests(run)),
+    movingRuns: runs.filter((run) => !isPausedOrDone(run)),
     openIntakes: items.filter((item) => item['kind'] === 'intake' && item['status'] !== 'done'),
     leftovers: items.filter((item) => done.has(item.pk) && (item.sk === 'SEALED' || item.sk.startsWith('OPEN#'))),
     intents: ledger.flatMap(entriesOf).filter((entry) => entry.createdBy === 'intent'),
-    dead: Object.entries(await stage.stack.queueDepths()).filter(([id, depth]) => id.includes('Dead') && depth.visible + depth.inFlight > 0),
+    dead: Object.entries(await harness.stack.queueDepths()).filter(([id, depth]) => id.includes('Dead') && depth.visible + depth.inFlight > 0),
   }).toEqual({ heldLeases: [], movingRuns: [], openIntakes: [], leftovers: [], intents: [], dead: [] });
 
   const owned = ledger.flatMap((item) => entriesOf(item).map((entry) => `${identityHash(entry)} ${item.pk.slice('SCOPE#'.length)} ${item['line']}`));
@@ -75,8 +74,8 @@ export async function expectAtRest(stage: Stage): Promise<void> {
 }
 
 /** I6: each of a pull request's receipts holds the digest of the previous one. Returns the receipts, oldest first. */
-export async function expectChain(house: House, pull: { readonly number: number }): Promise<LatestReceipt[]> {
-  const versions = await everyVersion(house, 'receipts/');
+export async function expectChain(harness: EmulatorHarness, pull: { readonly number: number }): Promise<LatestReceipt[]> {
+  const versions = await everyVersion(harness, 'receipts/');
   const links = versions.filter(({ key }) => key.endsWith(`/pr-${pull.number}/latest.json`)).map(({ body }) => body);
   const receipts = links.map((body) => JSON.parse(body) as LatestReceipt);
   expect(receipts.length).toBeGreaterThan(0);

@@ -1,12 +1,12 @@
 import pc from 'picocolors';
-import { closingTable } from './closing-table.ts';
+import type { StoryResult } from '../result.ts';
 import { progressBar } from './progress-bar.ts';
-import type { StoryResult } from './result.ts';
+import { summaryTable } from './summary-table.ts';
 
 /** Prints the demo's progress. */
-export interface Teller {
+export interface Printer {
   chapter(number: number, of: number, title: string): void;
-  untold(why: string): void;
+  skipped(why: string): void;
   step(outside: string, lockkeeper: string): void;
   wait<T>(what: string, expectedMs: number, coming: Promise<T>): Promise<T>;
   end(result: StoryResult): void;
@@ -21,9 +21,9 @@ export interface Screen {
 }
 
 /** Used for `--json`. */
-export const silent: Teller = { chapter() {}, untold() {}, step() {}, wait: (_what, _expectedMs, coming) => coming, end() {} };
+export const silent: Printer = { chapter() {}, skipped() {}, step() {}, wait: (_what, _expectedMs, coming) => coming, end() {} };
 
-export function textTeller(screen: Screen): Teller {
+export function textPrinter(screen: Screen): Printer {
   const paint = pc.createColors(screen.colour);
   const line = (text = '') => screen.print(`${text}\n`);
   const wrapped = (first: string, text: string, colour: (text: string) => string) => {
@@ -36,7 +36,7 @@ export function textTeller(screen: Screen): Teller {
       line();
       line(`${paint.bold(`${number}/${of}  ${title}`)}`);
     },
-    untold(why) {
+    skipped(why) {
       wrapped(`    ${paint.yellow('–')}`, `skipped: ${why}`, paint.yellow);
     },
     step(outside, lockkeeper) {
@@ -46,7 +46,7 @@ export function textTeller(screen: Screen): Teller {
     wait: (what, expectedMs, coming) => progressBar(screen, what, expectedMs, coming),
     end(result) {
       line();
-      for (const row of closingTable(result, paint)) line(row);
+      for (const row of summaryTable(result, paint)) line(row);
     },
   };
 }

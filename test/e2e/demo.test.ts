@@ -10,18 +10,29 @@ import type { LoggedRequest } from '../../infra/simulator/wire/log.ts';
 import type { World } from '../../infra/simulator/world/world.ts';
 import { prices } from './demo/prices.ts';
 import type { ChapterResult } from './demo/result.ts';
-import { canaries } from './house.ts';
-import { bucketOf, cloudOf, depthsOf, messagesOf, requestsOf, type StoredVersion, type TableItem, type ToldStory, tableOf, tellStory } from './told-story.ts';
+import {
+  bucketOf,
+  cloudOf,
+  type DemoProcess,
+  depthsOf,
+  messagesOf,
+  requestsOf,
+  type StoredVersion,
+  startDemo,
+  type TableItem,
+  tableOf,
+} from './demo-process.ts';
+import { canaries } from './harness/harness.ts';
 
 const program = new URL('start.ts', import.meta.url).pathname;
 
-let story: ToldStory;
+let story: DemoProcess;
 let items: TableItem[];
 let versions: StoredVersion[];
 let cloud: World;
 let requests: LoggedRequest[];
 beforeAll(async () => {
-  story = await tellStory();
+  story = await startDemo();
   const { kept } = story.document;
   [items, versions, cloud, requests] = await Promise.all([tableOf(kept), bucketOf(kept), cloudOf(kept), requestsOf(kept)]);
 });
@@ -305,7 +316,7 @@ describe('the command that tells it', () => {
     const { status, stdout, stderr } = start('--chapter', 'again');
     expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
     expect(stdout).toMatch(/1\/2 {2}A pull request opens\n {4}• .+\n {4}→ .+/);
-    expect(stdout).toMatch(/together .+\n/);
+    expect(stdout).toMatch(/total .+\n/);
     expect(stdout).not.toContain('\x1b');
     expect(stdout).not.toContain('"level"');
   });

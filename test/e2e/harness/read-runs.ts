@@ -1,6 +1,6 @@
-import { demo } from '../../infra/simulator/seed.ts';
-import type { Run } from '../../shared/model/run/run.ts';
-import type { Table } from '../../shared/ports/table.ts';
+import { demo } from '../../../infra/simulator/seed.ts';
+import type { Run } from '../../../shared/model/run/run.ts';
+import type { Table } from '../../../shared/ports/table.ts';
 
 /** Filters for {@link readRuns}. Defaults to all runs of the demo repository. */
 export interface RunsOf {

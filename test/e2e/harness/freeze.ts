@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { HandlerLoader } from '../../infra/local/lambda/runner.ts';
-import { handlers } from './house.ts';
+import type { HandlerLoader } from '../../../infra/local/lambda/runner.ts';
+import { handlers } from './harness.ts';
 
 interface Invocation {
   /** Fails the invocation, as its time-out would, while its code stays alive. */

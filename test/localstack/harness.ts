@@ -1,13 +1,9 @@
-/** Lockkeeper as it stands deployed at the endpoint, with the face of the house the story is told in (`test/e2e/house.ts`). */
+/** Attaches the e2e harness to a deployment on a LocalStack-compatible endpoint. */
 import { setTimeout } from 'node:timers/promises';
 import { webhookAddress } from '../../functions/cli/backends/remote/webhook-address.ts';
 import type { LocalStack } from '../../infra/local/stack.ts';
 import type { Sim } from '../../infra/simulator/sim.ts';
-import { dynamoTable } from '../../shared/platform/aws/dynamo-table.ts';
-import { s3Objects } from '../../shared/platform/aws/s3-objects.ts';
-import { systemClock } from '../../shared/platform/clock.ts';
-import { canaries, type House, rests } from '../e2e/house.ts';
-import { readRuns } from '../e2e/read-runs.ts';
+import { attachHarness, type EmulatorHarness } from '../e2e/harness/harness.ts';
 import type { Deployed } from './cdk.ts';
 import type { Clients } from './clients.ts';
 import { type Endpoint, variablesOf } from './endpoint.ts';
@@ -22,31 +18,9 @@ export interface DeployedParts {
   readonly sim: Sim;
 }
 
-/** `stop` ends nothing: whoever made the parts ends them. */
-export function deployedHouse(parts: DeployedParts): House {
-  const { clients, deployed, sim } = parts;
-  const { outputs } = deployed;
-  const { dynamo, s3 } = clients;
-  const table = dynamoTable({ name: String(outputs['TableName']), writes: dynamo, reads: dynamo, writeTimeout: 120_000 });
-  return {
-    stack: stackOf(parts),
-    sim,
-    table,
-    objects: s3Objects({ bucket: String(outputs['BucketName']), writes: s3, reads: s3, clock: systemClock }),
-    webhookUrl: webhookAddress(String(outputs['WebhookUrl']), parts.endpoint.url),
-    webhookSecret: canaries.WEBHOOK,
-    runs: (of) => readRuns(table, of),
-    async runOf(commit, when = rests, withinMs = 300_000) {
-      const end = Date.now() + withinMs;
-      for (;;) {
-        const [run] = await readRuns(table, { commit });
-        if (run && when(run)) return run;
-        if (Date.now() > end) throw new Error(`the run of ${commit.slice(0, 7)} is not there after ${withinMs} ms`);
-        await setTimeout(100);
-      }
-    },
-    stop: async () => undefined,
-  };
+export function deployedHarness(parts: DeployedParts): EmulatorHarness {
+  const harness = attachHarness({ stack: stackOf(parts), sim: parts.sim, template: parts.deployed.template }, parts.clients);
+  return { ...harness, webhookUrl: webhookAddress(harness.webhookUrl, parts.endpoint.url) };
 }
 
 /** Implements the emulator's interface for a deployment. Emulator-only operations throw. */
@@ -85,7 +59,8 @@ function stackOf({ endpoint, clients, deployed, functions }: DeployedParts): Loc
     buildPids: () => [],
     pid: () => undefined,
     skipsWaits: false,
-    nextDue: async () => undefined,
+    // The clock is real, so nothing can be skipped. The pause limits how often waits poll the endpoint.
+    nextDue: () => setTimeout(75, undefined),
     initialize: never,
     events: never,
     physical: never,

@@ -10,7 +10,7 @@ import type { Kept } from './demo/keep.ts';
 import type { StoryResult } from './demo/result.ts';
 
 /** Runs `npm start -- --json --keep` as a child process and reads its state through its endpoints. */
-export interface ToldStory {
+export interface DemoProcess {
   readonly process: ChildProcess;
   readonly document: StoryResult & { readonly kept: Kept };
   printed(): { readonly out: string; readonly err: string };
@@ -27,16 +27,16 @@ export interface StoredVersion {
 
 const program = new URL('start.ts', import.meta.url).pathname;
 
-export async function tellStory(...flags: string[]): Promise<ToldStory> {
+export async function startDemo(...flags: string[]): Promise<DemoProcess> {
   const child = spawn(process.execPath, [program, '--json', '--keep', ...flags], { stdio: ['ignore', 'pipe', 'pipe'] });
   let [out, err] = ['', ''];
-  const told = Promise.withResolvers<ToldStory['document']>();
+  const told = Promise.withResolvers<DemoProcess['document']>();
   child.stderr.on('data', (chunk: Buffer) => {
     err += chunk.toString();
   });
   child.stdout.on('data', (chunk: Buffer) => {
     out += chunk.toString();
-    if (out.endsWith('\n}\n')) told.resolve(JSON.parse(out) as ToldStory['document']);
+    if (out.endsWith('\n}\n')) told.resolve(JSON.parse(out) as DemoProcess['document']);
   });
   const ended = new Promise<number | null>((resolve) => child.on('close', resolve));
   void ended.then((code) => told.reject(new Error(`the demo exited with code ${code}: ${err}`)));

@@ -1,7 +1,7 @@
 import type pc from 'picocolors';
-import type { Kind } from './prices.ts';
-import type { Requests } from './requests.ts';
-import type { StoryResult } from './result.ts';
+import type { Kind } from '../prices.ts';
+import type { Requests } from '../requests.ts';
+import type { StoryResult } from '../result.ts';
 
 type Paint = ReturnType<typeof pc.createColors>;
 
@@ -18,7 +18,7 @@ const columns: readonly { readonly head: string; readonly kinds: readonly Kind[]
 const words = 3;
 
 /** Formats the runs, provider writes, AWS requests and duration of each chapter, and the total cost. */
-export function closingTable({ chapters, total, cost, proven }: StoryResult, paint: Paint): string[] {
+export function summaryTable({ chapters, total, cost, proven }: StoryResult, paint: Paint): string[] {
   const head = ['', 'chapter', 'run outcomes', 'writes', ...columns.map((column) => column.head), 's'];
   const rows = chapters.map((chapter) => [
     chapter.ok ? '✓' : '✗',
@@ -28,7 +28,7 @@ export function closingTable({ chapters, total, cost, proven }: StoryResult, pai
     ...cells(chapter.aws),
     chapter.seconds.toFixed(1),
   ]);
-  const last = ['', 'together', '', String(total.providerWrites), ...cells(total.aws), total.seconds.toFixed(1)];
+  const last = ['', 'total', '', String(total.providerWrites), ...cells(total.aws), total.seconds.toFixed(1)];
   const widths = head.map((_, at) => Math.max(...[head, ...rows, last].map((row) => (row[at] ?? '').length)));
   const text = (row: readonly string[]) => row.map((cell, at) => (at < words ? cell.padEnd(widths[at] ?? 0) : cell.padStart(widths[at] ?? 0))).join(' ');
   const rule = paint.dim('─'.repeat(text(head).length));
