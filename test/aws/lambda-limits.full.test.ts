@@ -1,12 +1,12 @@
 /** Releases on the emulator, which counts hops and throttles as Lambda does. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Sim, startSim } from '../../infra/simulator/sim.ts';
-import { handlers } from '../e2e/house.ts';
-import { openAndRun, openStage, type Stage } from '../e2e/stage.ts';
+import { openAndRun } from '../e2e/harness/actions.ts';
+import { type EmulatorHarness, handlers, openEmulatorHarness } from '../e2e/harness/harness.ts';
 import { collection, resourcePlan, simulatedApis } from './resource-plan.ts';
 
 let sim: Sim;
-let stage: Stage;
+let stage: EmulatorHarness;
 let beforeWorker = (): void => undefined;
 
 beforeAll(async () => {
@@ -18,7 +18,7 @@ beforeAll(async () => {
       return handler?.(event, context);
     };
   };
-  stage = await openStage({ ...simulatedApis(sim), handlers: { ...handlers, 'line-worker': watched } });
+  stage = await openEmulatorHarness({ ...simulatedApis(sim), handlers: { ...handlers, 'line-worker': watched } });
 });
 afterAll(async () => {
   await stage.stop();

@@ -1,10 +1,10 @@
 import type { Sim } from '../../infra/simulator/sim.ts';
-import type { HouseOptions } from '../e2e/house.ts';
+import type { EmulatorHarnessOptions } from '../e2e/harness/harness.ts';
 
 const host = 'api.hooks.example';
 
 /** Allows the plans below in the repository's policy, and points the stack at the fake REST API. */
-export function simulatedApis(sim: Sim): HouseOptions {
+export function simulatedApis(sim: Sim): EmulatorHarnessOptions {
   sim.control.edit('github.push', {
     branch: 'main',
     files: { 'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { preview: { http_hosts: [host] } } }) },

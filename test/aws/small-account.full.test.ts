@@ -1,12 +1,13 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { startSim } from '../../infra/simulator/sim.ts';
-import { deliverPull, openPull, openStage } from '../e2e/stage.ts';
+import { deliverPull, openPull } from '../e2e/harness/actions.ts';
+import { openEmulatorHarness } from '../e2e/harness/harness.ts';
 import { resourcePlan, simulatedApis } from './resource-plan.ts';
 
 test('a 1,000-line run completes with an account concurrency of 10 and the default stack parameters', async () => {
   const sim = await startSim();
   onTestFinished(() => sim.stop());
-  const stage = await openStage({ ...simulatedApis(sim), accountConcurrency: 10 });
+  const stage = await openEmulatorHarness({ ...simulatedApis(sim), accountConcurrency: 10 });
   onTestFinished(() => stage.stop());
   const pull = openPull(stage, 'large', resourcePlan('large', 1000));
 

@@ -1,11 +1,12 @@
 import { sendCommand } from '../../functions/cli/backends/remote/command.ts';
 import { stackOf } from '../../functions/cli/backends/remote/installation.ts';
 import { openRequestOf } from '../../shared/store/approvals/find-request.ts';
-import { deliverPull, openPull, planOf, type Stage, until } from '../e2e/stage.ts';
+import { deliverPull, openPull, planOf, until } from '../e2e/harness/actions.ts';
+import type { EmulatorHarness } from '../e2e/harness/harness.ts';
 import { roleOf, signedIn } from './signed-in.ts';
 
 /** An approval, its withdrawal and a command, sent as `--stack` sends them. */
-export async function throughCliApi(stage: Stage): Promise<void> {
+export async function throughCliApi(stage: EmulatorHarness): Promise<void> {
   const production = { required: 2, approvers: [{ github: 'robin', aws: roleOf('robin') }, { github: 'alex' }] };
   stage.sim.control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { production } }) } });
   const pull = openPull(stage, 'cli-api', planOf('  - { id: live, adapter: vercel, op: env, target: production, values: { CLI_MODE: first } }\n'));

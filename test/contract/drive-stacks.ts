@@ -2,9 +2,10 @@ import { demo } from '../../infra/simulator/seed.ts';
 import { equal } from '../../shared/ports/condition.ts';
 import { queueStep } from '../../shared/store/runs/phase.ts';
 import { leaseKey, scopeKey } from '../../shared/table/keys.ts';
-import { allowStacks, approve, cancel, created, openStackPull, pushStack } from '../e2e/stack-lines.ts';
-import { deliverPull, deliverPush, type Pull, queuesOf, type Stage, until } from '../e2e/stage.ts';
-import { advanceUntilStopped } from '../e2e/until.ts';
+import { deliverPull, deliverPush, type Pull, queuesOf, until } from '../e2e/harness/actions.ts';
+import type { EmulatorHarness } from '../e2e/harness/harness.ts';
+import { allowStacks, approve, cancel, created, openStackPull, pushStack } from '../e2e/harness/stack-lines.ts';
+import { advanceUntilStopped } from '../e2e/harness/until.ts';
 import type { Play, recordedTool } from '../support/tools/terraform/play.ts';
 
 const hangs = { hangs: true, deaf: true } as const;
@@ -16,7 +17,7 @@ export const stackPlay: Play = { ...created, plan: [hangs, { plan: 'the saved pl
 type Tool = ReturnType<typeof recordedTool>;
 
 /** Everything that is done to AWS for stacks. */
-export async function driveStacks(stage: Stage, tool: Tool): Promise<void> {
+export async function driveStacks(stage: EmulatorHarness, tool: Tool): Promise<void> {
   allowStacks(stage, { protected: true });
   await cancelled(stage, await begun(stage, tool, 'plan-hangs', 'plan'));
   const pull = openStackPull(stage, 'is-asked');
@@ -29,7 +30,7 @@ export async function driveStacks(stage: Stage, tool: Tool): Promise<void> {
 }
 
 /** A pull request whose tool is at work, and hangs. */
-async function begun(stage: Stage, tool: Tool, branch: string, call: 'plan' | 'apply'): Promise<Pull> {
+async function begun(stage: EmulatorHarness, tool: Tool, branch: string, call: 'plan' | 'apply'): Promise<Pull> {
   const count = () => tool.calls().filter((one) => one.call === call).length;
   const before = count();
   const pull = openStackPull(stage, branch);
@@ -38,7 +39,7 @@ async function begun(stage: Stage, tool: Tool, branch: string, call: 'plan' | 'a
   return pull;
 }
 
-async function cancelled(stage: Stage, pull: Pull): Promise<void> {
+async function cancelled(stage: EmulatorHarness, pull: Pull): Promise<void> {
   const [build] = stage.stack.buildPids();
   await cancel(stage, await stage.runOf(pull.sha, () => true));
   await advanceUntilStopped(stage.stack, build);
@@ -46,7 +47,7 @@ async function cancelled(stage: Stage, pull: Pull): Promise<void> {
 }
 
 /** Its lease runs out while its apply is at work, and the run of the next commit has it: that one ends the job before it begins. */
-async function takenOver(stage: Stage, pull: Pull): Promise<void> {
+async function takenOver(stage: EmulatorHarness, pull: Pull): Promise<void> {
   const [build] = stage.stack.buildPids();
   const first = await stage.runOf(pull.sha, () => true);
   const next = pushStack(stage, pull);

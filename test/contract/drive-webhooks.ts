@@ -1,20 +1,21 @@
 import type { WebhookInput, WebhookKind } from '../../infra/simulator/github/webhook.ts';
 import type { Run } from '../../shared/model/run/run.ts';
-import { openPull, planOf, type Stage, scheduleOf, until } from '../e2e/stage.ts';
+import { openPull, planOf, scheduleOf, until } from '../e2e/harness/actions.ts';
+import type { EmulatorHarness } from '../e2e/harness/harness.ts';
 
-type Decide = (stage: Stage, run: Run, verdict: 'approve' | 'reject') => Promise<void>;
+type Decide = (stage: EmulatorHarness, run: Run, verdict: 'approve' | 'reject') => Promise<void>;
 
 const asks = (run: Run): boolean => run.phase === 'awaiting';
 const live = (mode: string) => planOf(`  - { id: live, adapter: vercel, op: env, target: production, values: { RELEASE_MODE: ${mode} } }\n`);
 const redirect = (name: string) => planOf(`  - { id: callback, adapter: clerk, op: redirect_allow, url: 'https://${name}.acme.example/cb' }\n`);
 
-const tell = <Kind extends WebhookKind>(stage: Stage, kind: Kind, input: WebhookInput[Kind]) =>
+const tell = <Kind extends WebhookKind>(stage: EmulatorHarness, kind: Kind, input: WebhookInput[Kind]) =>
   stage.sim.control.deliver(stage.webhookUrl, stage.sim.control.webhook(kind, input), stage.webhookSecret);
 
-const newest = async (stage: Stage, sha: string, other: Run): Promise<Run> => stage.runOf(sha, (run) => run.id !== other.id);
+const newest = async (stage: EmulatorHarness, sha: string, other: Run): Promise<Run> => stage.runOf(sha, (run) => run.id !== other.id);
 
 /** A pull request that is merged, asked about and approved; run again by its check, by all checks and by a comment. */
-export async function pushes(stage: Stage, decideOn: Decide): Promise<void> {
+export async function pushes(stage: EmulatorHarness, decideOn: Decide): Promise<void> {
   const pull = openPull(stage, 'merged', live('merged'));
   const { sha, before = '' } = stage.sim.control.edit('github.merge', { number: pull.number });
   await tell(stage, 'push', { before });
@@ -29,7 +30,7 @@ export async function pushes(stage: Stage, decideOn: Decide): Promise<void> {
 }
 
 /** A failed run of a pull request, and who may run it again. */
-async function again(stage: Stage): Promise<void> {
+async function again(stage: EmulatorHarness): Promise<void> {
   stage.sim.control.rule({ provider: 'clerk', on: 'POST /redirect_urls', fail: { status: 422 }, times: 1 });
   const pull = openPull(stage, 'again', redirect('again'));
   await tell(stage, 'pull_request.opened', { number: pull.number });
@@ -43,7 +44,7 @@ async function again(stage: Stage): Promise<void> {
 }
 
 /** A delivery that failed; a pull request that nobody told of; and the schedule, which finds both. */
-export async function unheard(stage: Stage): Promise<void> {
+export async function unheard(stage: EmulatorHarness): Promise<void> {
   const { control } = stage.sim;
   const failed = openPull(stage, 'undelivered', redirect('undelivered'));
   const guid = control.lose(stage.webhookUrl, control.webhook('pull_request.opened', { number: failed.number }), stage.webhookSecret);

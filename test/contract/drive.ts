@@ -20,25 +20,25 @@ import {
   deliverPull,
   deliverPush,
   linesOf,
-  nightOf,
+  nightlyScheduleOf,
   openAndRun,
   openPull,
   type Pull,
   planOf,
   pushAndRun,
   pushTo,
-  runsAtRest,
-  type Stage,
   scheduleOf,
   until,
-} from '../e2e/stage.ts';
+  untilRunsIdle,
+} from '../e2e/harness/actions.ts';
+import type { EmulatorHarness } from '../e2e/harness/harness.ts';
 import { throughCliApi } from './drive-cli-api.ts';
 import { drivePromotion } from './drive-promotion.ts';
 import { inSlack } from './drive-slack.ts';
 import { pushes, unheard } from './drive-webhooks.ts';
 
 /** Everything that a function does to AWS is done here at least once: the life of a pull request, and what goes wrong in one. */
-export async function drive(stage: Stage): Promise<void> {
+export async function drive(stage: EmulatorHarness): Promise<void> {
   await life(stage);
   await night(stage);
   await rollback(stage);
@@ -63,7 +63,7 @@ export async function drive(stage: Stage): Promise<void> {
 }
 
 /** Applied, unchanged, refused for an edit, destroyed. */
-async function life(stage: Stage): Promise<void> {
+async function life(stage: EmulatorHarness): Promise<void> {
   const { pull } = await openAndRun(stage, 'life', chain('life'));
   const same = await pushAndRun(stage, pull, chain('life'), { 'notes.md': 'same' });
   stage.sim.control.edit('vercel.set', { key: 'APP_MODE', branch: 'life', value: 'by-hand' });
@@ -74,7 +74,7 @@ async function life(stage: Stage): Promise<void> {
 }
 
 /** What a person at a terminal asks for after damage: every version of the scope's receipt is read. */
-async function recovery(stage: Stage, pull: Pull): Promise<void> {
+async function recovery(stage: EmulatorHarness, pull: Pull): Promise<void> {
   const queues = { control: (message: object) => send(stage, 'ControlQueueUrl', message), lines: async () => undefined };
   const id = await createRun({ table: stage.table, queues, clock: systemClock, ids: ulids() }, ulids().fresh(), {
     intent: 'recover',
@@ -90,27 +90,27 @@ async function recovery(stage: Stage, pull: Pull): Promise<void> {
 }
 
 /** A pull request that is closed and of which nobody hears, until the nightly clean-up. */
-async function night(stage: Stage): Promise<void> {
+async function night(stage: EmulatorHarness): Promise<void> {
   const { pull } = await openAndRun(stage, 'left', planOf(db('left').replace(' }', ', role: neondb_owner }')));
   stage.sim.control.edit('github.close', { number: pull.number });
-  stage.stack.fire(nightOf(stage));
+  stage.stack.fire(nightlyScheduleOf(stage));
   await stage.runOf(pull.sha, (run) => run.options.cleanUp === true && run.phase === 'done');
 }
 
-async function rollback(stage: Stage): Promise<void> {
+async function rollback(stage: EmulatorHarness): Promise<void> {
   stage.sim.control.rule({ provider: 'clerk', on: 'POST /redirect_urls', fail: { status: 422 }, times: 20 });
   await openAndRun(stage, 'undone', planOf(db('undone'), callback('undone', '[db]')));
   stage.sim.control.clear();
 }
 
 /** A secret of the parameter store, which has none of that name: asked for, and its line is blocked. */
-async function parameter(stage: Stage): Promise<void> {
+async function parameter(stage: EmulatorHarness): Promise<void> {
   const wants = "  - { id: env, adapter: vercel, op: env, branch: parameter, values: { A: { secret: 'ssm:///lockkeeper/preview/NOT_THERE' } } }\n";
   await openAndRun(stage, 'parameter', planOf(wants));
 }
 
 /** A line that waits for the deployment, which then fails and then succeeds. */
-async function deployment(stage: Stage): Promise<void> {
+async function deployment(stage: EmulatorHarness): Promise<void> {
   const waits = `  - { id: env, adapter: vercel, op: env, branch: waits, values: { APP_MODE: preview } }
   - { id: login, adapter: clerk, op: redirect_allow, url: { from: env.preview_url } }\n`;
   const { pull } = await openAndRun(stage, 'waits', planOf(waits));
@@ -124,7 +124,7 @@ async function deployment(stage: Stage): Promise<void> {
 }
 
 /** A second commit comes while the first is applied: its run waits for the lease. A message of the first comes twice meanwhile. */
-async function queueAtTheDoor(stage: Stage): Promise<void> {
+async function queueAtTheDoor(stage: EmulatorHarness): Promise<void> {
   stage.sim.control.rule({ provider: 'neon', on: 'GET /projects/*/branches', hold: true });
   const pull = openPull(stage, 'busy', planOf(db('busy')));
   await deliverPull(stage, pull, 'opened');
@@ -137,11 +137,11 @@ async function queueAtTheDoor(stage: Stage): Promise<void> {
   await until('the next run waits for the lease', async () => (await stage.runs({ commit: next.sha })).find((run) => run.waitsUntil !== undefined));
   stage.sim.control.clear();
   stage.sim.control.release();
-  await runsAtRest(stage, next, 2);
+  await untilRunsIdle(stage, next, 2);
 }
 
 /** What a push released is deleted outside, and a scan finds it: policy turns scans on, and the schedule asks for the first. */
-async function scan(stage: Stage): Promise<void> {
+async function scan(stage: EmulatorHarness): Promise<void> {
   const [repository] = stage.sim.state().github.repositories;
   const usual = repository?.commits[repository.branches['main'] ?? '']?.files ?? {};
   const policy = JSON.stringify({ version: 1, events: { push: ['preview'] }, environments: { preview: { drift: { enabled: true } } } });
@@ -156,7 +156,7 @@ async function scan(stage: Stage): Promise<void> {
 }
 
 /** Recorded, never queued, found by the schedule. */
-async function lostDelivery(stage: Stage): Promise<void> {
+async function lostDelivery(stage: EmulatorHarness): Promise<void> {
   const pull = openPull(stage, 'unqueued', planOf(db('unqueued')));
   const hook = stage.sim.control.webhook('pull_request.opened', { number: pull.number });
   const happening = parseEvent(hook.event, hook.payload);
@@ -168,7 +168,7 @@ async function lostDelivery(stage: Stage): Promise<void> {
 }
 
 /** A run whose first line the provider puts off again and again: nobody has a claim in between. */
-async function putOff(stage: Stage, name: string): Promise<{ pull: Pull; run: Run }> {
+async function putOff(stage: EmulatorHarness, name: string): Promise<{ pull: Pull; run: Run }> {
   stage.sim.control.rule({ provider: 'neon', on: 'GET /projects/*/branches', fail: { status: 429, retryAfter: 45 }, times: 50 });
   const pull = openPull(stage, name, planOf(db(name), callback(name, '[db]')));
   await deliverPull(stage, pull, 'opened');
@@ -178,7 +178,7 @@ async function putOff(stage: Stage, name: string): Promise<{ pull: Pull; run: Ru
 }
 
 /** A line whose message died while nobody was at it. */
-async function deadLine(stage: Stage): Promise<void> {
+async function deadLine(stage: EmulatorHarness): Promise<void> {
   const { pull, run } = await putOff(stage, 'dead-line');
   await send(stage, 'LinesDeadLetterQueueUrl', lineMessage(run, 'db'));
   await stage.runOf(pull.sha);
@@ -186,7 +186,7 @@ async function deadLine(stage: Stage): Promise<void> {
 }
 
 /** A control step whose message came again, and died, while another delivery of it was at work. */
-async function stepTwice(stage: Stage): Promise<void> {
+async function stepTwice(stage: EmulatorHarness): Promise<void> {
   stage.sim.control.rule({ provider: 'github', on: 'POST /repos/*/*/check-runs', hold: true });
   const pull = openPull(stage, 'step-twice', planOf(db('step-twice')));
   await deliverPull(stage, pull, 'opened');
@@ -203,7 +203,7 @@ async function stepTwice(stage: Stage): Promise<void> {
 }
 
 /** A step that died while its run was waiting for a line: the run stops. */
-async function deadStep(stage: Stage): Promise<void> {
+async function deadStep(stage: EmulatorHarness): Promise<void> {
   const { pull, run } = await putOff(stage, 'dead-step');
   await send(stage, 'ControlDeadLetterQueueUrl', stepMessage(run));
   await stage.runOf(pull.sha, (one) => one.stopping !== undefined);
@@ -212,7 +212,7 @@ async function deadStep(stage: Stage): Promise<void> {
 }
 
 /** A plan, and two applies of which the second is of an older commit: plan files that lie in the bucket, as a terminal's do. */
-async function fromTerminal(stage: Stage): Promise<void> {
+async function fromTerminal(stage: EmulatorHarness): Promise<void> {
   const older = stage.sim.control.edit('github.push', { branch: 'terminal', files: { 'a.md': '1' } }).sha;
   const newer = stage.sim.control.edit('github.push', { branch: 'terminal', files: { 'a.md': '2' } }).sha;
   await command(stage, 'plan', newer);
@@ -220,7 +220,7 @@ async function fromTerminal(stage: Stage): Promise<void> {
   await command(stage, 'apply', older);
 }
 
-async function command(stage: Stage, intent: 'plan' | 'apply', commit: string): Promise<void> {
+async function command(stage: EmulatorHarness, intent: 'plan' | 'apply', commit: string): Promise<void> {
   const object = 'plans/of-a-terminal.yaml';
   await stage.objects.put(object, planOf(db('terminal')), { ifAbsent: true });
   const queues = { control: (message: object) => send(stage, 'ControlQueueUrl', message), lines: async () => undefined };
@@ -238,7 +238,7 @@ async function command(stage: Stage, intent: 'plan' | 'apply', commit: string): 
 }
 
 /** A line that deploys by itself, since nothing builds a push there; and its end. */
-async function deployed(stage: Stage): Promise<void> {
+async function deployed(stage: EmulatorHarness): Promise<void> {
   const deploys = planOf(`  - { id: env, adapter: vercel, op: env, custom_environment: qa, sensitive: true, values: { A: one } }
   - { id: site, adapter: vercel, op: deploy, custom_environment: qa, depends_on: [env] }\n`);
   stage.sim.control.edit('vercel.project', { customEnvironments: ['qa'] });
@@ -249,7 +249,7 @@ async function deployed(stage: Stage): Promise<void> {
 }
 
 /** A run that writes in production: approved by a maintainer whom policy knows; and once more, rejected by whoever sits at the machine. */
-async function gated(stage: Stage): Promise<void> {
+async function gated(stage: EmulatorHarness): Promise<void> {
   const live = (mode: string) => planOf(`  - { id: live, adapter: vercel, op: env, target: production, values: { LIVE_MODE: ${mode} } }\n`);
   const policy = `version: 1\nenvironments: { staging: { approvers: [{ github: robin, aws: '${robin.principal}' }] } }\n`;
   stage.sim.control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': policy } });
@@ -270,7 +270,7 @@ const robin = { name: 'robin', through: 'aws', principal: 'arn:aws:iam::12345678
 
 const asks = (run: Run): boolean => run.phase === 'awaiting';
 
-async function decideOn(stage: Stage, run: Run, verdict: Decision['verdict'], person: Person = atMachine): Promise<void> {
+async function decideOn(stage: EmulatorHarness, run: Run, verdict: Decision['verdict'], person: Person = atMachine): Promise<void> {
   const { question } = run;
   if (question === undefined) throw new Error(`run ${run.id} asks nothing`);
   const decision = { verdict, person, at: new Date().toISOString() };
@@ -279,7 +279,7 @@ async function decideOn(stage: Stage, run: Run, verdict: Decision['verdict'], pe
 }
 
 /** Many variables, so that a list has a second page; a sensitive one; a provider that refuses, fails and forgets. */
-async function outsideTheRules(stage: Stage): Promise<void> {
+async function outsideTheRules(stage: EmulatorHarness): Promise<void> {
   stage.sim.control.set({ vercel: { pageSize: 2 }, neon: { pageSize: 1 }, clerk: { pageSize: 1 }, github: { pageSize: 1 } });
   const { pull } = await openAndRun(stage, 'pages', chain('pages'));
   stage.sim.control.set({ vercel: { pageSize: 100, decryptLists: false }, neon: { pageSize: 10_000 }, clerk: { pageSize: 500 }, github: { pageSize: 100 } });
@@ -293,13 +293,14 @@ async function outsideTheRules(stage: Stage): Promise<void> {
   await closeAndRun(stage, failed.pull);
 }
 
-const queueOf = (stage: Stage, output: string): string => Object.keys(stage.template.Resources).find((id) => stage.stack.outputs[output]?.endsWith(id)) ?? '';
+const queueOf = (stage: EmulatorHarness, output: string): string =>
+  Object.keys(stage.template.Resources).find((id) => stage.stack.outputs[output]?.endsWith(id)) ?? '';
 
 const stepMessage = (run: Run) => ({ format: 1, run: run.id, group: run.repository.id });
 
 const lineMessage = (run: Run, line: string) => ({ format: 1, run: run.id, round: run.round, phase: run.phase, line, group: run.repository.id });
 
 /** Puts a message into a queue of the stack, as whoever watches it: not as one of its functions. */
-async function send(stage: Stage, output: string, body: object): Promise<void> {
+async function send(stage: EmulatorHarness, output: string, body: object): Promise<void> {
   await sqs(stage.stack.environment).send(new SendMessageCommand({ QueueUrl: String(stage.stack.outputs[output]), MessageBody: JSON.stringify(body) }));
 }

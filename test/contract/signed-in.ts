@@ -1,12 +1,12 @@
 import { AssumeRoleCommand } from '@aws-sdk/client-sts';
 import { account } from '../../infra/local/template/place.ts';
 import { sts } from '../../shared/platform/aws/aws-clients.ts';
-import type { Stage } from '../e2e/stage.ts';
+import type { EmulatorHarness } from '../e2e/harness/harness.ts';
 
 export const roleOf = (login: string): string => `arn:aws:iam::${account}:role/${login}`;
 
 /** The emulator's variables, with the credentials of a session of this person's own role. */
-export async function signedIn({ stack }: Pick<Stage, 'stack'>, login: string): Promise<Record<string, string>> {
+export async function signedIn({ stack }: Pick<EmulatorHarness, 'stack'>, login: string): Promise<Record<string, string>> {
   const { Credentials } = await sts(stack.environment).send(new AssumeRoleCommand({ RoleArn: roleOf(login), RoleSessionName: 'laptop' }));
   return {
     ...stack.environment,

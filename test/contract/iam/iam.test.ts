@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { entries } from '../../../infra/bundle.ts';
 import type { Template } from '../../../infra/template.ts';
-import { openStage, type Stage } from '../../e2e/stage.ts';
+import { type EmulatorHarness, openEmulatorHarness } from '../../e2e/harness/harness.ts';
 import { propertiesOf } from '../../support/template/reading.ts';
 import { recordedTool } from '../../support/tools/terraform/play.ts';
 import { drive } from '../drive.ts';
@@ -20,7 +20,7 @@ const hastyJob = fileURLToPath(new URL('./hasty-job.fixture.ts', import.meta.url
 
 /** No emulator asks IAM. So every call of every function is recorded here, and put to the role that the template gives it. */
 let folder: string;
-let stage: Stage;
+let stage: EmulatorHarness;
 let recorder: Recorder;
 let grants: Grant[];
 let calls: AwsCall[];
@@ -29,7 +29,7 @@ beforeAll(async () => {
   recorder = await openRecorder([...entries, 'plan-job', 'apply-job']);
   folder = mkdtempSync(join(tmpdir(), 'lockkeeper-iam-'));
   const tool = recordedTool(folder, stackPlay);
-  stage = await openStage({ template: throughRecorder, toolPath: `${tool.bin}:${process.env['PATH']}`, toolProgram: hastyJob });
+  stage = await openEmulatorHarness({ template: throughRecorder, toolPath: `${tool.bin}:${process.env['PATH']}`, toolProgram: hastyJob });
   recorder.sendTo(stage.stack.environment);
   await drive(stage);
   await driveStacks(stage, tool);

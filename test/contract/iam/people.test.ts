@@ -19,7 +19,8 @@ import { openRequestOf } from '../../../shared/store/approvals/find-request.ts';
 import { knownRepository } from '../../../shared/store/repositories/known-repository.ts';
 import { readLog } from '../../../shared/store/runs/run-log.ts';
 import { scopeKey, scopePath } from '../../../shared/table/keys.ts';
-import { chain, deliverPull, openAndRun, openPull, openStage, planOf, type Stage, until } from '../../e2e/stage.ts';
+import { chain, deliverPull, openAndRun, openPull, planOf, until } from '../../e2e/harness/actions.ts';
+import { type EmulatorHarness, openEmulatorHarness } from '../../e2e/harness/harness.ts';
 import { roleOf, signedIn } from '../signed-in.ts';
 import { type AwsCall, apiId, callsOf } from './call.ts';
 import type { Grant } from './grant.ts';
@@ -33,7 +34,7 @@ import { openRecorder, type Recorder } from './recorder.ts';
 const people = ['reader', 'operator', 'approver'] as const;
 const stackName = 'Lockkeeper';
 
-let stage: Stage;
+let stage: EmulatorHarness;
 let recorder: Recorder;
 let grants: Grant[];
 let calls: AwsCall[];
@@ -43,7 +44,7 @@ let showMissing: () => Promise<unknown>;
 
 beforeAll(async () => {
   recorder = await openRecorder(people, (request) => callsOf(request).every((call) => judge(grants, call).allowed));
-  stage = await openStage();
+  stage = await openEmulatorHarness();
   recorder.sendTo({ ...stage.stack.environment, AWS_ENDPOINT_URL_EXECUTE_API: stage.stack.httpUrl });
   grants = people.flatMap(grantsFor);
   await looks();

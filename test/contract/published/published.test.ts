@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Sim, startSim } from '../../../infra/simulator/sim.ts';
 import type { Exchange } from '../../../infra/simulator/wire/exchange.ts';
-import { openStage, type Stage } from '../../e2e/stage.ts';
+import { type EmulatorHarness, openEmulatorHarness } from '../../e2e/harness/harness.ts';
 import { drive } from '../drive.ts';
 import { meant, notDriven, unpublished } from './assumptions.ts';
 import { lookedUp } from './looked-up.ts';
@@ -12,14 +12,14 @@ import { sentRoutes, undriven } from './sent-routes.ts';
 /** Neither an adapter nor its fake is believed: what goes between them is held against what the provider publishes. */
 const exchanges: Exchange[] = [];
 let sim: Sim;
-let stage: Stage;
+let stage: EmulatorHarness;
 let verdict: Verdict;
 /** Requests of the source that nothing sent. */
 let left: string[];
 
 beforeAll(async () => {
   sim = await startSim({ watch: (exchange) => void exchanges.push(exchange) });
-  stage = await openStage({ sim });
+  stage = await openEmulatorHarness({ sim });
   await drive(stage);
   const [comment] = sim.state().github.repositories[0]?.comments ?? [];
   sim.control.edit('github.push', { branch: 'looked-up', files: { 'notes.txt': 'merged' } });

@@ -9,8 +9,7 @@ import { startSim } from '../../../infra/simulator/sim.ts';
 import { localTiming } from '../../../infra/timing.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { sqs } from '../../../shared/platform/aws/aws-clients.ts';
-import { type House, handlers, openHouse, rests } from '../../e2e/house.ts';
-import { captureLogs } from '../../e2e/sinks.ts';
+import { type EmulatorHarness, handlers, isPausedOrDone, openEmulatorHarness } from '../../e2e/harness/harness.ts';
 import { functionOf, mappingsOf } from '../../support/template/reading.ts';
 import { median } from '../bench/median.ts';
 import { atLeast, atMost, type Row, told } from '../bench/row.ts';
@@ -70,10 +69,9 @@ export const webhooks: Part = {
   about: `${pulls} pull requests’ webhooks of ${repositories.length} repositories in a minute on the embedded stack; then a provider that says 429`,
   async measure(tell) {
     const seen: Seen = { most: { 'run-controller': 0, 'line-worker': 0 }, groups: new Map(), last: new Map(), messages: 0, oldest: 0 };
-    const logs = captureLogs();
     const maxima: Record<string, number> = {};
     const sim = await startSim({ state: cloudOfAll() });
-    const house = await openHouse({
+    const house = await openEmulatorHarness({
       sim,
       allows: repositories.map(fullName).join(','),
       timing: localTiming,
@@ -100,12 +98,11 @@ export const webhooks: Part = {
     } finally {
       await house.stop();
       await sim.stop();
-      logs.restore();
     }
   },
 };
 
-async function flooded(house: House, tell: (line: string) => void, seen: Seen): Promise<Row[]> {
+async function flooded(house: EmulatorHarness, tell: (line: string) => void, seen: Seen): Promise<Row[]> {
   const { sim } = house;
   const statuses = new Map<number, number>();
   const begun = Date.now();
@@ -137,7 +134,7 @@ async function flooded(house: House, tell: (line: string) => void, seen: Seen): 
   const sentIn = (Date.now() - begun) / 1000;
   await Promise.all(sending);
   let runs: Run[] = [];
-  while ((runs.length < pulls || !runs.every(rests)) && Date.now() - begun < minute + patience) {
+  while ((runs.length < pulls || !runs.every(isPausedOrDone)) && Date.now() - begun < minute + patience) {
     await setTimeout(5_000);
     // Reading five hundred runs is work for the stack, too: not before there is nothing else.
     if ((await look()) === 0) runs = await allRuns(house);
@@ -170,14 +167,14 @@ async function flooded(house: House, tell: (line: string) => void, seen: Seen): 
 }
 
 /** Of every repository. */
-async function allRuns(house: House): Promise<Run[]> {
+async function allRuns(house: EmulatorHarness): Promise<Run[]> {
   const runs: Run[] = [];
   for (const { id } of repositories) runs.push(...(await house.runs({ repository: id })));
   return runs;
 }
 
 /** A provider asks for a long pause: its lines wait, and nobody else's do. */
-async function throttle(house: House, tell: (line: string) => void): Promise<Row[]> {
+async function throttle(house: EmulatorHarness, tell: (line: string) => void): Promise<Row[]> {
   const { sim } = house;
   const seconds = 900;
   sim.control.rule({ provider: 'neon', on: '* /**', times: 1, fail: { status: 429, retryAfter: seconds } });
@@ -208,7 +205,7 @@ async function throttle(house: House, tell: (line: string) => void): Promise<Row
   ];
 }
 
-async function attributesOf(house: House, url: string): Promise<number> {
+async function attributesOf(house: EmulatorHarness, url: string): Promise<number> {
   const client = sqs(house.stack.environment);
   const { Attributes } = await client.send(
     new GetQueueAttributesCommand({ QueueUrl: url, AttributeNames: ['ApproximateNumberOfMessages', 'ApproximateNumberOfMessagesNotVisible'] }),
@@ -217,10 +214,10 @@ async function attributesOf(house: House, url: string): Promise<number> {
   return Number(Attributes?.['ApproximateNumberOfMessages'] ?? 0) + Number(Attributes?.['ApproximateNumberOfMessagesNotVisible'] ?? 0);
 }
 
-async function depthOf(house: House): Promise<number> {
+async function depthOf(house: EmulatorHarness): Promise<number> {
   const { CONTROL_QUEUE_URL: control = '', LINES_QUEUE_URL: lines = '' } = house.stack.functionEnvironment('run-controller');
   return (await attributesOf(house, control)) + (await attributesOf(house, lines));
 }
 
 /** What lies in the dead-letter queues. The stack’s own reader of them would have told in a run: each run’s outcome is looked at as well. */
-const deadLetters = async (house: House): Promise<number> => (await allRuns(house)).filter(({ stopping }) => stopping?.cause === 'died').length;
+const deadLetters = async (house: EmulatorHarness): Promise<number> => (await allRuns(house)).filter(({ stopping }) => stopping?.cause === 'died').length;

@@ -9,7 +9,7 @@ import { systemClock } from '../../../../shared/platform/clock.ts';
 import { ulids } from '../../../../shared/platform/ids.ts';
 import { createRun } from '../../../../shared/store/runs/create-run.ts';
 import { readRun } from '../../../../shared/store/runs/run-store.ts';
-import { type House, openHouse } from '../../../e2e/house.ts';
+import { type EmulatorHarness, openEmulatorHarness } from '../../../e2e/harness/harness.ts';
 
 /** `dynamodb.PutItem` → how many, by the functions alone: the mappings' polling is AWS's own. */
 export type Requests = Readonly<Record<string, number>>;
@@ -25,7 +25,7 @@ export interface Measured {
 export interface Bench {
   /** Runs a plan of `lines` lines to its end. */
   run(intent: 'plan' | 'apply' | 'destroy', lines: number, scope: string, provider?: Line): Promise<Measured>;
-  readonly house: House;
+  readonly house: EmulatorHarness;
   stop(): Promise<void>;
 }
 
@@ -42,7 +42,7 @@ const providers = `providers: { neon: { project: ${demo.neonProject} }, vercel: 
 
 /** A stack whose line mapping works on `concurrency` messages at once, in front of providers that take `latencyMs` to answer. */
 export async function openBench({ concurrency, latencyMs }: { concurrency: number; latencyMs: number }): Promise<Bench> {
-  const house = await openHouse({ timing: localTiming, template: (template) => withConcurrency(template, concurrency) });
+  const house = await openEmulatorHarness({ captureStdout: false, timing: localTiming, template: (template) => withConcurrency(template, concurrency) });
   if (latencyMs > 0) house.sim.control.rule({ on: '* /**', latencyMs });
   const { stack } = house;
   const variables = stack.functionEnvironment('run-controller');
@@ -80,7 +80,7 @@ export async function openBench({ concurrency, latencyMs }: { concurrency: numbe
   return { run, house, stop: () => house.stop() };
 }
 
-async function settled(house: House, id: string): Promise<Run> {
+async function settled(house: EmulatorHarness, id: string): Promise<Run> {
   for (;;) {
     const run = await readRun(house.table, id);
     if (run && (run.phase === 'done' || run.phase === 'waiting')) return run;
@@ -88,7 +88,7 @@ async function settled(house: House, id: string): Promise<Run> {
   }
 }
 
-async function putPlan(house: House, plan: string): Promise<string> {
+async function putPlan(house: EmulatorHarness, plan: string): Promise<string> {
   const key = `plans/${createHash('sha256').update(plan).digest('hex')}.yaml`;
   await house.objects.put(key, plan, { ifAbsent: true });
   return key;
@@ -98,7 +98,7 @@ function planOf(lines: number, scope: string, provider: Line): string {
   return ['version: 1', providers, 'changes:', ...Array.from({ length: lines }, (_, at) => lineOf[provider](at, scope)), ''].join('\n');
 }
 
-type Template = Parameters<NonNullable<NonNullable<Parameters<typeof openHouse>[0]>['template']>>[0];
+type Template = Parameters<NonNullable<NonNullable<Parameters<typeof openEmulatorHarness>[0]>['template']>>[0];
 
 /** The template with another maximum on the mapping of the line worker. */
 function withConcurrency(template: Template, maximum: number): Template {
