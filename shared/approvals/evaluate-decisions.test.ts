@@ -105,7 +105,7 @@ describe('who may decide [SEC-87] [SEC-109]', () => {
 
   test('a refusal names whom to ask instead', () => {
     const standing = checkEligibility(person('Mona'), 'approve', electorate({ approvers: [listed('ada', 'bob')] }));
-    expect(standing).toMatchObject({ why: 'Mona is none of the approvers: ada, bob.' });
+    expect(standing).toMatchObject({ why: 'Mona is not an approver. Approvers: ada, bob.' });
   });
 });
 

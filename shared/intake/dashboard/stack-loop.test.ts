@@ -86,7 +86,7 @@ test('what is pending and what drifted have one box, and one tick does both: a t
     ['rescan', undefined],
     ['apply', 'net'],
   ]);
-  expect(bodyNow(self.bench)).toContain('all that its tool would do: 1 drifted resource put back as well');
+  expect(bodyNow(self.bench)).toContain('applies the whole stack and repairs 1 drifted resource');
   await edited(self.bench, 'mona', ticking('apply'));
   await self.bench.quiet();
   expect([...self.state().live]).toEqual([
@@ -234,7 +234,7 @@ test('a check that failed beside a preview that did not is counted, and the row 
   await scanned(self);
   expect(states(self)['net']).toBe('in-sync');
   expect(rows(self)['net']?.check).toMatchObject({ code: 'TOOL_FAILED', times: 2 });
-  expect(bodyNow(self.bench)).toContain('The last 2 checks for drift failed');
+  expect(bodyNow(self.bench)).toContain('The last 2 drift checks (since');
 });
 
 test('what a scan found stands in its document, as the tool’s own records, whose member is the line (R3.1, R3.17)', async () => {

@@ -106,5 +106,5 @@ test('nothing is applied by a tick where the dashboard was turned off meanwhile'
   expect(bench.provider.names()).toEqual(['x=by hand', 'y=2']);
   expect(theIssue(bench).number).toBeGreaterThan(0);
   expect(ticksNow(bench)).toEqual([]);
-  expect(bodyNow(bench)).toContain('This dashboard is off');
+  expect(bodyNow(bench)).toContain('This dashboard is disabled');
 });

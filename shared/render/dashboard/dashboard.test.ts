@@ -44,9 +44,9 @@ describe('the body of the dashboard', () => {
       bodyOf(rows)
         .split('\n')
         .find((one) => one.includes(' pending**'));
-    expect(line([sampleRow('main')])).toBe('**0 pending** · 0 deploying · 0 with a failed preview · 1 in sync');
+    expect(line([sampleRow('main')])).toBe('**0 pending** · 0 deploying · 0 failed to plan · 1 in sync');
     expect(line(sampleRows)).toBe(
-      '**1 pending** · 1 drifted · 1 deploying · 1 with a failed preview · 2 in sync · 1 failed run · ⚠️ **1 would delete or replace**',
+      '**1 pending** · 1 drifted · 1 deploying · 1 failed to plan · 2 in sync · 1 failed run · ⚠️ **1 with destructive changes**',
     );
   });
 
@@ -54,23 +54,23 @@ describe('the body of the dashboard', () => {
     expect(bodyOf(sampleRows)).not.toContain('<picture>');
     const body = bodyOf([sampleRow('main', { drift: { ...driftOf('x'), counts: { changed: 1 } } })], { pictures: 'https://pictures.example.com' });
     expect(body).toContain('srcset="https://pictures.example.com/drift-dark.svg"');
-    expect(body).toContain('alt="Lockkeeper: something was changed outside. 0 pending, 1 drifted, 0 deploying, 0 with a failed preview, 0 in sync."');
+    expect(body).toContain('alt="Lockkeeper: drift detected. 0 pending, 1 drifted, 0 deploying, 0 failed to plan, 0 in sync."');
   });
 
   it('R2.26 has the section of drift right under that of what is pending, under its own line', () => {
     const headings = bodyOf(sampleRows)
       .split('\n')
       .filter((line) => line.startsWith('### '));
-    expect(headings).toEqual(['### Deploying (1)', '### Pending (1)', '### Drifted (1)', '### Preview failed (1)', '### In sync (2)', '### Recently deployed']);
+    expect(headings).toEqual(['### Deploying (1)', '### Pending (1)', '### Drifted (1)', '### Plan failed (1)', '### In sync (2)', '### Recently deployed']);
     expect(bodyOf(sampleRows)).toContain(
-      '\nThese were changed outside. **Repair** puts back what was last released, and nothing else. What is gone is made anew, without what was in it.\n',
+      '\nThese resources were changed outside Lockkeeper. **Repair** restores only their last applied configuration. Deleted resources are recreated without their data.\n',
     );
   });
 
   it('R2.18 shows the drift of a pending row under its changes, each with a box of its own', () => {
     const body = bodyOf(sampleRows.slice(0, 1));
     expect(parseCheckboxes(body).map(({ marker: { box, digest } }) => `${box} ${digest.slice(0, 2)}`)).toEqual(['rescan dd', 'apply aa', 'repair bb']);
-    expect(body.indexOf('What drifted')).toBeGreaterThan(body.indexOf('What would be written'));
+    expect(body.indexOf('Drift details')).toBeGreaterThan(body.indexOf('Planned changes'));
   });
 
   it('R2.19 puts deploying before a failed preview before pending before drift before in sync', () => {
@@ -93,7 +93,7 @@ describe('the body of the dashboard', () => {
     };
     const body = bodyOf(sampleRows, { ticked: new Map([[formatCheckboxMarker(marker), { by: 'mona' }]]) });
     expect(parseCheckboxes(body).filter(({ ticked }) => ticked)).toEqual([{ marker, ticked: true }]);
-    expect(body).toContain('· ticked by `mona`');
+    expect(body).toContain('· requested by `mona`');
   });
 
   it('gives a box that was answered another marker, so that it can be ticked again', () => {
@@ -107,7 +107,7 @@ describe('the body of the dashboard', () => {
     const body = bodyOf(rows);
     expect(body.length).toBeLessThanOrEqual(maxDashboardLength);
     expect(parseCheckboxes(body)).toHaveLength(7);
-    expect(body).toMatch(/… and \d+ more that found no room here/);
+    expect(body).toMatch(/… and \d+ more, omitted for length/);
     for (const plan of ['a', 'b', 'c']) expect(body).toContain(`thing ${plan} 0`);
   });
 
@@ -117,7 +117,7 @@ describe('the body of the dashboard', () => {
     expect(body.match(/\*\*DELETE\*\* `few/g)).toHaveLength(3);
     expect(body).not.toContain('**DELETE** `many');
     expect(body).toContain('**900 to delete**');
-    expect(body).toContain('> What is pending would delete or replace resources: `few` in `production`, `many` in `production`.');
+    expect(body).toContain('> Pending changes will delete or replace resources: `few` in `production`, `many` in `production`.');
   });
 
   it('says so where a row itself had no room for all that would be deleted, and lists none of it', () => {
@@ -125,7 +125,7 @@ describe('the body of the dashboard', () => {
     expect(more).toEqual({ more: true });
     const body = bodyOf([sampleRow('many', { pending: { ...pendingOf('x', 1), counts: { delete: 900, create: 2 }, changes: listed, ...more } })]);
     expect(body).not.toContain('**DELETE**');
-    expect(body).toContain('* ⚠️ What would be deleted or replaced found no room here.');
+    expect(body).toContain('* ⚠️ The deletions and replacements were omitted for length.');
   });
 
   it('lists all that would be deleted where other changes alone found no room in the row', () => {
@@ -140,12 +140,12 @@ describe('the body of the dashboard', () => {
       sampleRow(`${'<'.repeat(50)}${at}`, { pending: { ...pendingOf('x', 1), counts: { delete: 1 }, changes: deletions('x', 1) } });
     const body = bodyOf(Array.from({ length: 400 }, row));
     expect(body.length).toBeLessThanOrEqual(maxDashboardLength);
-    const shown = body.match(/\*\*DELETE\*\*|⚠️ What would be deleted/g)?.length ?? 0;
+    const shown = body.match(/\*\*DELETE\*\*|⚠️ The deletions and replacements/g)?.length ?? 0;
     expect(parseCheckboxes(body)).toHaveLength(1 + shown);
-    expect(body).toContain(`> ${400 - shown} rows found no room here`);
-    expect(body).toMatch(/> What is pending would delete or replace resources: .* and \d+ more rows\./);
+    expect(body).toContain(`> ${400 - shown} rows omitted for length`);
+    expect(body).toMatch(/> Pending changes will delete or replace resources: .* and \d+ more rows\./);
     const long = bodyOf([sampleRow('n'.repeat(3000), { pending: { ...pendingOf('x', 1), counts: { delete: 1 }, changes: [] } })]);
-    expect(long).toContain('> What is pending would delete or replace resources: ');
+    expect(long).toContain('> Pending changes will delete or replace resources: ');
   });
 
   it('has nothing beneath a row that found no room itself', () => {
@@ -172,7 +172,7 @@ describe('the body of the dashboard', () => {
     const body = bodyOf(rows);
     expect(body.length).toBeLessThanOrEqual(maxDashboardLength);
     expect(parseCheckboxes(body)).toHaveLength(61);
-    expect(bodyOf(Array.from({ length: 400 }, (_, at) => sampleRow(`plan-${at}`, { drift: driftOf('x') })))).toMatch(/> \d+ rows found no room here/);
+    expect(bodyOf(Array.from({ length: 400 }, (_, at) => sampleRow(`plan-${at}`, { drift: driftOf('x') })))).toMatch(/> \d+ rows omitted for length/);
   });
 
   it('cannot be told to have another box, a mention or an issue by any name or value', () => {
@@ -250,10 +250,10 @@ it('says of rows whose lists found no room that there is something that it does 
   const drifted = Array.from({ length: 40 }, (_, at) => sampleRow(`drift-${at}`, { drift: driftOf('z'.repeat(180), 3) }));
   const body = bodyOf([...rows, ...drifted]);
   expect(body.length).toBeLessThanOrEqual(maxDashboardLength);
-  const shown = (body.match(/<summary>What drifted/g) ?? []).length;
-  const told = (body.match(/What drifted: 3 resources, for which there is no room here/g) ?? []).length;
+  const shown = (body.match(/<summary>Drift details/g) ?? []).length;
+  const told = (body.match(/Drift details: 3 resources, omitted for length/g) ?? []).length;
   expect(shown + told).toBe(drifted.length);
-  const [deletes, unsaid] = [/\*\*DELETE\*\* `n\d+ x+0`/g, /What would be deleted or replaced found no room here/g].map(
+  const [deletes, unsaid] = [/\*\*DELETE\*\* `n\d+ x+0`/g, /The deletions and replacements were omitted for length/g].map(
     (one) => (body.match(one) ?? []).length,
   );
   expect([Number(deletes) + Number(unsaid), Number(unsaid) > 0]).toEqual([rows.length, true]);
@@ -269,13 +269,13 @@ it('has no box for whose lists there is not even the room to say that they are m
   expect(body.length).toBeLessThanOrEqual(maxDashboardLength);
   const boxes = parseCheckboxes(body).filter(({ marker }) => marker.box !== 'rescan');
   const lists =
-    body.match(/<summary>What drifted|What drifted: 3 resources, for which|What would be deleted or replaced found no room|\*\*DELETE\*\* `n x+0`/g) ?? [];
+    body.match(/<summary>Drift details|Drift details: 3 resources, omitted for length|The deletions and replacements were omitted for length|\*\*DELETE\*\* `n x+0`/g) ?? [];
   expect(boxes.length).toBeGreaterThan(0);
   expect(lists).toHaveLength(boxes.length);
-  expect(body).toContain(`> ${400 - boxes.length} rows found no room here`);
-  expect(body).not.toContain('None of these found room');
+  expect(body).toContain(`> ${400 - boxes.length} rows omitted for length`);
+  expect(body).not.toContain('All rows in this section were omitted for length');
   const more = bodyOf([...Array.from({ length: 200 }, (_, at) => sampleRow(`more-${at}`, { pending: pendingOf('y', 1) })), ...drifted]);
-  expect(more).toContain('### Drifted (300)\n\nNone of these found room here.\n');
+  expect(more).toContain('### Drifted (300)\n\nAll rows in this section were omitted for length.\n');
   expect(more.length).toBeLessThanOrEqual(maxDashboardLength);
 });
 
@@ -291,9 +291,9 @@ it('names many rows in sync alone, and those of which there is more to say as ev
 
 it('says of a row of which nobody has seen all that there may be more, and who repaired it last', () => {
   const by = { run: '99995ca1ab1e0000', at: '2026-01-06T09:00:00.000Z', by: 'robin' };
-  expect(bodyOf([sampleRow('main', { drift: driftOf('x'), unsure: true })])).toContain('Nobody has looked at all of it since its last run: there may be more');
-  expect(bodyOf([sampleRow('main', { drift: driftOf('x') })])).not.toContain('Nobody has looked');
-  expect(bodyOf([sampleRow('main', { repaired: by })])).toContain('🔧 Run `99995ca1ab1e` repaired what was ticked on 2026-01-06 09:00 UTC by `robin`.');
+  expect(bodyOf([sampleRow('main', { drift: driftOf('x'), unsure: true })])).toContain('Not fully scanned since the last run, so this list may be incomplete');
+  expect(bodyOf([sampleRow('main', { drift: driftOf('x') })])).not.toContain('Not fully scanned');
+  expect(bodyOf([sampleRow('main', { repaired: by })])).toContain('🔧 Drift repaired by `robin` in run `99995ca1ab1e` on 2026-01-06 09:00 UTC.');
   const applied = { run: 'r', commit: 'c', at: '2026-01-06T10:00:00.000Z' };
   expect(bodyOf([sampleRow('main', { repaired: by, applied })])).not.toContain('🔧');
 });

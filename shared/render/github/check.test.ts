@@ -23,18 +23,18 @@ const everyStatus: Readonly<
   awaiting: {
     changes: { question: asked, lines: [lineOf('db', { status: 'create', changes: [changeOf('branch:live')] })] },
     conclusion: 'action_required',
-    title: 'Waits for approval: create 1',
+    title: 'Waiting for approval: 1 to create',
     buttons: ['Approve', 'Reject'],
   },
   complete: { conclusion: 'success', title: 'Nothing to change in 0 lines' },
   partial: { conclusion: 'neutral', title: 'Nothing new applied, more to come' },
-  failed: { conclusion: 'failure', title: 'Apply failed, nothing written' },
-  rejected: { conclusion: 'failure', title: 'Rejected, nothing written' },
-  expired: { conclusion: 'timed_out', title: 'Nobody approved in time, nothing written' },
-  cancelled: { conclusion: 'cancelled', title: 'Cancelled, nothing written' },
-  superseded: { conclusion: 'neutral', title: 'Superseded, nothing written' },
-  stale: { conclusion: 'neutral', title: 'Older than what is applied, nothing written' },
-  'fenced-out': { conclusion: 'failure', title: 'Lost the lease; the run that took it goes on' },
+  failed: { conclusion: 'failure', title: 'Apply failed, no changes made' },
+  rejected: { conclusion: 'failure', title: 'Rejected, no changes made' },
+  expired: { conclusion: 'timed_out', title: 'Expired without approval, no changes made' },
+  cancelled: { conclusion: 'cancelled', title: 'Cancelled, no changes made' },
+  superseded: { conclusion: 'neutral', title: 'Superseded, no changes made' },
+  stale: { conclusion: 'neutral', title: 'Newer commit already applied, no changes made' },
+  'fenced-out': { conclusion: 'failure', title: 'Lease lost, another run took over' },
 };
 
 describe('the check run', () => {
@@ -73,8 +73,8 @@ describe('the check run', () => {
   });
 
   it('says what was refused above everything else, and nothing of it once the run has moved on', () => {
-    const { summary } = renderCheck(reportOf({ status: 'awaiting', question: asked }), '⛔ mallory’s `approve` does not stand.');
-    expect(summary.startsWith('⛔ mallory’s `approve` does not stand.\n⏳')).toBe(true);
+    const { summary } = renderCheck(reportOf({ status: 'awaiting', question: asked }), '⛔ mallory’s `approve` was not accepted.');
+    expect(summary.startsWith('⛔ mallory’s `approve` was not accepted.\n⏳')).toBe(true);
   });
 
   it('says what went wrong in its summary and ends with JSON for programs', () => {
@@ -167,6 +167,6 @@ it.each(['я', '漢', '🚀'])('a long report written in %s fits GitHub’s limi
   const { summary, text } = renderCheck(reportOf({ status: 'failed', lines, warnings }));
   expect(Buffer.byteLength(summary)).toBeLessThanOrEqual(65_535);
   expect(Buffer.byteLength(text)).toBeLessThanOrEqual(65_535);
-  expect(text).toContain('Left out for length');
+  expect(text).toContain('Omitted for length');
   expect(blockOf(text).status).toBe('failed');
 });

@@ -9,14 +9,14 @@ const golden = `<!-- lockkeeper: main/preview -->
 
 - \`database-url\` blocked: **DRIFT_CHANGED**: DATABASE_URL was edited outside since the last run. **Next:** Run again with --reconcile.
 
-**Not undone**, these updates stand:
+**Not undone.** These updates remain in effect:
 - flags: FEATURE_X stays at "on"
 
-| | Line | Op | Status | What |
+| | Line | Op | Status | Details |
 |---|---|---|---|---|
 | ↩️ | \`preview-db\` | \`neon.branch\` | rolled back | create \`branch:feat/checkout\` |
 | ⛔ | \`database-url\` | \`vercel.env\` | blocked | DRIFT_CHANGED |
-| ⏭️ | \`auth\` | \`clerk.redirect_allow\` | skipped | waits for line \`database-url\` |
+| ⏭️ | \`auth\` | \`clerk.redirect_allow\` | skipped | waiting for line \`database-url\` |
 | ▫️ | \`flags\` | \`vercel.env\` | unchanged |  |
 
 **Drift**
@@ -84,7 +84,7 @@ describe('the comment', () => {
     );
     expect(body).toContain('(plan `billing`)');
     expect(body).toContain('took over the lease of run `aaaa`');
-    expect(body).toContain('**Left alone**, and not managed any more:\n- the branch main (it was there before)');
+    expect(body).toContain('**Kept**, but no longer managed:\n- the branch main (it was there before)');
   });
 
   it('shows no side of a change but literals', () => {
@@ -129,7 +129,7 @@ describe('the comment', () => {
     const { body } = renderComment(reportOf({ status: 'failed', lines: manyLines(300, 3) }));
     expect(body.length).toBeLessThanOrEqual(MAX_COMMENT_LENGTH);
     expect(body).toMatch(
-      /Left out for length: the details of \d+ lines\. Read all of it with <code>lockkeeper receipt 5d41402abc4b --stack &lt;stack&gt;<\/code>/,
+      /Omitted for length: the details of \d+ lines\. For the full output, run <code>lockkeeper receipt 5d41402abc4b --stack &lt;stack&gt;<\/code>/,
     );
     expect(body.match(/refused number/g)).toHaveLength(3);
     expect(body.match(/^\| (✅|❌) /gm)).toHaveLength(300);

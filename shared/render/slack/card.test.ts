@@ -42,19 +42,19 @@ describe('the card of a question', () => {
   it('reads from top to bottom: where, whose, what is lost, what else, until when, and what happens without an answer', () => {
     expect(rows(open(mixed, { mention: 'S0RELEASERS' }))).toBe(
       [
-        '⏳ *Approval wanted in production* <!subteam^S0RELEASERS>',
-        'acme/storefront, pull request #42, commit `6dcb09b`, asked for by mona',
+        '⏳ *Approval required in production* <!subteam^S0RELEASERS>',
+        'acme/storefront, pull request #42, commit `6dcb09b`, requested by mona',
         '*delete and create 1*, update 1, create 1',
         '♻️ *delete and create* `branch:main` (-/+)',
         '✏️ update `NAME`',
         '      `value`: `old` → `new`',
         '➕ create `STRIPE`',
         '      `value`: _(none)_ → _(secret)_',
-        '*0 of 1* approved. Open until <!date^1772443800^{date_short_pretty} {time}|2026-03-02 09:30 UTC>; without an answer the run ends then, and nothing is applied. May decide: robin, alex; not the author of the commit, nor whoever started the run.',
+        '*0 of 1* approved. Expires <!date^1772443800^{date_short_pretty} {time}|2026-03-02 09:30 UTC>. Without approval, the run ends and nothing is applied. Approvers: robin, alex, except the commit author and the user who started the run.',
         'Plan `3f2a9c81e4d0` · run `5d41402abc4b` · <https://github.com/acme/storefront/runs/77|check run>',
         'Approve',
         'Delete 1 resource?',
-        'Deletes, and makes anew, empty: branch:main. This cannot be taken back.',
+        'Deletes and recreates without data: branch:main. This cannot be undone.',
         'Approve',
         'Back',
         'Reject',
@@ -66,11 +66,11 @@ describe('the card of a question', () => {
     const moved = (n: number) => ({ line: 'site', label: `NAME ${n}`, path: 'value', before: literal('old'), after: literal('new') });
     const since = (n: number) =>
       plan({ question: { ...question, earlier: { digest: 'e'.repeat(64), literals: Array.from({ length: n }, (_, at) => moved(at)) } } });
-    expect(rows(open(since(1)))).toContain('Otherwise than before: site, NAME 0, value: "old", now "new"');
-    expect(rows(open(since(1)))).not.toContain('more values');
-    expect(rows(open(since(20)))).toContain('…and 15 more values are others than before.');
+    expect(rows(open(since(1)))).toContain('Changed since the previous plan: site, NAME 0, value: "old", now "new"');
+    expect(rows(open(since(1)))).not.toContain('more changed');
+    expect(rows(open(since(20)))).toContain('…and 15 more changed.');
     expect(blockComplaints(open(since(20)).blocks)).toEqual([]);
-    expect(rows(open(mixed))).not.toContain('Otherwise');
+    expect(rows(open(mixed))).not.toContain('Changed since');
   });
 
   it('holds in its buttons exactly what was seen: the digest, the run and the number of its question', () => {
@@ -87,7 +87,7 @@ describe('the card of a question', () => {
 
   it('of a removal names everything as deleted', () => {
     const removal = plan({ kind: 'destroy', lines: [lineOf('db', { status: 'delete', changes: [{ ...changeOf('branch:main'), kind: 'delete' }] })] });
-    expect(rows(open(removal))).toMatch(/^🗑️ \*Approval wanted to destroy in production\*\n[\s\S]*\n🗑️ \*delete\* `branch:main`\n[\s\S]*nothing is deleted/);
+    expect(rows(open(removal))).toMatch(/^🗑️ \*Approval required to destroy in production\*\n[\s\S]*\n🗑️ \*delete\* `branch:main`\n[\s\S]*nothing is deleted/);
   });
 
   it('shows ten rows, the dangerous ones among them wherever they stand, and where to read the rest', () => {
@@ -97,17 +97,17 @@ describe('the card of a question', () => {
     const text = rows(open(plan({ lines: many })));
     expect(text.match(/ `key-\d+`/g)).toHaveLength(10);
     expect(text.indexOf('key-29')).toBeLessThan(text.indexOf('key-0'));
-    expect(text).toContain('…and 20 more: read all of it in <https://github.com/acme/storefront/runs/77|the check run>.');
+    expect(text).toContain('…and 20 more. See <https://github.com/acme/storefront/runs/77|the check run>.');
   });
 
   it('says until when its environment is frozen, and that an approval waits', () => {
     const frozen = { environment: 'production', reason: 'year <end>', until: '2026-03-02T08:00:00.000Z', by: 'ada' };
     const text = rows(open(plan({ question, frozen })));
-    expect(text).toContain('production is frozen until 2026-03-02 08:00 UTC by ada: year &lt;end&gt;. What is approved waits until then.');
+    expect(text).toContain('production is frozen until 2026-03-02 08:00 UTC by ada: year &lt;end&gt;. Approved changes wait until the freeze ends.');
     expect(rows(open(plan({ question })))).not.toContain('frozen');
     const longer = rows(open(plan({ question, frozen: { ...frozen, until: '2026-03-09T08:00:00.000Z' } })));
-    expect(longer).toContain('The question runs out before that');
-    expect(longer).not.toContain('waits until then');
+    expect(longer).toContain('The approval request expires first');
+    expect(longer).not.toContain('wait until the freeze ends');
   });
 
   it('says who has approved of how many, and that what is applied stays after a stop', () => {
@@ -115,7 +115,7 @@ describe('the card of a question', () => {
     const text = rows(open(plan({ question: { ...question, required: 2, approvedBy: ['robin'] }, stops: [stop] })));
     expect(text).toContain('*1 of 2* approved (robin)');
     expect(text).toContain('what is applied stays');
-    expect(text).toContain('⚠️ Of plan `aaaaaaaaaaaa`, which was approved, nothing is done: what is managed there has changed since. This asks again.');
+    expect(text).toContain('⚠️ Approved plan `aaaaaaaaaaaa` is out of date: the ledger has changed. Nothing was applied. A new approval is required.');
   });
 
   it('has no buttons once it is answered or over', () => {
@@ -156,14 +156,14 @@ describe('the card of a question that is over', () => {
       '*Next:* Mend it, then `lockkeeper retry abc --stack releases`, or the comment `/lockkeeper retry`.',
       '🗑️ removed: `A, B`',
       '▫️ not done: *delete* `HOST`',
-      '✅ applied before: `STRIPE`',
+      '✅ already applied: `STRIPE`',
       'robin approved plan 3f2a9c81e4d0 at 2026-03-02 09:30 UTC',
     ])
       expect(text).toContain(part);
   });
 
   it('of a destroy that was rejected says that it was one', () => {
-    expect(rows(endedCard(plan({ kind: 'destroy', status: 'rejected' }), facts))).toContain('*production: Destroy rejected, nothing written*');
+    expect(rows(endedCard(plan({ kind: 'destroy', status: 'rejected' }), facts))).toContain('*production: Destroy rejected, no changes made*');
   });
 });
 
@@ -179,7 +179,7 @@ it('asks again with whole names, as many as fit, and says how many there are bes
   const [title, text = ''] = textOf([approve?.['confirm']]).split('\n');
   expect(title).toBe('Delete 12 resources?');
   const named = text.match(/NUMBER_\d+ \(production\)/g)?.length ?? 0;
-  expect(text).toMatch(new RegExp(` and ${12 - named} more \\(the check run names them\\)\\. This cannot be taken back\\.$`));
+  expect(text).toMatch(new RegExp(` and ${12 - named} more \\(see the check run\\)\\. This cannot be undone\\.$`));
   expect([named > 2, text.includes('…')]).toEqual([true, false]);
 });
 
@@ -284,7 +284,7 @@ test('those who decided before are mentioned, and told in one sentence what move
   };
   const report = { lines: [lineOf('db', { changes: [changeOf('branch:main', { label: 'Neon branch main' })] })], drift: [] };
   expect(stalePlanReply('id', stop, report, ['U0000ROBIN', 'kim']).text).toBe(
-    '<@U0000ROBIN> kim Of plan `aaaaaaaaaaaa`, which was approved, nothing is done: `Neon branch main` has changed since, so please decide again on the card above (plan `3f2a9c81e4d0`).',
+    '<@U0000ROBIN> kim Approved plan `aaaaaaaaaaaa` is out of date: `Neon branch main` has changed. Nothing was applied. Please review the new plan above (plan `3f2a9c81e4d0`).',
   );
   const partly = stalePlanReply(
     'id',
@@ -292,7 +292,7 @@ test('those who decided before are mentioned, and told in one sentence what move
     { ...report, done: ['role'] },
     [],
   );
-  expect(partly.text).toMatch(/^Of plan `a{12}`, which was approved, only `role` is done: `Neon branch main` has changed since, /);
+  expect(partly.text).toMatch(/^Approved plan `a{12}` is out of date: `Neon branch main` has changed\. Already applied: `role`\. /);
 });
 
 test('only a web address is a link', () => {

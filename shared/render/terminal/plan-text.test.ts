@@ -14,6 +14,6 @@ describe('an attribute of a stored plan', () => {
   ])('that %s', (_what, shown, text) => expect(pathText({}, shown)).toBe(text));
 
   it('that waits for an output says which', () => {
-    expect(pathText({ waitsFor: 'db.url' }, undefined)).toBe('changed, to what db.url gives');
+    expect(pathText({ waitsFor: 'db.url' }, undefined)).toBe('changed to the value of db.url');
   });
 });

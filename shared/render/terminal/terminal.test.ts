@@ -20,13 +20,13 @@ Apply failed at database-url (DRIFT_CHANGED), 1 update not undone.
         comment: "old" → (pending ← deploy.url)
     DRIFT_CHANGED: DATABASE_URL was edited outside since the last run. Run again
     with --reconcile.
-? auth          clerk.redirect_allow  skipped, waits for line database-url
+? auth          clerk.redirect_allow  skipped, waiting for line database-url
 = flags         vercel.env  unchanged
 
 Drift:
   - DATABASE_URL edited outside (line database-url): edited by somebody
 
-Not undone, these updates stand:
+Not undone (these updates remain in effect):
   - flags: FEATURE_X stays at "on"
 
 Warnings:
@@ -51,13 +51,13 @@ describe('the terminal', () => {
       colour: false,
       width: 200,
     });
-    expect(text).toMatch(/! ENV_NOT_APPROVED: production is protected\. .+\n\nRefused where people approve first, nothing written\./);
+    expect(text).toMatch(/! ENV_NOT_APPROVED: production is protected\. .+\n\nRefused without approval, no changes made\./);
   });
 
   it('says first that nothing of it was done when a plan was rejected, and calls no line created', () => {
     const report = reportOf({ status: 'rejected', lines: [lineOf('db', { status: 'create', changes: [changeOf('branch:live')] })] });
     const rows = renderTerminal(report, { colour: false, width: 80 }).split('\n');
-    expect(rows.slice(1, 4)).toEqual(['Rejected, nothing written.', '', '= db  vercel.env  not done (create)']);
+    expect(rows.slice(1, 4)).toEqual(['Rejected, no changes made.', '', '= db  vercel.env  not applied (create)']);
   });
 
   it('says first that what was approved has moved, in the names of the plan, and in the past once it is over', () => {
@@ -75,11 +75,11 @@ describe('the terminal', () => {
     const moved = { round: 2, stops: [stop], question: { digest: now, expiresAt: '2026-03-02T09:30:00.000Z' } };
     const asked = renderTerminal(reportOf({ status: 'awaiting', ...moved, lines: [lineOf('vars', { status: 'update', changes: [change] })] }), wide);
     expect(asked.split('\n')[1]).toBe(
-      'Nothing of plan aaaaaaaaaaaa, which was approved, was applied: what it would write has moved. Look, and answer plan bbbbbbbbbbbb.',
+      'Approved plan aaaaaaaaaaaa was not applied because it is out of date. Review the new plan, bbbbbbbbbbbb.',
     );
-    expect(asked).toContain('Stopped instead of applying what nobody has seen:');
+    expect(asked).toContain('Stopped because the approved plan was out of date:');
     const ended = renderTerminal(reportOf({ ...moved, lines: [lineOf('vars', { changes: [change] })] }), wide);
-    expect(ended).toContain('Earlier in this run, stopped instead of applying what nobody had seen:');
+    expect(ended).toContain('Stopped earlier in this run because the approved plan was out of date:');
     expect(ended.split('\n')[1]).toBe('');
   });
 
@@ -98,11 +98,11 @@ describe('the terminal', () => {
   });
 
   it.each([
-    ['ends first', '2026-03-02T08:00:00.000Z', /Then +What is approved waits until then\./],
+    ['ends first', '2026-03-02T08:00:00.000Z', /Next +Approved changes wait until the freeze ends\./],
     [
       'outlasts the question',
       '2026-03-09T08:00:00.000Z',
-      /Then +The question runs out before that, at 2026-03-02 09:30 UTC.*\n +lockkeeper retry 5d41402abc4b\n/,
+      /Next +The approval request expires first, at 2026-03-02 09:30 UTC.*\n +lockkeeper retry 5d41402abc4b\n/,
     ],
   ])('a freeze that %s', (_, until, says) => {
     const frozen = { environment: 'production', reason: 'year end', until, by: 'ada' };

@@ -22,14 +22,14 @@ const terminal = (report: RunReport, width = 80) => renderTerminal(report, { col
 
 describe('in words', () => {
   it.each<[Partial<PlanStale>, string]>([
-    [{}, 'The state that is managed moved after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: what it would do is different.'],
+    [{}, 'The ledger changed after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: the actions differ.'],
     [
       { differs: false },
-      'The state that is managed moved after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: the same changes, over what has moved.',
+      'The ledger changed after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: the same changes, based on the new state.',
     ],
     [
       { cause: 'drift', step: 'db' },
-      'What line db would change moved after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: what it would do is different.',
+      'The resources of line db changed after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: the actions differ.',
     ],
     [
       {
@@ -39,19 +39,19 @@ describe('in words', () => {
           { line: 'db', resource: 'x', what: 'gone' },
         ],
       },
-      'The state that is managed moved after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: what it would do is different: vars, PAYMENT is new; db, y is to be done otherwise; db, x has nothing left to be done.',
+      'The ledger changed after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: the actions differ: vars, PAYMENT is new; db, y needs a different action; db, x no longer needs a change.',
     ],
     [
       { differs: false, moved: [{ address: '["vercel",[],"env:HOST"]', paths: ['value'] }] },
-      'The state that is managed moved after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: the same changes, where other values are seen: env:HOST, value.',
+      'The ledger changed after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: the same actions, with different values: env:HOST, value.',
     ],
-    [{ replanned: null, differs: null }, 'The state that is managed moved after plan 3f2a9c81e4d0 was approved. It was not planned again.'],
+    [{ replanned: null, differs: null }, 'The ledger changed after plan 3f2a9c81e4d0 was approved. No new plan was created.'],
   ])('a stop %j', (changes, text) => {
     expect(stopText({ ...stop, ...changes }, stop.round)).toBe(text);
   });
 
   it('a stop after which the plan made anew was refused', () => {
-    expect(stopText({ ...stop, replanned: null, differs: null }, stop.round + 1)).toMatch(/It was planned again, and that plan cannot be applied\.$/);
+    expect(stopText({ ...stop, replanned: null, differs: null }, stop.round + 1)).toMatch(/The new plan cannot be applied\.$/);
   });
 
   it('a decision says who, of which standing, which plan and when', () => {
@@ -60,23 +60,23 @@ describe('in words', () => {
   });
 
   it('who may decide is whom policy names, else who may maintain the repository', () => {
-    expect(approversText(question)).toMatch(/^whoever has maintain or admin on the repository; not the author/);
-    expect(approversText({ ...question, approvers: ['kim', 'lou'] })).toMatch(/^kim, lou; not the author/);
-    expect(approversText({ ...question, approvers: [] })).toBe('nobody: policy names no approver');
+    expect(approversText(question)).toMatch(/^repository maintainers and admins, except the commit author/);
+    expect(approversText({ ...question, approvers: ['kim', 'lou'] })).toMatch(/^kim, lou, except the commit author/);
+    expect(approversText({ ...question, approvers: [] })).toBe('none configured in lockkeeper.yaml');
   });
 });
 
 describe('a plan that waits for an answer', () => {
   it('is shown at a terminal with its digest, until when, and what to type, none of it broken', () => {
     expect(terminal(asks(), 40)).toContain(`
-Asks for an approval of exactly this:
+This plan requires approval:
   Plan     3f2a9c81e4d0
   Digest   ${digest}
-  Until    2026-03-02 09:30 UTC
+  Expires  2026-03-02 09:30 UTC
   Approve  lockkeeper approve 3f2a9c81e4d0 --sim
   Reject   lockkeeper reject 3f2a9c81e4d0 --sim
 
-Waits for approval: create 1. 0 resources managed;`);
+Waiting for approval: 1 to create. 0 resources managed;`);
   });
 
   it.each(['comment', 'check'] as const)('is shown in the %s with digest, expiry, who may decide, and what to type', (surface) => {
@@ -93,9 +93,9 @@ Waits for approval: create 1. 0 resources managed;`);
   });
 
   it.each([
-    ['destroy', {}, '**Asks for an approval to destroy**', 'Destroy waits for approval: delete 2'],
-    ['prune', {}, '**Asks for an approval to prune**', 'Prune waits for approval: delete 2'],
-    ['prune', { undoes: 'cff5f27b9268a0' }, '**Asks for an approval to undo** what run `cff5f27b9268`', 'Undo waits for approval: delete 2'],
+    ['destroy', {}, '**Approval required to destroy**', 'Destroy waiting for approval: 2 to delete'],
+    ['prune', {}, '**Approval required to prune**', 'Prune waiting for approval: 2 to delete'],
+    ['prune', { undoes: 'cff5f27b9268a0' }, '**Approval required to undo** what run `cff5f27b9268`', 'Undo waiting for approval: 2 to delete'],
   ] as const)('that takes away (%s) says so, and names everything it deletes before anything else', (kind, more, asks_, title) => {
     const gone = (key: string, label: string) => changeOf(key, { kind: 'delete', label });
     const lines = [
@@ -110,7 +110,7 @@ Waits for approval: create 1. 0 resources managed;`);
       expect(text).not.toMatch(/<details>|env:production/);
     }
     expect(renderCheck(report).title).toBe(title);
-    expect(renderCheck({ ...report, status: 'rejected' }).title).toBe(`${title.split(' ')[0]} rejected, nothing written`);
+    expect(renderCheck({ ...report, status: 'rejected' }).title).toBe(`${title.split(' ')[0]} rejected, no changes made`);
   });
 
   it('says what leaves the plan and stays, and types its commands for the stack that asks', () => {
@@ -118,7 +118,7 @@ Waits for approval: create 1. 0 resources managed;`);
       { kind: 'orphan', adapter: 'clerk', op: 'redirect_allow', resource: { key: 'redirect:x', label: 'Clerk redirect x' }, message: '' },
     ] as const;
     const { body } = renderComment({ ...asks({ drift }), stack: 'releases' });
-    expect(body).toContain('No line wants any more, and left where it is until a prune: `Clerk redirect x`');
+    expect(body).toContain('No longer in the plan, kept until pruned: `Clerk redirect x`');
     expect(body).toContain(`\`lockkeeper approve ${digest.slice(0, 12)} --stack releases\``);
   });
 
@@ -136,8 +136,8 @@ Waits for approval: create 1. 0 resources managed;`);
   it('says how often the world moved before, on every surface', () => {
     const report = asks({ stops: [stop, { ...stop, round: 2, step: 'db', cause: 'drift' }] });
     for (const text of [terminal(report, 400), renderComment(report).body, renderCheck(report).summary]) {
-      expect(text).toContain('The state that is managed moved after plan 3f2a9c81e4d0 was approved.');
-      expect(text).toContain('What line db would change moved');
+      expect(text).toContain('The ledger changed after plan 3f2a9c81e4d0 was approved.');
+      expect(text).toContain('The resources of line db changed');
     }
   });
 });

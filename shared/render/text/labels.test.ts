@@ -22,13 +22,13 @@ describe('the words for a line’s status', () => {
     const planned = lineOf('db', { status: 'create' });
     expect(lineStyle(planned, { kind: 'apply', status: 'awaiting' })).toMatchObject({ symbol: '+', word: 'create', tone: 'done' });
     expect(lineStyle(planned, { kind: 'plan', status: 'failed' })).toMatchObject({ word: 'create' });
-    expect(lineStyle(planned, { kind: 'apply', status: 'rejected' })).toMatchObject({ symbol: '=', word: 'not done (create)', tone: 'same' });
+    expect(lineStyle(planned, { kind: 'apply', status: 'rejected' })).toMatchObject({ symbol: '=', word: 'not applied (create)', tone: 'same' });
     expect(lineStyle(lineOf('db'), { kind: 'apply', status: 'cancelled' })).toMatchObject({ word: 'applied' });
     const unchanged = lineOf('db', { status: 'unchanged' });
     expect(lineStyle(unchanged, { kind: 'apply', status: 'complete' }).word).toBe('unchanged');
     expect(lineStyle({ ...unchanged, earlier: ['Neon branch live'] }, { kind: 'apply', status: 'complete' })).toMatchObject({
       symbol: '+',
-      word: 'applied before',
+      word: 'already applied',
     });
   });
 

@@ -55,7 +55,7 @@ describe('a row', () => {
       const [row] = rowsNow(bench);
       expect(row).toMatchObject({ pending: before?.pending, seen: before?.seen, check: { code: 'PROVIDER_AUTH', times } });
       expect(bodyNow(bench)).toContain('### Pending (1)');
-      expect(bodyNow(bench)).toContain('with `PROVIDER_AUTH`: what is shown is older.');
+      expect(bodyNow(bench)).toContain('with `PROVIDER_AUTH`. This row may be out of date.');
       expect(bodyNow(bench)).toContain(`digest="${before?.pending?.digest}"`);
     }
     await scanned(bench);
@@ -150,7 +150,7 @@ describe('a row', () => {
     bench.provider.edit('x', 'by hand');
     await pushed(bench, 'two', newer);
     expect(rowsNow(bench)).toMatchObject([{ pending: { counts: { update: 1 } }, drift: { counts: { changed: 1 } } }]);
-    expect(bodyNow(bench)).toContain('**Repair** 1 drifted resource, and nothing else');
+    expect(bodyNow(bench)).toContain('**Repair** 1 drifted resource only');
     expect(bench.memory.items().filter(({ sk, kind }) => sk === 'META' && kind === 'drift')).toHaveLength(1);
   });
 
@@ -163,7 +163,7 @@ describe('a row', () => {
   it('says which run repaired it and for whom, until something is deployed', async () => {
     const bench = await pendingAfterRepair();
     expect(rowsNow(bench)[0]).toMatchObject({ repaired: { by: 'mona' } });
-    expect(bodyNow(bench)).toMatch(/🔧 Run `\w{12}` repaired what was ticked on .* by `mona`\./);
+    expect(bodyNow(bench)).toMatch(/🔧 Drift repaired by `mona` in run `\w{12}` on .*\./);
     await edited(bench, 'mona', ticking('apply'));
     await bench.quiet();
     expect(bodyNow(bench)).not.toContain('🔧');
@@ -185,7 +185,7 @@ describe('a row', () => {
     await pushed(bench, 'one', released);
     await pushed(bench, 'two', released.slice(0, 1));
     expect(bodyNow(bench)).toContain(
-      '🧹 1 resource of lines that the plan does not have any more is left: `lockkeeper prune --env staging --branch main` shows it.',
+      '🧹 1 resource is no longer in the plan. Run `lockkeeper prune --env staging --branch main` to list it.',
     );
     await scanned(bench);
     expect(rowsNow(bench)[0]?.orphans).toBe(1);

@@ -49,7 +49,7 @@ describe('the dashboard issue', () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', changes);
     await pushed(bench, 'two', [{ id: 'a', op: 'nonsense' }]);
-    expect(bodyNow(bench)).toContain('### Preview failed (1)\n\n**`main` in `staging`** · `OP_UNKNOWN`');
+    expect(bodyNow(bench)).toContain('### Plan failed (1)\n\n**`main` in `staging`** · `OP_UNKNOWN`');
     await pushed(bench, 'three', changes);
     expect(bodyNow(bench)).toContain('### In sync (1)');
   });
@@ -58,7 +58,7 @@ describe('the dashboard issue', () => {
     const bench = benchWithBoard('{protected: true}');
     await pushed(bench, 'one', changes);
     expect(bodyNow(bench)).toContain('### Pending (1)');
-    expect(bodyNow(bench)).toMatch(/1 to create · as of commit .* · run `\w{12}` asks for a decision/);
+    expect(bodyNow(bench)).toMatch(/1 to create · as of commit .* · run `\w{12}` is waiting for approval/);
     const [row] = rowsNow(bench);
     expect(boxesNow(bench).find(({ marker }) => marker.box === 'apply')?.marker).toMatchObject({
       digest: row?.pending?.digest,
@@ -94,7 +94,7 @@ describe('the dashboard issue', () => {
     const { number } = theIssue(bench);
     setPolicy(bench, '{}', '{enabled: false}');
     await pushed(bench, 'two', changes);
-    expect(bodyNow(bench)).toMatch(/\*\*This dashboard is off\*\*, since 2026-\d\d-\d\d \d\d:\d\d UTC: `lockkeeper.yaml` of `main`/);
+    expect(bodyNow(bench)).toMatch(/\*\*This dashboard is disabled\*\* as of 2026-\d\d-\d\d \d\d:\d\d UTC and .* `lockkeeper.yaml` on `main`/);
     expect(boxesNow(bench)).toEqual([]);
     const { writes } = bench.code.issues;
     await pushed(bench, 'three', changes);
@@ -121,12 +121,12 @@ describe('the dashboard issue', () => {
     await markDashboardDirty(bench.world(), repository);
     bench.clock.advance(5000);
     await updateDashboardIssue(bench.world(), repository.id);
-    expect(bodyNow(bench)).toContain('[x] Look at everything again');
+    expect(bodyNow(bench)).toContain('[x] Rescan all');
     await bench.quiet();
     expect(ticksNow(bench)).toMatchObject([{ box: 'rescan', state: 'done' }]);
     bench.clock.advance(120_000);
     await bench.quiet();
-    expect(bodyNow(bench)).toContain('This dashboard is off');
+    expect(bodyNow(bench)).toContain('This dashboard is disabled');
   });
 
   it('stops polling for an open request after an hour when turned off, and stays marked for the sweep', async () => {
@@ -164,11 +164,11 @@ describe('the dashboard issue', () => {
     );
     await markDashboardDirty(bench.world(), repository);
     await bench.quiet();
-    expect(bodyNow(bench)).toContain('nothing is written · looking at `main` in `staging` now');
+    expect(bodyNow(bench)).toContain('nothing is written · scanning `main` in `staging` now');
     expect(rowsNow(bench)[0]).not.toHaveProperty('open');
     bench.queues.deliver(begun);
     await bench.quiet();
-    expect(bodyNow(bench)).not.toContain('looking at');
+    expect(bodyNow(bench)).not.toContain('scanning');
   });
 
   it('is opened again when somebody closes it, and made anew when somebody deletes it', async () => {
@@ -399,10 +399,10 @@ describe('a tick', () => {
   it('that has everything looked at again is named beside the box', async () => {
     const bench = await asking();
     bench.code.people.set('mona', 'write');
-    expect(bodyNow(bench)).not.toContain('last asked for');
+    expect(bodyNow(bench)).not.toContain('last requested');
     await edited(bench, 'mona', ticking('rescan'));
     await bench.quiet();
-    expect(bodyNow(bench)).toMatch(/- \[ \] Look at everything again: nothing is written · last asked for on [-0-9: ]+ UTC by `mona` <!--/);
+    expect(bodyNow(bench)).toMatch(/- \[ \] Rescan all \(read-only\) · last requested [-0-9: ]+ UTC by `mona` <!--/);
   });
 
   const comments = (bench: Awaited<ReturnType<typeof asking>>): string[] =>

@@ -32,7 +32,7 @@ describe('a question of a protected environment', () => {
     await asked();
     expect(bench.slack.cards()).toHaveLength(1);
     expect(buttonsOfCard()).toHaveLength(2);
-    expect(textOfCard()).toContain('⏳ *Approval wanted in production* <!subteam^S0RELEASERS>');
+    expect(textOfCard()).toContain('⏳ *Approval required in production* <!subteam^S0RELEASERS>');
     expect(complaints()).toEqual([]);
   });
 
@@ -138,7 +138,7 @@ describe('a click', () => {
     await presses(bench, 'U0000ROBIN', 'Reject');
     expect((await now(run)).outcome).toBe('rejected');
     expect(bench.provider.names()).toEqual([]);
-    expect(textOfCard()).toContain('Rejected, nothing written');
+    expect(textOfCard()).toContain('Rejected, no changes made');
     expect(buttonsOfCard()).toEqual([]);
   });
 
@@ -240,7 +240,7 @@ describe('a click that comes to nothing is told to whoever made it, and to nobod
     );
     const run = await asked();
     await presses(bench, 'U00000KIM');
-    expect(toldTo(bench, 'U00000KIM')).toContain('kim is none of the approvers: robin');
+    expect(toldTo(bench, 'U00000KIM')).toContain('kim is not an approver. Approvers: robin');
     expect((await now(run)).phase).toBe('awaiting');
   });
 
@@ -285,7 +285,7 @@ describe('a click that comes to nothing is told to whoever made it, and to nobod
     expect((await now(run)).outcome).toBe('expired');
     expect(bench.provider.names()).toEqual([]);
     expect(toldTo(bench, 'U0000ROBIN')).toContain('was open until 2026-01-02 00:00 UTC');
-    expect(textOfCard()).toContain('Nobody approved in time');
+    expect(textOfCard()).toContain('Expired without approval');
   });
 
   test('a policy with a mistake in it lets nobody decide', async () => {
@@ -324,7 +324,7 @@ describe('a question that is asked again because the world moved', () => {
     expect(buttonsOfCard(1)).toHaveLength(2);
     const below = bench.slack.below(bench.slack.cards()[1]?.ts as string);
     expect(below.map(({ text }) => text)).toEqual([
-      expect.stringMatching(/^<@U0000ROBIN> Of plan `[0-9a-f]{12}`, which was approved, .* is done: .* changed since, so please decide again/),
+      expect.stringMatching(/^<@U0000ROBIN> Approved plan `[0-9a-f]{12}` is out of date: .* changed\. .* applied.*\. Please review the new plan/),
     ]);
   });
 
@@ -379,7 +379,7 @@ describe('while nobody answers', () => {
     await freeze({ table: bench.memory.table, ids: bench.world().ids }, repository.id, 'production', word, '23h', 'year end');
     await presses(bench, 'U0000ROBIN');
     expect((await now(run)).phase).toBe('awaiting');
-    expect(textOfCard()).toContain('🧊 production is frozen until 2026-01-01 23:00 UTC by alex: year end. What is approved waits until then.');
+    expect(textOfCard()).toContain('🧊 production is frozen until 2026-01-01 23:00 UTC by alex: year end. Approved changes wait until the freeze ends.');
     await bench.sweep(22 * 60);
     expect(bench.slack.below(bench.slack.cards()[0]?.ts as string)).toEqual([]);
     await bench.sweep(90);
@@ -397,7 +397,7 @@ describe('while nobody answers', () => {
     const run = await asked();
     await bench.sweep(25 * 60);
     expect((await now(run)).outcome).toBe('expired');
-    expect(textOfCard()).toContain('Nobody approved in time, nothing written');
+    expect(textOfCard()).toContain('Expired without approval, no changes made');
     expect(buttonsOfCard()).toEqual([]);
   });
 });
@@ -440,7 +440,7 @@ describe('a newer commit', () => {
     await asked('two', [{ id: 'a', things: { x: '2' } }]);
     expect(bench.slack.cards()).toHaveLength(2);
     expect([buttonsOfCard(0).length, buttonsOfCard(1).length]).toEqual([0, 2]);
-    expect(textOfCard(0)).toContain('Superseded, nothing written');
+    expect(textOfCard(0)).toContain('Superseded, no changes made');
   });
 });
 
@@ -454,7 +454,7 @@ test('of two cards the one that its run does not know loses its buttons when it 
   const stray = place?.messages.find(({ ts }) => ts === '1.000001');
   await take(bench, signed(pressed(bench.slack.state, { user: 'U0000ALEX', button: 'Approve', ts: '1.000001' }), signingSecret, bench.clock.now()));
   await bench.quiet();
-  expect(textOf(stray?.blocks)).toContain('not kept up to date');
+  expect(textOf(stray?.blocks)).toContain('no longer updated');
 });
 
 test('a click whose message died is out of the sweep’s list, and the question stays', async () => {

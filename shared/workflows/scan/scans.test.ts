@@ -197,7 +197,7 @@ test('without a channel in Slack new drift is told below the dashboard, in one c
   const [[, body = ''] = []] = notices;
   for (const part of [
     'New drift in `preview`: 2 resources',
-    'Put it back: tick **Repair** on the dashboard.',
+    'To revert the drift, select **Repair** on the dashboard.',
     'lockkeeper absorb &lt;line&gt; --env preview --branch main',
     'thing a',
     'line `a`',

@@ -33,7 +33,7 @@ test('a pull request shows what its merge would do, by what can only read: no se
   expect(made.provider.writes).toEqual([]);
   const check = checkOf(made);
   expect(check).toMatchObject({ status: 'completed', conclusion: 'success', actions: [] });
-  expect(check?.text).toMatch(/`b` .*pending.*waits for the merge/);
+  expect(check?.text).toMatch(/`b` .*pending.*waiting for the merge/);
   expect(check?.text).toMatch(/`a` .*create/);
   expect(JSON.stringify([check, made.memory.items(), made.logged])).not.toContain(canary);
 });
@@ -43,7 +43,7 @@ test('a line whose credential policy does not name is not looked at', async () =
   await opened(made, [{ id: 'a', things: { x: '1' } }]);
   expect(asked()).toEqual([]);
   expect(made.provider.calls).toEqual([]);
-  expect(checkOf(made)?.text).toContain('waits for the merge');
+  expect(checkOf(made)?.text).toContain('waiting for the merge');
 });
 
 test('a pull request into another branch is told nothing of what its merge would do: it would start no run there', async () => {

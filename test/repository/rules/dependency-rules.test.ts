@@ -73,45 +73,39 @@ describe('the dependency rules', () => {
   });
 
   it('catch one planted offender for each rule: the core knows no provider (R1.4) and no command line (R1.5), a fake shares nothing with an adapter (R1.8)', async () => {
+    const offenders = [
+      ['not-resolved', 'shared/plan/unresolved.ts', 'shared/plan/nowhere.ts', '../../shared/plan/nowhere.ts'],
+      ['no-sdk-in-domain', 'shared/store/lease/lease.ts', '@aws-sdk/client-sqs', 'node_modules/@aws-sdk/client-sqs/index.js'],
+      ['no-sdk-in-domain', 'shared/render/host.ts', '@octokit/core', 'node_modules/@octokit/core/index.js'],
+      ['no-entry-points-in-domain', 'events/message.ts', 'functions/schedule/handler.ts'],
+      ['no-entry-points-in-domain', 'shared/platform/table.ts', 'infra/local/ports.ts'],
+      ['no-entry-points-in-domain', 'shared/render/github/comment.ts', 'infra/simulator/github/server.ts'],
+      ['no-rendering-in-engine', 'shared/engine/result.ts', 'shared/render/slack/card.ts'],
+      ['no-engine-in-adapters', 'shared/adapters/clerk/write.ts', 'shared/model/ledger/entry.ts'],
+      ['no-adapters-in-simulator', 'infra/simulator/neon/routes.ts', 'shared/adapters/neon/paths.ts'],
+      ['emulators-only-in-cli', 'infra/app.ts', 'infra/local/ports.ts'],
+      ['no-infra-in-handlers', 'functions/line-worker/handler.ts', 'infra/timing.ts'],
+      ['no-tests-in-product', 'infra/stack.ts', 'test/support/ports/clock.ts'],
+      ['small-webhooks', 'functions/github-webhook/handler.ts', 'shared/platform/through.ts', 'shared/adapters/vercel/env.ts'],
+      // Upward imports: between layers, between subfolders, and from a subfolder to its parent.
+      ['layers', 'shared/engine/apply.ts', 'shared/adapters/neon/branch.ts'],
+      ['layers', 'shared/store/ledger/write.ts', 'shared/store/receipts/receipt.ts'],
+      ['layers', 'shared/render/text/labels.ts', 'shared/render/notice.ts'],
+      // Sibling folders with no listed order.
+      ['layers', 'shared/render/terminal/report.ts', 'shared/render/slack/card.ts'],
+    ] as const;
     const verdict = await judgePlanted({
-      'shared/plan/unresolved.ts': 'shared/plan/nowhere.ts',
-      'shared/store/lease/lease.ts': '@aws-sdk/client-sqs',
-      'shared/run/host.ts': '@octokit/core',
-      'events/message.ts': 'functions/schedule/handler.ts',
-      'shared/engine/apply.ts': 'shared/adapters/neon/branch.ts',
-      'shared/ledger/settle.ts': 'shared/surfaces/card.ts',
-      'shared/adapters/clerk/write.ts': 'shared/model/ledger/entry.ts',
-      'infra/simulator/neon/routes.ts': 'shared/adapters/neon/paths.ts',
-      'shared/render/github/comment.ts': 'infra/simulator/github/server.ts',
-      'shared/platform/table.ts': 'infra/local/ports.ts',
-      'functions/line-worker/handler.ts': 'infra/timing.ts',
-      'infra/stack.ts': 'test/support/ports/clock.ts',
-      'functions/github-webhook/handler.ts': 'shared/platform/through.ts',
+      ...Object.fromEntries(offenders.map(([, from, to]) => [from, to])),
       'shared/platform/through.ts': 'shared/adapters/vercel/env.ts',
     });
-    expect(verdict.violations).toEqual([
-      'adapters-know-no-engine-parts: shared/adapters/clerk/write.ts → shared/model/ledger/entry.ts',
-      'adapters-share-nothing-with-fakes: shared/render/github/comment.ts → infra/simulator/github/server.ts',
-      'domain-knows-no-cloud: shared/store/lease/lease.ts → node_modules/@aws-sdk/client-sqs/index.js',
-      'domain-knows-no-cloud: shared/run/host.ts → node_modules/@octokit/core/index.js',
-      'domain-knows-no-outside: events/message.ts → functions/schedule/handler.ts',
-      'domain-knows-no-outside: shared/platform/table.ts → infra/local/ports.ts',
-      'domain-knows-no-outside: shared/render/github/comment.ts → infra/simulator/github/server.ts',
-      'engine-knows-no-adapter: shared/engine/apply.ts → shared/adapters/neon/branch.ts',
-      'fakes-share-nothing-with-adapters: infra/simulator/neon/routes.ts → shared/adapters/neon/paths.ts',
-      'functions-know-no-infrastructure: functions/line-worker/handler.ts → infra/timing.ts',
-      'local-is-known-to-nobody: shared/platform/table.ts → infra/local/ports.ts',
-      'not-resolved: shared/plan/unresolved.ts → ../../shared/plan/nowhere.ts',
-      'only-a-run-publishes: shared/ledger/settle.ts → shared/surfaces/card.ts',
-      'tests-stay-out-of-the-product: infra/stack.ts → test/support/ports/clock.ts',
-      'webhook-stays-small: functions/github-webhook/handler.ts → shared/adapters/vercel/env.ts',
-    ]);
+    expect(verdict.violations).toEqual(offenders.map(([rule, from, to, reported]) => `${rule}: ${from} → ${reported ?? to}`).sort());
   });
 
   it('leave alone what the layout allows', async () => {
     const verdict = await judgePlanted({
       'shared/platform/queues.ts': '@aws-sdk/client-sqs',
-      'shared/surfaces/github.ts': '@octokit/core',
+      'shared/platform/github.ts': '@octokit/core',
+      'shared/render/slack/card.ts': 'shared/render/text/labels.ts',
       'shared/adapters/neon/branch.ts': 'shared/model/op/op.ts',
       'shared/adapters/neon/branch.test.ts': 'infra/simulator/neon/server.ts',
       'shared/reporting/publish/publish.ts': 'shared/render/github/check.ts',

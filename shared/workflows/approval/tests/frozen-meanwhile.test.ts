@@ -123,7 +123,7 @@ test('an approval that a freeze kept until its end has expired by that, and says
   await bench.sweep();
   expect(await bench.run(asked.id)).toMatchObject({ outcome: 'expired', problem: { code: 'FROZEN' } });
   const report = await bench.report(asked.id);
-  expect(outcomeOf(report).title).toBe('Approved, frozen until it ran out, nothing written');
+  expect(outcomeOf(report).title).toBe('Expired during a freeze, no changes made');
   expect(problemOfReport(report)).toMatchObject({
     code: 'EXPIRED',
     message: expect.stringMatching(/^Plan \w{12} was approved, and ran out while it was kept: production is frozen/),

@@ -144,7 +144,7 @@ test('a rejection that comes after the approval was honoured is too late: what w
   bench.clock.advance(25 * 3_600_000);
   expect(await deployedTo(bench, waits, 'one')).toMatchObject({ outcome: 'expired', problem: { code: 'EXPIRED' } });
   // Enough people had approved it: nobody is told otherwise.
-  expect(outcomeOf(await bench.report(waits.id)).title).toBe('Approved, and ran out before its end, 1 resource applied before stays');
+  expect(outcomeOf(await bench.report(waits.id)).title).toBe('Expired before finishing, 1 resource already applied');
 });
 
 test('a destroy that goes on after it was refused ends as it ends then, not as the run’s question did (I11)', async () => {
