@@ -121,7 +121,7 @@ describe('session names', () => {
   const mapped = (pattern: string, more: object = {}) => ['ada', 'bob'].map((github) => ({ github, aws: arn(pattern, github), ...more }));
   const shared = 'assumed-role/operators/*';
 
-  it.each([shared, 'federated-user/*'])('let nobody be two approvers as %s [SEC-100]', async (pattern) => {
+  it.each([shared, 'federated-user/*'])('cannot make one user count twice as %s [SEC-100]', async (pattern) => {
     const production = { approvers: mapped(pattern), required: 2 };
     const { bench, run } = await pending(production);
     for (const person of [throughAws('bob', arn(pattern, 'bob')), throughAws('ada', arn(pattern, 'ada')), ada.comment])

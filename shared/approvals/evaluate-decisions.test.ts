@@ -35,7 +35,7 @@ interface Row {
   readonly who: Person;
   readonly among?: Partial<EligibleApprovers>;
   readonly approve: true | string;
-  /** What a rejection comes to, where that differs. */
+  /** The user may reject despite being unable to approve. */
   readonly reject?: true;
 }
 
@@ -97,19 +97,19 @@ const codeOf = (who: Person, verdict: Decision['verdict'], among: EligibleApprov
   return standing.allowed || standing.code;
 };
 
-describe('who may decide [SEC-87] [SEC-109]', () => {
+describe('approver eligibility [SEC-87] [SEC-109]', () => {
   test.each(Object.entries(rows))('%s', (_, { who, among, approve, reject }) => {
     expect(codeOf(who, 'approve', electorate(among))).toBe(approve);
     expect(codeOf(who, 'reject', electorate(among))).toBe(reject ?? approve);
   });
 
-  test('a refusal names whom to ask instead', () => {
+  test('a refusal lists the approvers', () => {
     const standing = checkEligibility(person('Mona'), 'approve', electorate({ approvers: [listed('ada', 'bob')] }));
     expect(standing).toMatchObject({ why: 'Mona is not an approver. Approvers: ada, bob.' });
   });
 });
 
-describe('what the answers come to', () => {
+describe('evaluateDecisions', () => {
   const by = (who: Person, verdict: Decision['verdict']): Decision => ({ verdict, person: who, at: '2026-01-01T00:00:00.000Z' });
   const [yes, no] = [by(person('ada'), 'approve'), by(person('Mona'), 'reject')];
   const strangers = [by(person('bob'), 'reject'), by(machine, 'approve'), by(person('zoe'), 'approve')];
@@ -126,14 +126,14 @@ describe('what the answers come to', () => {
     expect(evaluateDecisions(decisions, electorate()).verdict).toBe(verdict);
   });
 
-  test('a person is counted once, whatever they answered through [MUT-7]', () => {
+  test('counts a user once across channels [MUT-7]', () => {
     const twice = [yes, by(onGithub('ADA'), 'approve')];
     expect(evaluateDecisions(twice, electorate({ required: 2 }))).toMatchObject({ approvals: { by: ['ADA'], required: 2 } });
     expect(evaluateDecisions(twice, electorate({ required: 2 })).verdict).toBeUndefined();
     expect(evaluateDecisions([...twice, by(person('Mona'), 'approve')], electorate({ required: 2 })).verdict).toBe('approve');
   });
 
-  test('those that do not count are named with why, and honoured by nobody', () => {
+  test('reports ignored decisions with a reason', () => {
     const { counted, ignored } = evaluateDecisions([...strangers, yes], electorate());
     expect(counted).toEqual([yes]);
     expect(ignored.map(({ decision, code }) => [decision.person.name, code])).toEqual([

@@ -3,7 +3,7 @@ import { didYouMean, nearest } from './nearest.ts';
 
 const keys = ['environments', 'providers', 'receipts', 'changes', 'version'];
 
-describe('the nearest word', () => {
+describe('nearest', () => {
   it.each([
     ['a letter left out', 'enviroments', 'environments'],
     ['a letter added', 'changess', 'changes'],
@@ -11,7 +11,7 @@ describe('the nearest word', () => {
     ['two letters swapped', 'recepits', 'receipts'],
     ['capitals', 'CHANGES', 'changes'],
     ['three slips in a long word', 'enviromnets', 'environments'],
-  ])('is found through %s', (_, word, meant) => {
+  ])('finds a match despite %s', (_, word, meant) => {
     expect(nearest(word, keys)).toBe(meant);
   });
 
@@ -19,21 +19,21 @@ describe('the nearest word', () => {
     ['another word', 'database'],
     ['nothing', ''],
     ['a very long word', 'x'.repeat(10_000)],
-  ])('is nothing for %s', (_, word) => {
+  ])('finds no match for %s', (_, word) => {
     expect(nearest(word, keys)).toBeUndefined();
   });
 
-  it('allows one slip in a short word', () => {
+  it('allows one edit in a short word', () => {
     expect(nearest('dv', ['db', 'web'])).toBe('db');
     expect(nearest('xy', ['db', 'web'])).toBeUndefined();
   });
 
-  it('is the first of those that are equally near', () => {
+  it('picks the first candidate on a tie', () => {
     expect(nearest('dx', ['db', 'dc'])).toBe('db');
     expect(nearest('dc', ['db', 'dc'])).toBe('dc');
   });
 
-  it('stands in a message as a question, or not at all', () => {
+  it('formats a suggestion only when there is a match', () => {
     expect(didYouMean('verson', keys)).toBe(' (did you mean `version`?)');
     expect(didYouMean('nothing', keys)).toBe('');
   });

@@ -75,7 +75,7 @@ describe('cleaning up', () => {
     expect(named('DeleteQueue', 'QueueUrl').reverse()).toEqual(named('CreateQueue', 'QueueName'));
   });
 
-  /** Creates a trial's resources and loses the answer. */
+  /** Creates a trial's resources and drops the response. */
   async function create(account: ProviderAccount) {
     const { op, world, secrets, ...trial } = liveTrial(account);
     const connection = await world();
@@ -87,7 +87,7 @@ describe('cleaning up', () => {
     return { stop: connection.stop, exists: async () => (await op.read(params, call)).resources.length > 0 };
   }
 
-  test.each(['neon', 'vercel', 'clerk'])('%s: a create whose answer was lost is removed, and another run’s resources stay', async (name) => {
+  test.each(['neon', 'vercel', 'clerk'])('%s: a create with a lost response is removed, and resources of other runs stay', async (name) => {
     const sim = await startSim();
     onTestFinished(() => sim.stop());
     const account = accountsOf(fakeVariables(sim)).providers.find(({ adapter }) => adapter === name) as ProviderAccount;

@@ -9,7 +9,7 @@ const plan = [{ id: 'a', things: { x: '1' } }];
 const policyOf = () => ({ events: { push: ['production'] }, environments: { production: { approvers: [{ github: 'kim' }, { github: 'robin' }] } } });
 let box: ShownBox;
 let id: string;
-/** Released, and the next commit is asked about: the row shows it. It is told of no end, so that whoever judges the tick anew would start a run. */
+/** Leaves a run awaiting approval. Its row stays pending, so processing a request twice would start a second run. */
 async function first(bench: Workbench): Promise<void> {
   onMain(bench, 'one', plan, policyOf());
   for (const login of ['kim', 'robin', 'alex']) bench.code.people.set(login, 'write');
@@ -34,7 +34,7 @@ async function first(bench: Workbench): Promise<void> {
   await bench.memory.table.write(key, { set: { open } }, { is: 'always' });
   box = boxes.apply;
 }
-/** The tick is an answer and nothing else: its person is told nothing, and nobody starts a run for it. */
+/** The request must only approve the waiting run, with no comment and no new run. */
 async function answered(bench: Workbench): Promise<void> {
   const sk = await ticks(bench, box);
   await bench.quiet();

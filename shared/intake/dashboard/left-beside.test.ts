@@ -15,7 +15,7 @@ async function scanned(bench: Workbench): Promise<void> {
   await bench.quiet();
 }
 
-/** Released, edited by hand, and then the branch wants something else, which no push has told of: a scan sees both. */
+/** Creates drift and an unapplied commit, then scans both. */
 async function drifted(before: readonly object[], edits: readonly string[], after: readonly object[]): Promise<Workbench> {
   const bench = benchWithBoard(staging);
   bench.code.people.set('mona', 'write');
@@ -53,7 +53,7 @@ test.each([
     ],
   ],
   ['another resource of the line', [{ id: 'a', things: { x: '1', y: '1' } }], [{ id: 'a', things: { x: '1', y: '2' } }]],
-])('what a tick left of %s has drifted still, and nobody is told of it twice', async (_what, before, after) => {
+])('unrepaired drift in %s remains and is not reported twice', async (_what, before, after) => {
   const bench = await drifted(before, ['x'], after);
   const known = found(bench, 'a');
   expect(known).toMatchObject({ drifted: [{ key: 'thing:x' }], told: [expect.any(String)] });
@@ -65,7 +65,7 @@ test.each([
   expect(notices(bench)).toBe(1);
 });
 
-test('what had drifted and had something pending, too, has not drifted any more once that is applied', async () => {
+test('applying a pending change also clears drift on that resource', async () => {
   const bench = await drifted([{ id: 'a', things: { x: '1', y: '1' } }], ['x'], [{ id: 'a', things: { x: '2', y: '1' } }]);
   await ticked(bench, 'apply');
   expect(bench.provider.names()).toEqual(['x=2', 'y=1']);
@@ -73,7 +73,7 @@ test('what had drifted and had something pending, too, has not drifted any more 
   expect(found(bench, 'a')).not.toHaveProperty('drifted');
 });
 
-test('a repair leaves the drift of what has something pending, and the row says so', async () => {
+test('a repair skips a resource with pending changes and the row still shows its drift', async () => {
   const bench = await drifted([{ id: 'a', things: { x: '1', y: '1' } }], ['x', 'y'], [{ id: 'a', things: { x: '2', y: '1' } }]);
   await ticked(bench, 'repair');
   expect(bench.provider.names()).toEqual(['x=by hand', 'y=1']);

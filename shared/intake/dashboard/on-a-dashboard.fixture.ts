@@ -1,4 +1,4 @@
-/** A repository's dashboard on the workbench: a row as a scan would leave it, and ticks of it. */
+/** Creates dashboard rows and requests directly, without an issue. */
 import { putPolicy } from '../../../test/support/ports/people.ts';
 import { stackKeys } from '../../../test/support/ports/stack-keys.ts';
 import { commitOf, planOf, planPath, repository, type Workbench } from '../../../test/support/ports/workbench.ts';
@@ -16,7 +16,7 @@ import { write } from '../../table/write.ts';
 
 const of = (value: string) => fingerprint(stackKeys.fingerprint, hashOfValue(value));
 
-/** What writing a thing would do, as a scan stores it. Without a value before it is made. */
+/** An update effect as a scan stores it, or a create effect if `before` is absent. */
 export const effectOn = (name: string, after: string, before?: string): Effect => ({
   address: JSON.stringify(['example', [['place', 'here']], `thing:${name}`]),
   action: before === undefined ? 'create' : 'update',
@@ -28,7 +28,7 @@ export const effectOn = (name: string, after: string, before?: string): Effect =
 
 const writerOf = (bench: Workbench) => ({ table: bench.memory.table, ids: bench.world().ids });
 
-/** The default branch at a commit with this plan and policy, and nothing told to anybody. */
+/** Moves the default branch to a commit without sending a webhook. */
 export function onMain(bench: Workbench, commit: string, changes: readonly object[], policy: object = { events: { push: ['preview'] } }): void {
   putPolicy(bench, JSON.stringify({ version: 1, ...policy }));
   bench.code.commit(commitOf(commit), planPath, planOf(changes));
@@ -50,7 +50,7 @@ export interface ShownBox {
   readonly environment: string;
 }
 
-/** A row with one of its boxes, or both. Each as a marker would name it. */
+/** Stores a row and returns its checkbox markers. */
 export async function showRow(
   bench: Workbench,
   shown: { readonly pending?: LineEffects; readonly drift?: LineEffects },
@@ -67,7 +67,7 @@ export async function showRow(
   return { apply: boxOf('apply', pending?.digest), repair: boxOf('repair', drift?.digest) };
 }
 
-/** Somebody ticks a box, and the stack hears of it. Returns the tick's sort key. */
+/** Records and queues a dashboard request. Returns its sort key. */
 export async function ticks(
   bench: Workbench,
   shown: ShownBox,

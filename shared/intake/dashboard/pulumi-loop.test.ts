@@ -5,7 +5,7 @@ import { bodyNow, edited, onBoard, pushed, rowsNow, setPolicy, ticking, ticksNow
 import { type Row, rowState } from '../../store/dashboard/row.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
 
-/** The row of a stack of Pulumi, with the driver of the tool job and a Pulumi that is none. */
+/** Dashboard tests that use the real Pulumi driver with a fake Pulumi CLI. */
 
 const bucket = (properties: object) => ({ type: 'aws:s3/bucket:Bucket', properties });
 const program = { resources: { a: bucket({ size: 1 }), b: bucket({ size: 1, password: { 'fn::secret': 'CANARY-secret' } }) } };
@@ -38,7 +38,7 @@ const state = (self: PulumiBench): string | undefined => {
   return found && rowState(found);
 };
 
-test('edited by hand and removed, found by a scan, ticked, put back, in sync; a clean check refreshes nothing (R2.11, R2.17, R2.24)', async () => {
+test('a scan finds changed and deleted resources, a repair restores them, and a clean check refreshes nothing (R2.11, R2.17, R2.24)', async () => {
   const self = await released();
   await scanned(self);
   expect(state(self)).toBe('in-sync');
@@ -58,7 +58,7 @@ test('edited by hand and removed, found by a scan, ticked, put back, in sync; a 
   expect(state(self)).toBe('in-sync');
 });
 
-test('what moved once more after the scan is not put back: the row shows what is there now (R2.21)', async () => {
+test('a repair is refused if the drift changed after the scan (R2.21)', async () => {
   const self = await released();
   self.edit('a', { size: 7 });
   await scanned(self);
@@ -71,7 +71,7 @@ test('what moved once more after the scan is not put back: the row shows what is
   expect(row(self)?.drift?.digest).not.toBe(before);
 });
 
-test('what the commit changes as well is pending and no repair, though it is the very attribute that was edited; one tick does both (R2.18, R2.25)', async () => {
+test('an attribute that drifted and changed in the commit is pending, and one request fixes both (R2.18, R2.25)', async () => {
   const self = await released();
   self.edit('a', { size: 7 });
   self.edit('b', undefined);
@@ -87,7 +87,7 @@ test('what the commit changes as well is pending and no repair, though it is the
   expect(state(self)).toBe('in-sync');
 });
 
-/** The default branch goes on, and no event tells of it. */
+/** Advances the default branch without sending a webhook. */
 function merged({ bench, environment, program: writes }: PulumiBench, commit: string, written: object): void {
   bench.code.history.push(commitOf(commit));
   bench.code.tips.set('main', commitOf(commit));
@@ -96,7 +96,7 @@ function merged({ bench, environment, program: writes }: PulumiBench, commit: st
   setPolicy(bench, policyOf(environment));
 }
 
-test('a drifted secret is seen, though both of its states look the same, and nothing of it is told (R2.15)', async () => {
+test('drift in a masked secret is detected without revealing it (R2.15)', async () => {
   const self = await released();
   const { b } = self.backend().world();
   self.edit('b', { ...b, password: { '4dabf18193072939515e22adb298388d': '1b47061264138c4ac30d75fd1eb44270', ciphertext: 'v1:22434e4152592d6f7468657222' } });
@@ -110,7 +110,7 @@ test('a drifted secret is seen, though both of its states look the same, and not
   expect(self.backend().world()['b']).toEqual(b);
 });
 
-test('a read that says nothing of what is live leaves the row as it was (R2.10, R2.13)', async () => {
+test('a read without live state leaves the row unchanged (R2.10, R2.13)', async () => {
   const self = await released();
   self.edit('a', { size: 7 });
   await scanned(self);

@@ -13,7 +13,7 @@ const plan = (things: object = { a: '1', b: '2' }) => [stackLine('net', things),
 
 let scans = 0;
 
-/** Looks at everything, as a schedule would. */
+/** Runs a full scan. */
 async function scanned({ bench }: StackBench): Promise<string> {
   bench.clock.advance(60_000);
   const commit = bench.code.tips.get('main') as string;
@@ -43,13 +43,13 @@ const documents = ({ bench }: StackBench): ReadDocument[] =>
     .filter((key) => key.startsWith('drift/'))
     .map((key) => JSON.parse(bench.bucket.bodies(key).at(-1) ?? '') as ReadDocument);
 
-test('a stack has a row of its own beside its plan’s, from the first release on (R2.25)', async () => {
+test('a stack gets its own row with the first release (R2.25)', async () => {
   const self = await released();
   expect(states(self)).toEqual({ plan: 'in-sync', net: 'in-sync' });
   expect(bodyNow(self.bench)).toContain('**stack `net` of `main` in `staging`**');
 });
 
-test('edited by hand, found by a scan, ticked, repaired, in sync (R2.17, R2.24)', async () => {
+test('a scan finds drift and a repair brings the stack back in sync (R2.17, R2.24)', async () => {
   const self = await released();
   self.state().live.set('thing.a', 'by hand');
   await scanned(self);
@@ -64,7 +64,7 @@ test('edited by hand, found by a scan, ticked, repaired, in sync (R2.17, R2.24)'
   expect(boxesNow(self.bench).filter(({ ticked }) => ticked)).toEqual([]);
 });
 
-/** The default branch goes on, and no event tells of it. */
+/** Advances the default branch without sending a webhook. */
 function merged({ bench }: StackBench, commit: string, changes: readonly object[], policy = watched): void {
   bench.code.history.push(commitOf(commit));
   bench.code.tips.set('main', commitOf(commit));
@@ -72,7 +72,7 @@ function merged({ bench }: StackBench, commit: string, changes: readonly object[
   setPolicy(bench, policy);
 }
 
-test('what is pending and what drifted have one box, and one tick does both: a tool does all of its plan (R2.16, R2.18, R2.25)', async () => {
+test('one checkbox covers the pending changes and drift of a stack (R2.16, R2.18, R2.25)', async () => {
   const self = await released();
   self.state().live.set('thing.a', 'by hand');
   merged(self, 'two', plan({ a: '1', b: '3' }));
@@ -96,7 +96,7 @@ test('what is pending and what drifted have one box, and one tick does both: a t
   expect(states(self)).toEqual({ plan: 'in-sync', net: 'in-sync' });
 });
 
-test('a tick of a stack leaves the rest of its plan alone, and the other way round', async () => {
+test('requests for a stack and for the other lines do not affect each other', async () => {
   const self = await released();
   self.state().live.set('thing.a', 'by hand');
   self.bench.provider.edit('x', 'by hand');
@@ -112,7 +112,7 @@ test('a tick of a stack leaves the rest of its plan alone, and the other way rou
   expect(states(self)).toEqual({ plan: 'in-sync', net: 'in-sync' });
 });
 
-test('what was ticked of a line that takes what a stack gives is done, and the stack beside it is asked and left as it is (R2.25)', async () => {
+test('a request for a dependent line reads stack outputs without applying the stack (R2.25)', async () => {
   const self = openStackBench({}, 'deployed');
   onBoard(self.bench, watched);
   self.bench.code.people.set('mona', 'write').set('sam', 'read');
@@ -129,7 +129,7 @@ test('what was ticked of a line that takes what a stack gives is done, and the s
   expect(ticksNow(self.bench)).toMatchObject([{ box: 'repair', state: 'done' }]);
 });
 
-test('drift that moved: nothing is written, the row shows the fresh difference, and the person is told once (R2.21)', async () => {
+test('a stale repair changes nothing, refreshes the row and notifies the requester once (R2.21)', async () => {
   const self = await released();
   self.state().live.set('thing.a', 'by hand');
   await scanned(self);
@@ -145,7 +145,7 @@ test('drift that moved: nothing is written, the row shows the fresh difference, 
   ).toHaveLength(1);
 });
 
-test('drift that was put back outside meanwhile is a success with nothing to do, and says so (R2.23)', async () => {
+test('a repair succeeds as a no-op if the drift is already gone (R2.23)', async () => {
   const self = await released();
   self.state().live.set('thing.a', 'by hand');
   await scanned(self);
@@ -158,7 +158,7 @@ test('drift that was put back outside meanwhile is a success with nothing to do,
   expect(states(self)['net']).toBe('in-sync');
 });
 
-test('a check that fails ends the tick’s run as a failure, and nothing is written (R2.22)', async () => {
+test('a failed drift check fails the requested run without changes (R2.22)', async () => {
   const self = await released();
   self.state().live.set('thing.a', 'by hand');
   await scanned(self);
@@ -179,7 +179,7 @@ const failedPlan = (more: Partial<ToolFailure> = {}): ToolOutcome => ({
   ...more,
 });
 
-test('a scan takes no lock of the tool’s and no lease, looks in one job, and a lock that somebody has keeps nobody from looking (R2.7, R2.8; drift-locked, R2.32)', async () => {
+test('a scan uses one job, takes no lock or lease, and is not blocked by a held lock (R2.7, R2.8, drift-locked, R2.32)', async () => {
   const self = await released();
   self.lock = { who: 'somebody at a terminal' };
   self.state().live.set('thing.a', 'by hand');
@@ -190,7 +190,7 @@ test('a scan takes no lock of the tool’s and no lease, looks in one job, and a
   expect(states(self)['net']).toBe('drift');
 });
 
-test('a preview that failed is no check: what was found before stands, and the row says so (R2.9)', async () => {
+test('a failed plan is shown and keeps the earlier findings (R2.9)', async () => {
   const self = await released();
   self.state().live.set('thing.a', 'by hand');
   await scanned(self);
@@ -214,7 +214,7 @@ const recorded = {
   fellBackFrom: 'plan',
 } as const;
 
-test('what the state records is told all the same, as that and as nothing more (R3.9, R3.23)', async () => {
+test('resources known only from the state are reported as recorded (R3.9, R3.23)', async () => {
   const self = await released();
   self.instead = () => failedPlan({ drift: [{ ...recorded, address: 'thing.a' }] });
   await scanned(self);
@@ -227,7 +227,7 @@ test('what the state records is told all the same, as that and as nothing more (
   ]);
 });
 
-test('a check that failed beside a preview that did not is counted, and the row stays as it was (R2.10)', async () => {
+test('a failed drift check after a successful plan is counted and keeps the row (R2.10)', async () => {
   const self = await released();
   self.instead = () => failedPlan({ planned: { changes: [], drift: [], outputs: {}, version: '' } });
   await scanned(self);
@@ -237,7 +237,7 @@ test('a check that failed beside a preview that did not is counted, and the row 
   expect(bodyNow(self.bench)).toContain('The last 2 drift checks (since');
 });
 
-test('what a scan found stands in its document, as the tool’s own records, whose member is the line (R3.1, R3.17)', async () => {
+test('the scan document holds the drift records of the tool, grouped by line (R3.1, R3.17)', async () => {
   const self = await released();
   self.state().live.set('thing.a', 'by hand');
   self.state().live.delete('thing.b');
@@ -249,7 +249,7 @@ test('what a scan found stands in its document, as the tool’s own records, who
   ]);
 });
 
-test('new drift is told once, until it is another edit (R2.28)', async () => {
+test('drift is reported once until it changes (R2.28)', async () => {
   const self = await released();
   const news = (): number => [...self.bench.code.comments.values()].filter((body) => body.includes('thing.a')).length;
   self.state().live.set('thing.a', 'by hand');
@@ -262,7 +262,7 @@ test('new drift is told once, until it is another edit (R2.28)', async () => {
   expect(news()).toBe(2);
 });
 
-test('what policy ignores of a stack is no drift: no row, no notice, nothing to tick (R2.2)', async () => {
+test('ignored drift produces no finding, notice or checkbox (R2.2)', async () => {
   const ignoring = '{drift: {enabled: true, ignore: [{line: net, resource: thing.a, reason: somebody turns it}]}, stacks: {}}';
   const self = await released(ignoring);
   self.state().live.set('thing.a', 'by hand');
@@ -274,12 +274,12 @@ test('what policy ignores of a stack is no drift: no row, no notice, nothing to 
   expect(rows(self)['net']?.pending).toMatchObject({ changes: [{ change: { label: 'thing.a' } }] });
 });
 
-test('a look that a run came between counts for nothing (R2.8)', async () => {
+test('a scan is discarded if another run overlapped it (R2.8)', async () => {
   const self = await released();
   self.state().live.set('thing.a', 'by hand');
   const { runner } = self.bench;
   const { tool } = runner;
-  // The tool works for several looks at its job, and another run comes and goes between two of them.
+  // Another run starts and finishes between two polls of the tool job.
   runner.tool = async (work, at) => {
     if (at.step > 2) return tool(work, at);
     if (at.step === 1) await leased(self);
@@ -292,21 +292,21 @@ test('a look that a run came between counts for nothing (R2.8)', async () => {
   expect(states(self)['net']).toBe('drift');
 });
 
-/** Another run of the scope has got the lease and given it back, while a job of the tool was at work. */
+/** Simulates another run acquiring and releasing the lease. */
 async function leased({ bench }: StackBench): Promise<void> {
   const lease = bench.memory.items().find(({ sk }) => sk === 'LEASE');
   if (!lease) throw new Error('there is no lease');
   await bench.memory.table.write({ pk: lease.pk, sk: lease.sk }, { set: { fence: Number(lease['fence']) + 1 } }, always);
 }
 
-test('a row of a stack goes with its line', async () => {
+test('removing a stack line deletes its row', async () => {
   const self = await released();
   merged(self, 'two', [{ id: 'app', things: { x: '1' } }]);
   await scanned(self);
   expect(Object.keys(states(self))).toEqual(['plan']);
 });
 
-test('where no scan is on and there is no dashboard, a stack leaves no row and no word of drift (R2.30)', async () => {
+test('no row or drift is stored when scans and the dashboard are off (R2.30)', async () => {
   const self = openStackBench({}, 'deployed');
   setPolicy(self.bench, '{stacks: {}}', '{enabled: false}');
   await pushed(self.bench, 'one', plan());

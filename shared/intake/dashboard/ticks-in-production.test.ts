@@ -9,7 +9,7 @@ const plan = [{ id: 'a', things: { x: '1' } }];
 const approvers = [{ github: 'kim' }, { github: 'robin' }, { github: 'alex' }];
 const policyOf = (production: object = {}, push = ['production']) => ({ events: { push }, environments: { production: { approvers, ...production } } });
 
-/** Released in production, then edited by hand; the row shows it. */
+/** Sets up a production row with drift. */
 async function drifted(production: object = {}): Promise<{ readonly bench: Workbench; readonly box: ShownBox }> {
   const bench = openWorkbench('deployed');
   onMain(bench, 'one', plan, policyOf(production));
@@ -35,7 +35,7 @@ async function drifted(production: object = {}): Promise<{ readonly bench: Workb
 
 const runOf = async (bench: Workbench, sk: string): Promise<Run> => bench.run((await tickAs(bench, sk)).started ?? 'none');
 
-test('an approver’s tick is an approval of the run that it starts, and its receipt says so (I7)', async () => {
+test('a request from an approver approves its run and appears in the receipt (I7)', async () => {
   const { bench, box } = await drifted();
   const sk = await ticks(bench, box);
   await bench.quiet();
@@ -48,7 +48,7 @@ test('an approver’s tick is an approval of the run that it starts, and its rec
   });
 });
 
-test('the tick of one of two approvers waits for the other’s, who ticks the same box again', async () => {
+test('a second required approver uses the same checkbox', async () => {
   const { bench, box } = await drifted({ required: 2 });
   const first = await ticks(bench, box);
   await bench.quiet();
@@ -62,7 +62,7 @@ test('the tick of one of two approvers waits for the other’s, who ticks the sa
   expect(bench.provider.names()).toEqual(['x=1']);
 });
 
-test('one person’s two ticks are one approval [SEC-71]', async () => {
+test('two requests from one user count as one approval [SEC-71]', async () => {
   const { bench, box } = await drifted({ required: 2 });
   await ticks(bench, box);
   await bench.quiet();
@@ -75,7 +75,7 @@ test('one person’s two ticks are one approval [SEC-71]', async () => {
 test.each([
   ['somebody who is no approver', 'sam'],
   ['whoever wrote the commit', 'alex'],
-])('the tick of %s starts nothing [SEC-70]', async (_who, login) => {
+])('a request from %s starts no run [SEC-70]', async (_who, login) => {
   const { bench, box } = await drifted();
   const sk = await ticks(bench, box, { login });
   await bench.quiet();
@@ -83,7 +83,7 @@ test.each([
   expect(bench.provider.names()).toEqual(['x=by hand']);
 });
 
-test('a freeze refuses a tick, and says until when', async () => {
+test('a request during a freeze is refused with the end time', async () => {
   const { bench, box } = await drifted();
   const now = new Date(bench.clock.now()).toISOString();
   await freeze(bench.world(), '7101', 'production', { by: { name: 'ada', through: 'aws' }, start: 'freeze', at: now }, '2h', 'year end');
@@ -93,7 +93,7 @@ test('a freeze refuses a tick, and says until when', async () => {
   expect(bench.provider.names()).toEqual(['x=by hand']);
 });
 
-test('a tick of what a run asks about is an answer to that run, and starts none', async () => {
+test('a request approves a run that is waiting on the same changes', async () => {
   const { bench } = await drifted();
   bench.provider.edit('x', '1');
   bench.clock.advance(60_000);
@@ -113,7 +113,7 @@ test('a tick of what a run asks about is an answer to that run, and starts none'
   expect((await bench.report(id)).decisions).toMatchObject([{ person: 'kim', through: 'tick' }]);
 });
 
-test('what moved before the second approval asks nobody any more, and is not written (I12)', async () => {
+test('a request that goes stale before the second approval ends without changes (I12)', async () => {
   const { bench, box } = await drifted({ required: 2 });
   const first = await ticks(bench, box);
   await bench.quiet();
@@ -124,7 +124,7 @@ test('what moved before the second approval asks nobody any more, and is not wri
   expect(bench.provider.names()).toEqual(['x=by somebody else']);
 });
 
-test('receipt, terminal and check say whose tick it was, beside who decided', () => {
+test('the receipt, terminal and check name the requester and the approvers', () => {
   const at = '2026-01-05T10:00:00.000Z';
   const ticked = { box: 'repair', digest: 'a'.repeat(64), by: 'kim', at } as const;
   const decisions = [{ verdict: 'approve', person: 'kim', standing: 'verified', through: 'tick', at }] as const;
@@ -134,7 +134,7 @@ test('receipt, terminal and check say whose tick it was, beside who decided', ()
   ]);
 });
 
-test('a repair ends no release that asks; what it moved is asked about anew', async () => {
+test('a repair does not supersede a waiting release, which then needs a new approval', async () => {
   const { bench } = await drifted();
   bench.clock.advance(60_000);
   onMain(bench, 'two', [plan[0] as object, { id: 'b', things: { y: '2' } }], policyOf());

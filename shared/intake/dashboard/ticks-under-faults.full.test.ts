@@ -7,7 +7,7 @@ const plan = [{ id: 'a', things: { x: '1' } }];
 
 let box: ShownBox;
 
-/** Released, then edited by hand, and the row shows it. */
+/** Sets up a row with drift. */
 async function first(bench: Workbench): Promise<void> {
   onMain(bench, 'one', plan);
   await released(bench, 'one');
@@ -15,7 +15,7 @@ async function first(bench: Workbench): Promise<void> {
   box = (await showRow(bench, { drift: [{ id: 'a', effects: [effectOn('x', '1', 'by hand')] }] })).repair;
 }
 
-/** One tick, one run, one end that its person can see: nothing is lost, and nothing is done twice. */
+/** One request must produce exactly one run and one visible result. */
 async function repaired(bench: Workbench): Promise<void> {
   const sk = await ticks(bench, box);
   await rest(bench);

@@ -11,7 +11,7 @@ const plan = [
   { id: 'b', things: { y: '2' } },
 ];
 
-/** Released, then `x` edited by hand, and a commit that wants another `y`. */
+/** Sets up drift in `x` and a pending change to `y`. */
 async function drifted(more: object = {}): Promise<{ readonly bench: Workbench; readonly boxes: Readonly<Record<'apply' | 'repair', ShownBox>> }> {
   const bench = openWorkbench('deployed');
   onMain(bench, 'one', plan, { events: { push: ['preview'] }, ...more });
@@ -30,20 +30,20 @@ async function runOf(bench: Workbench, sk: string): Promise<Run> {
   return bench.run((await tickAs(bench, sk)).started ?? 'none');
 }
 
-/** Somebody else is at work in the scope for so many minutes, and never heard of again. */
+/** Acquires the lease for another run, which never releases it. */
 async function holdLease(bench: Workbench, minutes: number): Promise<void> {
   const granted = await grantLease(bench.world(), scopeOf('main'), 'another', { ttl: minutes * 60_000 });
   expect(granted.granted).toBe(true);
 }
 
-/** The row as a later look left it: the same difference, found by the same run. */
+/** Restores the row with the same digest and run. */
 async function showAgain(bench: Workbench, { digest, run }: ShownBox): Promise<void> {
   const row = await bench.memory.table.get({ pk: 'DASH#7101', sk: 'ROW#main#preview' });
   expect(row?.['drift']).toMatchObject({ digest, run });
 }
 
-describe('a tick in an environment that nobody protects (I7)', () => {
-  test('repairs what drifted and leaves what is pending (R2.24, R2.25)', async () => {
+describe('a dashboard request in an unprotected environment (I7)', () => {
+  test('repairs drift without applying pending changes (R2.24, R2.25)', async () => {
     const { bench, boxes } = await drifted();
     const sk = await ticks(bench, boxes.repair);
     await bench.quiet();
@@ -52,11 +52,11 @@ describe('a tick in an environment that nobody protects (I7)', () => {
     expect(run).toMatchObject({ phase: 'done', outcome: 'complete' });
     expect(await bench.report(run.id)).toMatchObject({ ticked: { box: 'repair', by: 'kim', digest: boxes.repair.digest }, lines: [{ id: 'a' }] });
     expect(await tickAs(bench, sk)).toMatchObject({ state: 'done' });
-    // Older code would apply all of the plan: it hands the message back.
+    // The format stops older code, which would apply the whole plan.
     expect(await bench.memory.table.get({ pk: `RUN#${run.id}`, sk: 'META' })).toMatchObject({ format: 4 });
   });
 
-  test('applies what is pending and leaves what drifted', async () => {
+  test('applies pending changes without repairing drift', async () => {
     const { bench, boxes } = await drifted();
     const sk = await ticks(bench, boxes.apply);
     await bench.quiet();
@@ -64,7 +64,7 @@ describe('a tick in an environment that nobody protects (I7)', () => {
     expect(await runOf(bench, sk)).toMatchObject({ outcome: 'complete' });
   });
 
-  test('drift that went away before is a success with nothing to do, which says so (R2.23)', async () => {
+  test('succeeds as a no-op if the drift is already gone (R2.23)', async () => {
     const { bench, boxes } = await drifted();
     bench.provider.edit('x', '1');
     const sk = await ticks(bench, boxes.repair);
@@ -76,7 +76,7 @@ describe('a tick in an environment that nobody protects (I7)', () => {
     expect(bench.provider.names()).toEqual(['x=1', 'y=2']);
   });
 
-  test('what is left out of a ticked box is named to whoever ticked, and in the receipt (R2.23)', async () => {
+  test('reports skipped resources to the requester and in the receipt (R2.23)', async () => {
     const { bench } = await drifted();
     bench.provider.edit('y', 'by hand');
     const { repair } = await showRow(bench, {
@@ -97,7 +97,7 @@ describe('a tick in an environment that nobody protects (I7)', () => {
     expect((await tickAs(bench, sk)).say).toContain('line b');
   });
 
-  test('drift that moved since is left as it is, and whoever ticked is told (R2.21, R2.20, I12)', async () => {
+  test('changes nothing and notifies the requester if the drift has changed (R2.21, R2.20, I12)', async () => {
     const { bench, boxes } = await drifted();
     bench.provider.edit('x', 'by somebody else');
     const sk = await ticks(bench, boxes.repair);
@@ -107,7 +107,7 @@ describe('a tick in an environment that nobody protects (I7)', () => {
     expect(await tickAs(bench, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('TICK_STALE') });
   });
 
-  test('told of twice it starts one run (I10)', async () => {
+  test('starts one run when delivered twice (I10)', async () => {
     const { bench, boxes } = await drifted();
     const sk = await ticks(bench, boxes.repair);
     await tellOf(bench, sk);
@@ -124,7 +124,7 @@ describe('a tick in an environment that nobody protects (I7)', () => {
     ['a reader', { login: 'sam' }, 'NOT_AN_APPROVER'],
     ['an app', { login: 'helper[bot]', type: 'Bot' }, 'APPROVER_NOT_A_PERSON'],
     ['somebody GitHub does not know', { login: 'nobody' }, 'NOT_AN_APPROVER'],
-  ])('by %s starts nothing', async (_who, by, code) => {
+  ])('starts no run when made by %s', async (_who, by, code) => {
     const { bench, boxes } = await drifted();
     const sk = await ticks(bench, boxes.repair, by);
     await bench.quiet();
@@ -133,7 +133,7 @@ describe('a tick in an environment that nobody protects (I7)', () => {
     expect(bench.provider.names()).toEqual(['x=by hand', 'y=2']);
   });
 
-  test('of a box that the row does not show, whatever its marker says, starts nothing [SEC-68]', async () => {
+  test('starts no run if its marker does not match the row [SEC-68]', async () => {
     const { bench, boxes } = await drifted();
     for (const tampered of [{ digest: boxes.apply.digest }, { run: 'another' }, { environment: 'production' }]) {
       const sk = await ticks(bench, { ...boxes.repair, ...tampered });
@@ -143,7 +143,7 @@ describe('a tick in an environment that nobody protects (I7)', () => {
     expect(bench.provider.names()).toEqual(['x=by hand', 'y=2']);
   });
 
-  test('that nobody saw to within the hour has run out', async () => {
+  test('expires if it is not processed within an hour', async () => {
     const { bench, boxes } = await drifted();
     const sk = await ticks(bench, boxes.repair);
     bench.clock.advance(3_600_000);
@@ -152,8 +152,8 @@ describe('a tick in an environment that nobody protects (I7)', () => {
   });
 });
 
-describe('between the tick and its write', () => {
-  test('whoever lost the right to push meanwhile has nothing done for them [SEC-67]', async () => {
+describe('between a request and its apply', () => {
+  test('losing write access stops the run [SEC-67]', async () => {
     const { bench, boxes } = await drifted();
     let looks = 0;
     bench.code.onAsk = (question) => {
@@ -166,7 +166,7 @@ describe('between the tick and its write', () => {
     expect(bench.provider.names()).toEqual(['x=by hand', 'y=2']);
   });
 
-  test('an edit after the plan and before the line’s write stops it (I7) [SEC-69]', async () => {
+  test('an outside change after planning stops the line (I7) [SEC-69]', async () => {
     const { bench, boxes } = await drifted();
     let looks = 0;
     bench.code.onAsk = (question) => {
@@ -179,7 +179,7 @@ describe('between the tick and its write', () => {
     expect(bench.provider.names()).toEqual(['x=at the last moment', 'y=2']);
   });
 
-  test('another run that holds the lease is waited for, and within the hour it is done', async () => {
+  test('the run waits up to an hour for the lease', async () => {
     const { bench, boxes } = await drifted();
     await holdLease(bench, 30);
     const sk = await ticks(bench, boxes.repair);
@@ -188,7 +188,7 @@ describe('between the tick and its write', () => {
     expect(bench.provider.names()).toEqual(['x=1', 'y=2']);
   });
 
-  test('a lease that is held for longer than that lets it run out', async () => {
+  test('the request expires if the lease is held for over an hour', async () => {
     const { bench, boxes } = await drifted();
     await holdLease(bench, 90);
     const sk = await ticks(bench, boxes.repair);
@@ -198,7 +198,7 @@ describe('between the tick and its write', () => {
     expect(bench.provider.names()).toEqual(['x=by hand', 'y=2']);
   });
 
-  test('a newer commit takes its place, and whoever ticked is told', async () => {
+  test('a newer commit supersedes the run and the requester is notified', async () => {
     const { bench, boxes } = await drifted();
     let looks = 0;
     bench.code.onAsk = (question) => {
@@ -212,8 +212,8 @@ describe('between the tick and its write', () => {
   });
 });
 
-describe('a host that does not answer', () => {
-  test('keeps the tick for ten minutes, and then a fresh one is asked for', async () => {
+describe('when GitHub is unavailable', () => {
+  test('a request is retried for ten minutes and then refused', async () => {
     const { bench, boxes } = await drifted();
     bench.code.onAsk = () => {
       throw new LockkeeperError({ code: 'CODE_HOST', message: 'GitHub does not answer.' });
@@ -230,7 +230,7 @@ describe('a host that does not answer', () => {
   });
 });
 
-test('a line that needs another’s output is repaired with what that gives, and the other is left as it is', async () => {
+test('a repair uses the outputs of a dependency without applying it', async () => {
   const bench = openWorkbench('deployed');
   const chain = (y: string) => [
     { id: 'a', things: { x: '1', z: y } },
@@ -252,7 +252,7 @@ test('a line that needs another’s output is repaired with what that gives, and
   expect((await bench.report(run.id)).lines[0]?.notes).toEqual({ left: 'not ticked: thing z' });
 });
 
-test('one resource of a line is put back, and what else the line would do is left', async () => {
+test('a repair changes only the drifted resource of a line', async () => {
   const bench = openWorkbench('deployed');
   onMain(bench, 'one', [{ id: 'a', things: { x: '1', y: '2' } }]);
   await released(bench, 'one');
@@ -265,7 +265,7 @@ test('one resource of a line is put back, and what else the line would do is lef
   expect(bench.provider.names().toSorted()).toEqual(['x=1', 'y=2']);
 });
 
-test('a check that fails ends the run as a failure, and whoever ticked is told what failed (R2.22)', async () => {
+test('a failed drift check fails the run and notifies the requester (R2.22)', async () => {
   const { bench, boxes } = await drifted();
   bench.provider.faults.fail(({ method }) => method === 'GET', new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'no' }), 99);
   const sk = await ticks(bench, boxes.repair);
@@ -275,7 +275,7 @@ test('a check that fails ends the run as a failure, and whoever ticked is told w
   expect(bench.provider.names()).toEqual(['x=by hand', 'y=2']);
 });
 
-test('a box is ticked again after its run has ended, and that is another run', async () => {
+test('selecting a checkbox again after its run ends starts a new run', async () => {
   const { bench, boxes } = await drifted();
   bench.provider.edit('x', 'by somebody else');
   const first = await ticks(bench, boxes.repair);
@@ -289,7 +289,7 @@ test('a box is ticked again after its run has ended, and that is another run', a
   expect(bench.provider.names()).toEqual(['x=1', 'y=2']);
 });
 
-test('a line that the plan does not have any more is no business of a repair: it is marked by the next release', async () => {
+test('a repair leaves removed lines for the next release to mark as orphans', async () => {
   const bench = openWorkbench('deployed');
   onMain(bench, 'one', plan);
   await released(bench, 'one');
@@ -304,7 +304,7 @@ test('a line that the plan does not have any more is no business of a repair: it
   expect(JSON.stringify(gone?.['entries'])).not.toContain('orphan');
 });
 
-test('a tick while a run is not over in the row is answered with a word, and the box may be ticked again', async () => {
+test('a request during an active run is refused and can be repeated', async () => {
   const bench = openWorkbench('deployed');
   onMain(bench, 'one', [
     { id: 'a', things: { x: '1' } },
@@ -323,7 +323,7 @@ test('a tick while a run is not over in the row is answered with a word, and the
   expect(bench.provider.names()).toEqual(['x=by hand']);
 });
 
-test('what a tick started is not retried by its run: what is shown now is ticked (P6)', async () => {
+test('a run started from the dashboard cannot be retried (P6)', async () => {
   const { bench, boxes } = await drifted();
   const sk = await ticks(bench, boxes.repair);
   await bench.quiet();

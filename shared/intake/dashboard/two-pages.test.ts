@@ -3,7 +3,7 @@ import { repository, type Workbench } from '../../../test/support/ports/workbenc
 import { benchWithBoard, bodyNow, boxesNow, edited, pushed, theIssue, ticking, ticksNow, told } from '../../reporting/dashboard/dashboard-bench.fixture.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
 
-/** Released, edited by hand, and found. */
+/** Sets up a row with drift. */
 async function drifted(): Promise<Workbench> {
   const bench = benchWithBoard('{drift: {enabled: true}}');
   bench.code.people.set('mona', 'write').set('kim', 'write').set('sam', 'read');
@@ -19,7 +19,7 @@ async function drifted(): Promise<Workbench> {
 
 const comments = (bench: Workbench): string => [...bench.code.comments.values()].join('\n');
 
-/** Each saves the page as they opened it, ticked: what stood there by then is written over. */
+/** Saves an outdated copy of the body with a checkbox selected, overwriting newer edits. */
 function saved(bench: Workbench, login: string, opened: string, box: string): void {
   bench.code.issues.edit(theIssue(bench).number, login, () => ticking(box)(opened));
   bench.clock.advance(1000);
@@ -28,7 +28,7 @@ function saved(bench: Workbench, login: string, opened: string, box: string): vo
 test.each([
   ['mona', 'sam'],
   ['sam', 'mona'],
-])('two people’s ticks of one box, in pages that show no tick, are two: %s’s, then %s’s', async (first, second) => {
+])('two users who select one checkbox get separate requests: %s, then %s', async (first, second) => {
   const bench = await drifted();
   const opened = bodyNow(bench);
   saved(bench, first, opened, 'repair');
@@ -45,7 +45,7 @@ test.each([
   ).toEqual(['mona done', 'sam refused']);
 });
 
-test('both of two who may start one run', async () => {
+test('two authorized requesters share one run', async () => {
   const bench = await drifted();
   const opened = bodyNow(bench);
   saved(bench, 'mona', opened, 'repair');
@@ -61,7 +61,7 @@ test('both of two who may start one run', async () => {
   expect(bench.provider.writes).toHaveLength(2);
 });
 
-test('a tick in a page that was opened before its box was answered starts nothing, and whoever saved it is told', async () => {
+test('a request from an outdated page is refused with a comment', async () => {
   const bench = await drifted();
   const opened = bodyNow(bench);
   await edited(bench, 'sam', ticking('repair'));
@@ -77,7 +77,7 @@ test('a tick in a page that was opened before its box was answered starts nothin
   expect(ticksNow(bench)).toHaveLength(2);
 });
 
-test('ticks of both are taken back by whoever clears the box before anybody looks', async () => {
+test('clearing the checkbox withdraws both unprocessed requests', async () => {
   const bench = await drifted();
   const opened = bodyNow(bench);
   saved(bench, 'mona', opened, 'repair');

@@ -22,7 +22,7 @@ const plan = [
 
 let scans = 0;
 
-/** Looks at everything, as a schedule would. */
+/** Runs a full scan. */
 async function scanned(bench: Workbench): Promise<void> {
   bench.clock.advance(60_000);
   const commit = bench.code.tips.get('main') as string;
@@ -41,7 +41,7 @@ async function released(): Promise<Workbench> {
 
 const states = (bench: Workbench): string[] => rowsNow(bench).map(rowState);
 
-test('edited by hand, found by a scan, ticked, repaired, in sync (R2.17, R2.24)', async () => {
+test('a scan finds drift and a repair brings the row back in sync (R2.17, R2.24)', async () => {
   const bench = await released();
   bench.provider.edit('x', 'by hand');
   await scanned(bench);
@@ -54,7 +54,7 @@ test('edited by hand, found by a scan, ticked, repaired, in sync (R2.17, R2.24)'
   expect(boxesNow(bench).filter(({ ticked }) => ticked)).toEqual([]);
 });
 
-test('drift that moved: the row shows the fresh difference, its box is clear, and the person is told once (R2.21)', async () => {
+test('a stale repair refreshes the row, clears the checkbox and notifies the requester once (R2.21)', async () => {
   const bench = await released();
   bench.provider.edit('x', 'by hand');
   await scanned(bench);
@@ -74,7 +74,7 @@ test('drift that moved: the row shows the fresh difference, its box is clear, an
   expect(states(bench)).toEqual(['in-sync']);
 });
 
-test('a stranger’s tick is answered and cleared, and nothing is written', async () => {
+test('an unauthorized request is refused and its checkbox cleared', async () => {
   const bench = await released();
   bench.provider.edit('x', 'by hand');
   await scanned(bench);
@@ -86,7 +86,7 @@ test('a stranger’s tick is answered and cleared, and nothing is written', asyn
   expect([...bench.code.comments.values()].join()).toContain('NOT_AN_APPROVER');
 });
 
-test('a person’s rescan looks at everything, and its box is clear again', async () => {
+test('a rescan covers every row and clears its checkbox', async () => {
   const bench = await released();
   bench.provider.edit('x', 'by hand');
   bench.clock.advance(60_000);
@@ -96,7 +96,7 @@ test('a person’s rescan looks at everything, and its box is clear again', asyn
   expect(boxesNow(bench).filter(({ ticked }) => ticked)).toEqual([]);
 });
 
-test('nothing is applied by a tick where the dashboard was turned off meanwhile', async () => {
+test('a checkbox does nothing after the dashboard is disabled', async () => {
   const bench = await released();
   bench.provider.edit('x', 'by hand');
   await scanned(bench);

@@ -21,43 +21,41 @@ const facts = (rows: readonly Row[], more: Partial<DashboardData> = {}): Dashboa
 });
 const bodyOf = (rows: readonly Row[], more?: Partial<DashboardData>): string => renderDashboard(facts(rows, more));
 
-describe('the body of the dashboard', () => {
-  it('is these bytes for a row in each state', async () => {
+describe('renderDashboard', () => {
+  it('matches the golden file for every row state', async () => {
     await expect(
       `${bodyOf(sampleRows, { freezes: [{ environment: 'production', reason: 'the fair', until: '2026-01-07T00:00:00.000Z', by: 'ada' }] })}\n`,
     ).toMatchFileSnapshot('golden/every-state.md');
   });
 
-  it('begins with the root marker, whatever follows', () => {
+  it('starts with the root marker', () => {
     expect(bodyOf([]).split('\n')[0]).toBe(rootMarker);
     expect(parseDashboardVersion(bodyOf(sampleRows).replaceAll('\n', '\r\n'))).toBe(1);
   });
 
-  it('is in sync with nothing to tick but the look', () => {
+  it('has only the rescan checkbox when everything is in sync', () => {
     const body = bodyOf([sampleRow('main')]);
     expect(parseCheckboxes(body).map(({ marker }) => marker.box)).toEqual(['rescan']);
     expect(body).not.toContain('drift');
   });
 
-  it('R2.27 names drift on the line of counts only where there is some', () => {
+  it('omits a zero drift count (R2.27)', () => {
     const line = (rows: readonly Row[]) =>
       bodyOf(rows)
         .split('\n')
         .find((one) => one.includes(' pending**'));
     expect(line([sampleRow('main')])).toBe('**0 pending** · 0 deploying · 0 failed to plan · 1 in sync');
-    expect(line(sampleRows)).toBe(
-      '**1 pending** · 1 drifted · 1 deploying · 1 failed to plan · 2 in sync · 1 failed run · ⚠️ **1 with destructive changes**',
-    );
+    expect(line(sampleRows)).toBe('**1 pending** · 1 drifted · 1 deploying · 1 failed to plan · 2 in sync · 1 failed run · ⚠️ **1 with destructive changes**');
   });
 
-  it('R2.29 says in the picture’s text what the line of counts says, and has a picture only under an address', () => {
+  it('shows a banner only with a URL and repeats the counts in its alt text (R2.29)', () => {
     expect(bodyOf(sampleRows)).not.toContain('<picture>');
     const body = bodyOf([sampleRow('main', { drift: { ...driftOf('x'), counts: { changed: 1 } } })], { pictures: 'https://pictures.example.com' });
     expect(body).toContain('srcset="https://pictures.example.com/drift-dark.svg"');
     expect(body).toContain('alt="Lockkeeper: drift detected. 0 pending, 1 drifted, 0 deploying, 0 failed to plan, 0 in sync."');
   });
 
-  it('R2.26 has the section of drift right under that of what is pending, under its own line', () => {
+  it('places the drift section after the pending section (R2.26)', () => {
     const headings = bodyOf(sampleRows)
       .split('\n')
       .filter((line) => line.startsWith('### '));
@@ -67,13 +65,13 @@ describe('the body of the dashboard', () => {
     );
   });
 
-  it('R2.18 shows the drift of a pending row under its changes, each with a box of its own', () => {
+  it('shows drift below pending changes, with separate checkboxes (R2.18)', () => {
     const body = bodyOf(sampleRows.slice(0, 1));
     expect(parseCheckboxes(body).map(({ marker: { box, digest } }) => `${box} ${digest.slice(0, 2)}`)).toEqual(['rescan dd', 'apply aa', 'repair bb']);
     expect(body.indexOf('Drift details')).toBeGreaterThan(body.indexOf('Planned changes'));
   });
 
-  it('R2.19 puts deploying before a failed preview before pending before drift before in sync', () => {
+  it('ranks row states: deploying, plan failed, pending, drifted, in sync (R2.19)', () => {
     const everything = { ...sampleRows[0], ...sampleRows[1], ...sampleRows[2], ...sampleRows[3], pending: sampleRows[0]?.pending } as Row;
     const { open: _open, ...failed } = everything;
     const { failed: _failed, ...pending } = failed;
@@ -82,7 +80,7 @@ describe('the body of the dashboard', () => {
     expect([everything, failed, pending, drift, rest].map(rowState)).toEqual(['deploying', 'preview-failed', 'pending', 'drift', 'in-sync']);
   });
 
-  it('shows a tick that is being looked into as ticked, with whose it is', () => {
+  it('keeps the checkbox of an active request selected and names the requester', () => {
     const marker: CheckboxMarker = {
       box: 'repair',
       plan: 'catalog',
@@ -96,12 +94,12 @@ describe('the body of the dashboard', () => {
     expect(body).toContain('· requested by `mona`');
   });
 
-  it('gives a box that was answered another marker, so that it can be ticked again', () => {
+  it('gives a checkbox a new marker after its request finishes', () => {
     const key = checkboxKey({ box: 'rescan', plan: '', environment: '', run: 'f00d', digest: 'd'.repeat(64) });
     expect(parseCheckboxes(bodyOf([], { answered: new Map([[key, 2]]) }))[0]?.marker.no).toBe(2);
   });
 
-  it('R2.31 shortens what drifted like what is pending, keeps every box, and says how much is missing', () => {
+  it('truncates drift and pending lists, keeping every checkbox and counting omissions (R2.31)', () => {
     const many = (plan: string) => sampleRow(plan, { pending: pendingOf(`${plan} `, 400), drift: driftOf(`${plan} `, 400) });
     const rows = ['a', 'b', 'c'].map(many);
     const body = bodyOf(rows);
@@ -111,7 +109,7 @@ describe('the body of the dashboard', () => {
     for (const plan of ['a', 'b', 'c']) expect(body).toContain(`thing ${plan} 0`);
   });
 
-  it('shows what would be deleted all or none', () => {
+  it('lists all deletions of a row or none', () => {
     const row = (plan: string, n: number) => sampleRow(plan, { pending: { ...pendingOf('x', 1), counts: { delete: n }, changes: deletions(plan, n) } });
     const body = bodyOf([row('few', 3), row('many', 900)]);
     expect(body.match(/\*\*DELETE\*\* `few/g)).toHaveLength(3);
@@ -120,7 +118,7 @@ describe('the body of the dashboard', () => {
     expect(body).toContain('> Pending changes will delete or replace resources: `few` in `production`, `many` in `production`.');
   });
 
-  it('says so where a row itself had no room for all that would be deleted, and lists none of it', () => {
+  it('warns instead of listing deletions that were truncated in storage', () => {
     const { listed, more } = truncateChanges([...pendingOf('x', 2).changes, ...deletions('many', 900)]);
     expect(more).toEqual({ more: true });
     const body = bodyOf([sampleRow('many', { pending: { ...pendingOf('x', 1), counts: { delete: 900, create: 2 }, changes: listed, ...more } })]);
@@ -128,14 +126,14 @@ describe('the body of the dashboard', () => {
     expect(body).toContain('* ⚠️ The deletions and replacements were omitted for length.');
   });
 
-  it('lists all that would be deleted where other changes alone found no room in the row', () => {
+  it('lists all deletions if only other changes were truncated in storage', () => {
     const { listed, more } = truncateChanges([...pendingOf('y'.repeat(60), 900).changes, ...deletions('few', 3)]);
     expect(more).toEqual({ more: true });
     const body = bodyOf([sampleRow('few', { pending: { ...pendingOf('x', 1), counts: { delete: 3, create: 900 }, changes: listed, ...more } })]);
     expect(body.match(/\*\*DELETE\*\*/g)).toHaveLength(3);
   });
 
-  it('says below each row that it could not say what would be deleted, counts the rows without room, and warns of them by name as far as there is room', () => {
+  it('warns about omitted deletions and counts omitted rows', () => {
     const row = (_: unknown, at: number) =>
       sampleRow(`${'<'.repeat(50)}${at}`, { pending: { ...pendingOf('x', 1), counts: { delete: 1 }, changes: deletions('x', 1) } });
     const body = bodyOf(Array.from({ length: 400 }, row));
@@ -148,7 +146,7 @@ describe('the body of the dashboard', () => {
     expect(long).toContain('> Pending changes will delete or replace resources: ');
   });
 
-  it('has nothing beneath a row that found no room itself', () => {
+  it('omits the details of an omitted row', () => {
     const rows = ['a', 'b'.repeat(700), 'c'].map((plan) =>
       sampleRow(plan, { pending: { ...pendingOf('x', 1), counts: { delete: 1 }, changes: deletions(plan.slice(0, 1), 1) } }),
     );
@@ -159,7 +157,7 @@ describe('the body of the dashboard', () => {
     }
   });
 
-  it('says that nothing is there of what is gone, and that a value is not shown only where one is', () => {
+  it('distinguishes a missing value from a hidden one', () => {
     const drift = { ...driftOf('x'), counts: { gone: 1 } };
     const line = (kind: 'gone' | 'changed') =>
       bodyOf([sampleRow('main', { drift: { ...drift, resources: [{ line: 'a', label: 'thing x', kind, fields: [{ path: 'value', before: '1' }] }] } })]);
@@ -167,7 +165,7 @@ describe('the body of the dashboard', () => {
     expect(line('changed')).toContain('`value` `1` → *(not shown)*');
   });
 
-  it('counts the rows that find no room, those with a box last', () => {
+  it('omits rows with checkboxes last', () => {
     const rows = Array.from({ length: 300 }, (_, at) => sampleRow(`plan-${at}`, at < 60 ? { drift: driftOf('x') } : {}));
     const body = bodyOf(rows);
     expect(body.length).toBeLessThanOrEqual(maxDashboardLength);
@@ -175,7 +173,7 @@ describe('the body of the dashboard', () => {
     expect(bodyOf(Array.from({ length: 400 }, (_, at) => sampleRow(`plan-${at}`, { drift: driftOf('x') })))).toMatch(/> \d+ rows omitted for length/);
   });
 
-  it('cannot be told to have another box, a mention or an issue by any name or value', () => {
+  it('prevents names and values from injecting checkboxes, mentions or issue links', () => {
     const hostile = fc.oneof(
       fc.string({ unit: 'binary' }),
       fc.constantFrom(...nasty),
@@ -218,7 +216,7 @@ describe('the body of the dashboard', () => {
     );
   });
 
-  it('is at most so long for any rows, gives its boxes back, and the same bytes again', () => {
+  it('is deterministic, parseable and within the size limit for any rows', () => {
     const anyRow = fc.record({
       plan: fc.stringMatching(/^[a-z][a-z0-9_-]{0,39}$/),
       n: fc.integer({ min: 0, max: 300 }),
@@ -243,7 +241,7 @@ describe('the body of the dashboard', () => {
   });
 });
 
-it('says of rows whose lists found no room that there is something that it does not name, and never drops it without a word', () => {
+it('notes every omitted list', () => {
   const rows = Array.from({ length: 30 }, (_, at) =>
     sampleRow(`aims-${at}`, { pending: { ...pendingOf('y', 1), changes: deletions(`n${at}`, 40), counts: { delete: 40 } } }),
   );
@@ -260,7 +258,7 @@ it('says of rows whose lists found no room that there is something that it does 
   expect(parseCheckboxes(body)).toHaveLength(1 + rows.length + drifted.length);
 });
 
-it('has no box for whose lists there is not even the room to say that they are missing', () => {
+it('omits a checkbox if its omission note does not fit', () => {
   const rows = Array.from({ length: 100 }, (_, at) =>
     sampleRow(`p-${at}`, { pending: { ...pendingOf('y', 1), changes: deletions('n', 40), counts: { delete: 40 } } }),
   );
@@ -269,7 +267,9 @@ it('has no box for whose lists there is not even the room to say that they are m
   expect(body.length).toBeLessThanOrEqual(maxDashboardLength);
   const boxes = parseCheckboxes(body).filter(({ marker }) => marker.box !== 'rescan');
   const lists =
-    body.match(/<summary>Drift details|Drift details: 3 resources, omitted for length|The deletions and replacements were omitted for length|\*\*DELETE\*\* `n x+0`/g) ?? [];
+    body.match(
+      /<summary>Drift details|Drift details: 3 resources, omitted for length|The deletions and replacements were omitted for length|\*\*DELETE\*\* `n x+0`/g,
+    ) ?? [];
   expect(boxes.length).toBeGreaterThan(0);
   expect(lists).toHaveLength(boxes.length);
   expect(body).toContain(`> ${400 - boxes.length} rows omitted for length`);
@@ -279,7 +279,7 @@ it('has no box for whose lists there is not even the room to say that they are m
   expect(more.length).toBeLessThanOrEqual(maxDashboardLength);
 });
 
-it('names many rows in sync alone, and those of which there is more to say as ever, as people count', () => {
+it('compacts many in-sync rows in natural order, except rows with notes', () => {
   const quiet = Array.from({ length: 60 }, (_, at) => sampleRow(`web-${at}`));
   const body = bodyOf([...quiet, sampleRow('web-61', { orphans: 2 })]);
   expect(body).toContain('### In sync (61)');
@@ -289,7 +289,7 @@ it('names many rows in sync alone, and those of which there is more to say as ev
   expect(body.length).toBeLessThan(4_000);
 });
 
-it('says of a row of which nobody has seen all that there may be more, and who repaired it last', () => {
+it('notes an incomplete scan and the last repair', () => {
   const by = { run: '99995ca1ab1e0000', at: '2026-01-06T09:00:00.000Z', by: 'robin' };
   expect(bodyOf([sampleRow('main', { drift: driftOf('x'), unsure: true })])).toContain('Not fully scanned since the last run, so this list may be incomplete');
   expect(bodyOf([sampleRow('main', { drift: driftOf('x') })])).not.toContain('Not fully scanned');

@@ -4,7 +4,7 @@ const commit = '1f0c9d2a6b7e4f31a0d5c8e9b2a4f6071c3d5e79';
 const asOf = { fence: 4, at: '2026-01-06T09:00:00.000Z' };
 const digest = (letter: string): string => letter.repeat(64);
 
-/** A row of production of that plan about which nothing is known but what is given. */
+/** A production row with the given fields. */
 export const sampleRow = (plan: string, facts: Partial<Row> = {}): Row => ({
   repository: '7101',
   plan,

@@ -6,7 +6,7 @@ import type { RunReport, RunStatus } from '../../model/run/report.ts';
 import { checkName, conclusionOf, renderCheck, renderInProgress, renderStillManaged } from './check.ts';
 import { MAX_STATUS_BLOCK_BYTES, type StatusBlock } from './status-block.ts';
 
-/** The last fenced block of a text, as a program finds it. */
+/** Parses the last fenced block. */
 function blockOf(text: string): StatusBlock {
   const found = /\n```json\n([^\n]*)\n```\n$/.exec(text);
   expect(text.match(/^```/gm)).toHaveLength(2);
@@ -16,7 +16,7 @@ function blockOf(text: string): StatusBlock {
 
 const asked = { digest: 'ab'.repeat(32), expiresAt: '2026-03-02T09:30:00.000Z' };
 
-/** What a check shows of every status; the compiler sees to it that none is missing. While a run is at work its check is in progress. */
+/** The expected check for each run status. The type enforces completeness. */
 const everyStatus: Readonly<
   Record<RunStatus, { readonly changes?: Partial<RunReport>; readonly conclusion: string; readonly title: string; readonly buttons?: readonly string[] }>
 > = {
@@ -38,7 +38,7 @@ const everyStatus: Readonly<
 };
 
 describe('the check run', () => {
-  it('is named for its environment, and for its plan when that is not the only one', () => {
+  it('is named after the environment and any non-default plan', () => {
     expect(checkName('main', 'preview')).toBe('lockkeeper / preview');
     expect(checkName('billing', 'preview')).toBe('lockkeeper / billing / preview');
   });
@@ -51,12 +51,12 @@ describe('the check run', () => {
     [{ status: 'superseded' }, 'neutral'],
     [{ status: 'stale' }, 'neutral'],
     [{ status: 'fenced-out' }, 'failure'],
-  ])('of %j concludes %s', (changes, conclusion) => {
+  ])('for %j concludes %s', (changes, conclusion) => {
     expect(conclusionOf(reportOf(changes))).toBe(conclusion);
   });
 
   it.each(Object.entries(everyStatus))(
-    'of a run that is %s shows this conclusion, title and buttons',
+    'has the expected conclusion, title and buttons for status %s',
     (status, { changes = {}, conclusion, title, buttons = [] }) => {
       const check = renderCheck(reportOf({ status: status as RunStatus, ...changes }));
       expect([check.conclusion, check.title]).toEqual([conclusion, title]);
@@ -67,17 +67,17 @@ describe('the check run', () => {
     },
   );
 
-  it('offers to put back what was edited, where that is why lines were refused', () => {
+  it('offers Reconcile when drift blocked a line', () => {
     expect(renderCheck(example).actions).toMatchObject([{ label: 'Reconcile', identifier: 'reconcile' }]);
     expect(renderCheck({ ...example, kind: 'plan' }).actions).toEqual([]);
   });
 
-  it('says what was refused above everything else, and nothing of it once the run has moved on', () => {
+  it('shows a refusal note first, and only when one is given', () => {
     const { summary } = renderCheck(reportOf({ status: 'awaiting', question: asked }), '⛔ mallory’s `approve` was not accepted.');
     expect(summary.startsWith('⛔ mallory’s `approve` was not accepted.\n⏳')).toBe(true);
   });
 
-  it('says what went wrong in its summary and ends with JSON for programs', () => {
+  it('lists errors in the summary and ends with JSON', () => {
     const check = renderCheck(example);
     expect(check.title).toBe('Apply failed at database-url (DRIFT_CHANGED), 1 update not undone');
     expect(check.summary).toContain('- `database-url` blocked: **DRIFT_CHANGED**');
@@ -112,7 +112,7 @@ describe('the check run', () => {
     expect(block.omitted).toBe(500);
   });
 
-  it('of 10,000 lines stays within every limit and keeps the failed line in the JSON', () => {
+  it('stays within the limits for 10,000 lines and keeps the failed line in the JSON', () => {
     const lines = Array.from({ length: 10_000 }, (_, at) =>
       at === 9_000 ? lineOf('broken', { status: 'failed', problem: { code: 'PROVIDER_AUTH', message: 'no' } }) : lineOf(`line-${at}`),
     );
@@ -138,12 +138,12 @@ describe('the check run', () => {
     );
   });
 
-  it('says at the start what is being done to which commit', () => {
+  it('names the action and commit while in progress', () => {
     const open = renderInProgress({ plan: 'main', environment: 'preview', kind: 'destroy', run: 'abc', commit: example.commit });
     expect(open).toEqual({ name: 'lockkeeper / preview', title: 'Removing…', summary: 'Removing `6dcb09b`; run `abc`.' });
   });
 
-  it('of a commit without a plan file names what is still managed, and concludes neutral', () => {
+  it('is neutral and lists managed resources when the plan file is missing', () => {
     const lines = [{ id: 'db', keys: ['branch:feat/x'] }];
     const check = renderStillManaged({
       plan: { name: 'main', path: 'release.plan.yaml' },

@@ -57,18 +57,18 @@ const manyLines = (n: number, failing: number) =>
   );
 
 describe('the comment', () => {
-  it('names every mistake of a plan file, each at its place', () => {
+  it('lists every plan file error with its position', () => {
     const mistake = (line: number) => ({ code: 'PLAN_INVALID' as const, message: `mistake ${line}`, at: { file: 'release.plan.yaml', line, column: 3 } });
     const { body } = renderComment(reportOf({ status: 'failed', lines: [], problem: { ...mistake(4), details: { problems: [mistake(4), mistake(9)] } } }));
     for (const line of [4, 9]) expect(body).toContain(`**PLAN_INVALID** at \`release.plan.yaml:${line}:3\`: mistake ${line}`);
     expect(body.match(/mistake 4/g)).toHaveLength(1);
   });
 
-  it('reads like this', () => {
+  it('matches the golden text', () => {
     expect(renderComment(example).body).toBe(golden);
   });
 
-  it('is the same bytes for the same report', () => {
+  it('is deterministic', () => {
     expect(renderComment(structuredClone(example))).toEqual(renderComment(example));
   });
 
@@ -78,7 +78,7 @@ describe('the comment', () => {
     expect(commentMarker('--> @all <!--', '\uD800')).toMatch(/^<!-- lockkeeper: [\w%.!~*'()]+\/[\w%.!~*'()]+ -->$/);
   });
 
-  it('names the plan when it is not the only one, the run it took over from, and what a destroy kept', () => {
+  it('names a non-default plan, a lease takeover and kept resources', () => {
     const { body } = renderComment(
       reportOf({ kind: 'destroy', plan: { name: 'billing', path: 'b.yaml' }, tookOver: 'aaaa', kept: ['the branch main (it was there before)'] }),
     );
@@ -87,7 +87,7 @@ describe('the comment', () => {
     expect(body).toContain('**Kept**, but no longer managed:\n- the branch main (it was there before)');
   });
 
-  it('shows no side of a change but literals', () => {
+  it('shows only literal values', () => {
     const after = [{ state: 'secret', ref: 'env://TOKEN' }, { state: 'kept' }, { state: 'literal', value: '(secret)' }] as const;
     const fields = after.map((side, at) => ({ path: `p${at}`, before: { state: 'absent' } as const, after: side }));
     const { body } = renderComment(reportOf({ lines: [lineOf('a', { changes: [changeOf('k', { fields })] })] }));
@@ -96,7 +96,7 @@ describe('the comment', () => {
     expect(body).toContain('| *(none)* | `(secret)` |');
   });
 
-  it('shows commands as code and times to the minute: both are copied as they stand', () => {
+  it('formats commands as code and times to the minute', () => {
     const message = 'edited at 2026-11-30T17:05:14.249Z; line `vars` would write over it';
     const problem = { code: 'DRIFT_CHANGED', message, hint: 'Put it back: `lockkeeper reconcile vars --env production`.' } as const;
     const { body } = renderComment({ ...reportOf({ status: 'failed', lines: [lineOf('vars', { status: 'blocked', problem })] }), stack: 'releases' });
@@ -104,7 +104,7 @@ describe('the comment', () => {
     expect(body).toContain('`lockkeeper reconcile vars --env production --stack releases`, or the comment `/lockkeeper reconcile vars`.');
   });
 
-  it('counts what a line does where it does more than one thing, and names all that it takes over', () => {
+  it('counts mixed changes and names every adopted resource', () => {
     const changes = [
       changeOf('a'),
       changeOf('b'),
@@ -117,7 +117,7 @@ describe('the comment', () => {
     expect(body.indexOf('`same`')).toBeGreaterThan(body.indexOf('`vars`'));
   });
 
-  it('lists a refusal once, not again for every line it holds up', () => {
+  it('does not repeat an error for dependent lines', () => {
     const held = lineOf('b', { status: 'blocked', waitingOn: 'a', problem: { code: 'DEPENDENCY_BLOCKED', message: 'a did not finish' } });
     const { body } = renderComment(
       reportOf({ status: 'failed', lines: [lineOf('a', { status: 'failed', problem: { code: 'PROVIDER_AUTH', message: 'no' } }), held] }),
@@ -125,7 +125,7 @@ describe('the comment', () => {
     expect(body.match(/DEPENDENCY_BLOCKED/g)).toBeNull();
   });
 
-  it('of 300 lines loses details, says how many, and keeps headline, refusals and every row', () => {
+  it('drops details for 300 lines but keeps the headline, errors and table', () => {
     const { body } = renderComment(reportOf({ status: 'failed', lines: manyLines(300, 3) }));
     expect(body.length).toBeLessThanOrEqual(MAX_COMMENT_LENGTH);
     expect(body).toMatch(
@@ -136,7 +136,7 @@ describe('the comment', () => {
     expect(body.match(/<details>/g)?.length).toBe(body.match(/<\/details>/g)?.length);
   });
 
-  it.each([0, 10, 10_000])('of 10,000 lines of which %i failed stays within its limit and begins with what failed', (failing) => {
+  it.each([0, 10, 10_000])('stays within the limit for 10,000 lines and lists the %i failures first', (failing) => {
     const { body } = renderComment(reportOf({ status: failing > 0 ? 'failed' : 'complete', lines: manyLines(10_000, failing) }));
     expect(body.length).toBeLessThanOrEqual(MAX_COMMENT_LENGTH);
     expect(body).toContain('### ');
@@ -145,7 +145,7 @@ describe('the comment', () => {
     expect(body).toMatch(/<sub>Commit .*<\/sub>\n$/);
   });
 
-  it('stays ours whatever text goes in: one marker, one comment, no mention, no foreign tag, balanced folds [SEC-34]', () => {
+  it('prevents untrusted text from injecting markers, mentions or HTML [SEC-34]', () => {
     fc.assert(
       fc.property(
         fc.array(hostile, { minLength: 12, maxLength: 12 }),

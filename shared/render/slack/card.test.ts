@@ -38,8 +38,8 @@ const mixed = plan({
 const open = (report: RunReport, more: object = {}): ChatMessage => openCard(report, { ...facts, asked, ...more });
 const rows = (message: ChatMessage): string => textOf(message.blocks);
 
-describe('the card of a question', () => {
-  it('reads from top to bottom: where, whose, what is lost, what else, until when, and what happens without an answer', () => {
+describe('an open approval card', () => {
+  it('shows the environment, requester, destructive changes, other changes and expiry in order', () => {
     expect(rows(open(mixed, { mention: 'S0RELEASERS' }))).toBe(
       [
         '⏳ *Approval required in production* <!subteam^S0RELEASERS>',
@@ -62,7 +62,7 @@ describe('the card of a question', () => {
     );
   });
 
-  it('tells both values of a literal that is another one than when the question before was asked, and no more than fit', () => {
+  it('shows a limited number of values that changed since the previous plan', () => {
     const moved = (n: number) => ({ line: 'site', label: `NAME ${n}`, path: 'value', before: literal('old'), after: literal('new') });
     const since = (n: number) =>
       plan({ question: { ...question, earlier: { digest: 'e'.repeat(64), literals: Array.from({ length: n }, (_, at) => moved(at)) } } });
@@ -73,24 +73,24 @@ describe('the card of a question', () => {
     expect(rows(open(mixed))).not.toContain('Changed since');
   });
 
-  it('holds in its buttons exactly what was seen: the digest, the run and the number of its question', () => {
+  it('binds its buttons to the digest, run and request number', () => {
     const buttons = buttonsOf(open(mixed).blocks ?? []);
     expect(buttons.map((button) => JSON.parse(String(button['value'])))).toEqual([asked, asked]);
     expect(buttons.map((button) => button['action_id'])).toEqual(['lockkeeper-approve', 'lockkeeper-reject']);
   });
 
-  it('asks again before an approval that deletes, and before no other', () => {
+  it('requires confirmation only for destructive changes', () => {
     const confirms = (report: RunReport) => buttonsOf(open(report).blocks ?? []).map((button) => button['confirm'] !== undefined);
     expect(confirms(mixed)).toEqual([true, false]);
     expect(confirms({ ...mixed, lines: mixed.lines.filter(({ id }) => id !== 'db') })).toEqual([false, false]);
   });
 
-  it('of a removal names everything as deleted', () => {
+  it('lists every resource of a removal as deleted', () => {
     const removal = plan({ kind: 'destroy', lines: [lineOf('db', { status: 'delete', changes: [{ ...changeOf('branch:main'), kind: 'delete' }] })] });
     expect(rows(open(removal))).toMatch(/^🗑️ \*Approval required to destroy in production\*\n[\s\S]*\n🗑️ \*delete\* `branch:main`\n[\s\S]*nothing is deleted/);
   });
 
-  it('shows ten rows, the dangerous ones among them wherever they stand, and where to read the rest', () => {
+  it('shows ten rows, destructive first, and links to the rest', () => {
     const many = Array.from({ length: 30 }, (_, at) =>
       lineOf(`line-${at}`, { status: 'create', changes: [changeOf(`key-${at}`, { ...(at === 29 ? { replaces: true } : {}) })] }),
     );
@@ -100,7 +100,7 @@ describe('the card of a question', () => {
     expect(text).toContain('…and 20 more. See <https://github.com/acme/storefront/runs/77|the check run>.');
   });
 
-  it('says until when its environment is frozen, and that an approval waits', () => {
+  it('explains an active freeze', () => {
     const frozen = { environment: 'production', reason: 'year <end>', until: '2026-03-02T08:00:00.000Z', by: 'ada' };
     const text = rows(open(plan({ question, frozen })));
     expect(text).toContain('production is frozen until 2026-03-02 08:00 UTC by ada: year &lt;end&gt;. Approved changes wait until the freeze ends.');
@@ -110,7 +110,7 @@ describe('the card of a question', () => {
     expect(longer).not.toContain('wait until the freeze ends');
   });
 
-  it('says who has approved of how many, and that what is applied stays after a stop', () => {
+  it('shows the approval count and that applied changes remain', () => {
     const stop: PlanStale = { round: 1, step: 'guard', cause: 'state', approved: 'a'.repeat(64), replanned: digest, differs: false };
     const text = rows(open(plan({ question: { ...question, required: 2, approvedBy: ['robin'] }, stops: [stop] })));
     expect(text).toContain('*1 of 2* approved (robin)');
@@ -118,7 +118,7 @@ describe('the card of a question', () => {
     expect(text).toContain('⚠️ Approved plan `aaaaaaaaaaaa` is out of date: the ledger has changed. Nothing was applied. A new approval is required.');
   });
 
-  it('has no buttons once it is answered or over', () => {
+  it('loses its buttons when the request closes', () => {
     const cards = [
       approvedCard(mixed, { ...facts, approvedBy: ['robin'] }),
       ...(['complete', 'failed', 'rejected', 'expired', 'superseded'] as const).map((status) => endedCard(plan({ status }), facts)),
@@ -129,14 +129,14 @@ describe('the card of a question', () => {
   });
 });
 
-describe('the card of a question that is over', () => {
-  it('keeps what was approved, with its values', () => {
+describe('a closed approval card', () => {
+  it('keeps the approved changes and values', () => {
     const text = rows(approvedCard(mixed, { ...facts, approvedBy: ['robin'] }));
     for (const part of ['♻️ *delete and create* `branch:main`', '✏️ update `NAME`\n      `value`: `old` → `new`', '➕ create `STRIPE`'])
       expect(text).toContain(part);
   });
 
-  it('says why it ended, what to do next, who decided, and what became of each resource', () => {
+  it('shows the error, hint, decisions and result of each resource', () => {
     const problem = { code: 'PROVIDER_INVALID', message: 'refused', hint: 'Mend it, then `lockkeeper retry abc`.' } as const;
     const report = plan({
       kind: 'destroy',
@@ -162,17 +162,17 @@ describe('the card of a question that is over', () => {
       expect(text).toContain(part);
   });
 
-  it('of a destroy that was rejected says that it was one', () => {
+  it('identifies a rejected destroy', () => {
     expect(rows(endedCard(plan({ kind: 'destroy', status: 'rejected' }), facts))).toContain('*production: Destroy rejected, no changes made*');
   });
 });
 
-it('links pull request and commit where the repository is known', () => {
+it('links the pull request and commit if the repository URL is known', () => {
   const text = rows(open(mixed, { repositoryUrl: 'https://github.com/acme/storefront' }));
   expect(text).toContain('<https://github.com/acme/storefront/pull/42|pull request #42>, commit <https://github.com/acme/storefront/commit/6dcb09b5');
 });
 
-it('asks again with whole names, as many as fit, and says how many there are beside them', () => {
+it('the confirmation dialog lists whole names and counts the rest', () => {
   const label = (at: number) => `Vercel variable NUMBER_${at} (production)`;
   const changes = Array.from({ length: 12 }, (_, at) => changeOf(`k${at}`, { kind: 'delete', label: label(at) }));
   const [approve] = buttonsOf(open(plan({ kind: 'destroy', lines: [lineOf('vars', { status: 'delete', changes })] })).blocks ?? []);
@@ -183,7 +183,7 @@ it('asks again with whole names, as many as fit, and says how many there are bes
   expect([named > 2, text.includes('…')]).toEqual([true, false]);
 });
 
-/** Everything that is ever sent, of one report and one foreign text. */
+/** Every kind of Slack message, built with untrusted text. */
 const messagesOf = (report: RunReport, text: string, stop: PlanStale): ChatMessage[] => [
   open(report, { mention: text, asker: text }),
   approvedCard(report, { ...facts, approvedBy: [text, text] }),
@@ -192,7 +192,7 @@ const messagesOf = (report: RunReport, text: string, stop: PlanStale): ChatMessa
   reminder('half', Date.parse(expiresAt), text),
 ];
 
-describe('whatever somebody else wrote', () => {
+describe('untrusted text', () => {
   const line = fc.tuple(hostile, hostile, hostile, fc.constantFrom('create', 'update'), fc.boolean()).map(([id, key, value, kind, replaces]) =>
     lineOf(id, {
       status: 'update',
@@ -226,7 +226,7 @@ describe('whatever somebody else wrote', () => {
     }),
   );
 
-  test('mentions nobody, links nowhere, and stays within the limits of Block Kit [SEC-65]', () => {
+  test('cannot add mentions or links, or exceed Block Kit limits [SEC-65]', () => {
     fc.assert(
       fc.property(reports, hostile, stops, (report, text, stop) => {
         for (const message of messagesOf(report, text, stop)) {
@@ -242,7 +242,7 @@ describe('whatever somebody else wrote', () => {
   });
 });
 
-/** Every mrkdwn text of a message; what is plain text holds no markup. */
+/** The `verbatim` flag of every mrkdwn element. */
 const verbatims = (blocks: unknown): unknown[] => {
   if (Array.isArray(blocks)) return blocks.flatMap(verbatims);
   if (typeof blocks !== 'object' || blocks === null) return [];
@@ -251,7 +251,7 @@ const verbatims = (blocks: unknown): unknown[] => {
   return Object.values(blocks).flatMap(verbatims);
 };
 
-test('the longest plan there is stays within the limits, and keeps its buttons', () => {
+test('the largest plan stays within the limits and keeps its buttons', () => {
   const worst = '&'.repeat(5_000);
   const fields = Array.from({ length: 50 }, () => ({ path: worst, before: literal(worst), after: literal(worst) }));
   const lines = Array.from({ length: 1_000 }, () => lineOf(worst, { status: 'update', changes: [changeOf(worst, { label: worst, replaces: true, fields })] }));
@@ -272,7 +272,7 @@ test('the longest plan there is stays within the limits, and keeps its buttons',
   expect(blockComplaints(approvedCard(report, { ...facts, approvedBy: names }).blocks)).toEqual([]);
 });
 
-test('those who decided before are mentioned, and told in one sentence what moved', () => {
+test('a stale-plan reply mentions earlier approvers and names the change', () => {
   const stop: PlanStale = {
     round: 1,
     step: 'db',
@@ -295,14 +295,14 @@ test('those who decided before are mentioned, and told in one sentence what move
   expect(partly.text).toMatch(/^Approved plan `a{12}` is out of date: `Neon branch main` has changed\. Already applied: `role`\. /);
 });
 
-test('only a web address is a link', () => {
+test('only HTTP(S) URLs become links', () => {
   expect(link('https://github.com/acme/storefront/runs/77?a=1&b=2', 'check <run>')).toBe(
     '<https://github.com/acme/storefront/runs/77?a=1&amp;b=2|check &lt;run&gt;>',
   );
   for (const url of ['', 'javascript:alert(1)', 'https://a.example|x', 'https://a.example> <!channel']) expect(link(url, 'check run')).toBe('check run');
 });
 
-test('whoever clicked is told what came of it', () => {
+test('the response to a click states its result', () => {
   expect(decisionRecordedText('approve', digest)).toBe('✅ Your approval of plan `3f2a9c81e4d0` is recorded.');
   expect(refusalText('<!channel> is nobody')).toBe('⛔ &lt;!channel&gt; is nobody');
 });

@@ -13,7 +13,7 @@ describe('an attribute of a stored plan', () => {
     ['was shown to nobody', undefined, 'changed'],
   ])('that %s', (_what, shown, text) => expect(pathText({}, shown)).toBe(text));
 
-  it('that waits for an output says which', () => {
+  it('that waits for an output names the output', () => {
     expect(pathText({ waitsFor: 'db.url' }, undefined)).toBe('changed to the value of db.url');
   });
 });

@@ -35,18 +35,18 @@ Warnings:
 Apply failed at database-url (DRIFT_CHANGED), 1 update not undone. 1 resource managed; run 5d41402abc4b2a76b9719d911017c592.
 `;
 
-describe('the terminal', () => {
-  it('shows a report like this', () => {
+describe('renderTerminal', () => {
+  it('matches the golden text', () => {
     expect(renderTerminal(example, { colour: false, width: 80 })).toBe(golden);
   });
 
-  it('says the same with colours, and no escape sequence without', () => {
+  it('emits escape sequences only when color is on', () => {
     const coloured = renderTerminal(example, { colour: true, width: 80 });
     expect(coloured).toContain('\u001b[31m');
     expect(stripVTControlCharacters(coloured)).toBe(golden);
   });
 
-  it('names the problem of the run with what to do next', () => {
+  it('shows the run error with its hint', () => {
     const text = renderTerminal(reportOf({ status: 'failed', problem: { code: 'ENV_NOT_APPROVED', message: 'production is protected.' } }), {
       colour: false,
       width: 200,
@@ -54,13 +54,13 @@ describe('the terminal', () => {
     expect(text).toMatch(/! ENV_NOT_APPROVED: production is protected\. .+\n\nRefused without approval, no changes made\./);
   });
 
-  it('says first that nothing of it was done when a plan was rejected, and calls no line created', () => {
+  it('states a rejection first and marks lines as not applied', () => {
     const report = reportOf({ status: 'rejected', lines: [lineOf('db', { status: 'create', changes: [changeOf('branch:live')] })] });
     const rows = renderTerminal(report, { colour: false, width: 80 }).split('\n');
     expect(rows.slice(1, 4)).toEqual(['Rejected, no changes made.', '', '= db  vercel.env  not applied (create)']);
   });
 
-  it('says first that what was approved has moved, in the names of the plan, and in the past once it is over', () => {
+  it('states a stale plan first, and as history after the run ends', () => {
     const [before, now] = ['a'.repeat(64), 'b'.repeat(64)];
     const stop: PlanStale = {
       round: 1,
@@ -74,16 +74,14 @@ describe('the terminal', () => {
     const change = changeOf('env:production:*:MODE', { kind: 'update', label: 'Vercel variable MODE (production)' });
     const moved = { round: 2, stops: [stop], question: { digest: now, expiresAt: '2026-03-02T09:30:00.000Z' } };
     const asked = renderTerminal(reportOf({ status: 'awaiting', ...moved, lines: [lineOf('vars', { status: 'update', changes: [change] })] }), wide);
-    expect(asked.split('\n')[1]).toBe(
-      'Approved plan aaaaaaaaaaaa was not applied because it is out of date. Review the new plan, bbbbbbbbbbbb.',
-    );
+    expect(asked.split('\n')[1]).toBe('Approved plan aaaaaaaaaaaa was not applied because it is out of date. Review the new plan, bbbbbbbbbbbb.');
     expect(asked).toContain('Stopped because the approved plan was out of date:');
     const ended = renderTerminal(reportOf({ ...moved, lines: [lineOf('vars', { changes: [change] })] }), wide);
     expect(ended).toContain('Stopped earlier in this run because the approved plan was out of date:');
     expect(ended.split('\n')[1]).toBe('');
   });
 
-  it('gives each of several ways on a row, and its command one of its own, whole', () => {
+  it('puts each suggested command on its own row', () => {
     const hint =
       'Put the plan back: `lockkeeper reconcile variables --env production --branch main --sim`. Leave it for now: `lockkeeper accept variables --until 7d`.';
     const problem = { code: 'DRIFT_CHANGED' as const, message: 'MODE was edited outside.', hint };
@@ -115,7 +113,7 @@ describe('the terminal', () => {
     expect(kept).toContain('  Unfreeze lockkeeper unfreeze production --sim\n  Withdraw lockkeeper withdraw bbbbbbbbbbbb --sim\n');
   });
 
-  it('names every mistake of a file, each with its place', () => {
+  it('lists every file error with its position', () => {
     const mistakes = [3, 7].map((line) => ({
       code: 'POLICY_INVALID' as const,
       message: `mistake in line ${line}`,
@@ -132,7 +130,7 @@ describe('the terminal', () => {
     expect(text).toContain('! lockkeeper.yaml:7:5: POLICY_INVALID: mistake in line 7. ');
   });
 
-  it('lets no foreign text move the cursor, start a line or change a colour [SEC-35]', () => {
+  it('strips control sequences from untrusted text [SEC-35]', () => {
     fc.assert(
       fc.property(hostile, hostile, (a, b) => {
         const lines = [lineOf(`x${a}`, { status: 'failed', problem: { code: 'INTERNAL', message: b }, changes: [changeOf(a, { label: `y${b}` })] })];

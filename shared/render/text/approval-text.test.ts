@@ -20,13 +20,10 @@ const asks = (changes: Partial<RunReport> = {}): RunReport => reportOf({ status:
 const commands = { approve: `lockkeeper approve ${digest.slice(0, 12)} --sim`, reject: `lockkeeper reject ${digest.slice(0, 12)} --sim` };
 const terminal = (report: RunReport, width = 80) => renderTerminal(report, { colour: false, width, commands });
 
-describe('in words', () => {
+describe('approval wording', () => {
   it.each<[Partial<PlanStale>, string]>([
     [{}, 'The ledger changed after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: the actions differ.'],
-    [
-      { differs: false },
-      'The ledger changed after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: the same changes, based on the new state.',
-    ],
+    [{ differs: false }, 'The ledger changed after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: the same changes, based on the new state.'],
     [
       { cause: 'drift', step: 'db' },
       'The resources of line db changed after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: the actions differ.',
@@ -46,28 +43,28 @@ describe('in words', () => {
       'The ledger changed after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: the same actions, with different values: env:HOST, value.',
     ],
     [{ replanned: null, differs: null }, 'The ledger changed after plan 3f2a9c81e4d0 was approved. No new plan was created.'],
-  ])('a stop %j', (changes, text) => {
+  ])('describes the stop %j', (changes, text) => {
     expect(stopText({ ...stop, ...changes }, stop.round)).toBe(text);
   });
 
-  it('a stop after which the plan made anew was refused', () => {
+  it('describes a stop whose new plan was refused', () => {
     expect(stopText({ ...stop, replanned: null, differs: null }, stop.round + 1)).toMatch(/The new plan cannot be applied\.$/);
   });
 
-  it('a decision says who, of which standing, which plan and when', () => {
+  it('a decision names the user, verification, plan and time', () => {
     expect(decisionText(approval, question)).toBe('kim (unverified, self) approved plan 3f2a9c81e4d0 at 2026-03-01 10:00 UTC');
     expect(decisionText({ ...approval, verdict: 'reject', standing: 'verified' }, undefined)).toBe('kim rejected the plan at 2026-03-01 10:00 UTC');
   });
 
-  it('who may decide is whom policy names, else who may maintain the repository', () => {
+  it('approvers default to repository maintainers', () => {
     expect(approversText(question)).toMatch(/^repository maintainers and admins, except the commit author/);
     expect(approversText({ ...question, approvers: ['kim', 'lou'] })).toMatch(/^kim, lou, except the commit author/);
     expect(approversText({ ...question, approvers: [] })).toBe('none configured in lockkeeper.yaml');
   });
 });
 
-describe('a plan that waits for an answer', () => {
-  it('is shown at a terminal with its digest, until when, and what to type, none of it broken', () => {
+describe('a plan awaiting approval', () => {
+  it('shows its digest, expiry and unwrapped commands in the terminal', () => {
     expect(terminal(asks(), 40)).toContain(`
 This plan requires approval:
   Plan     3f2a9c81e4d0
@@ -79,7 +76,7 @@ This plan requires approval:
 Waiting for approval: 1 to create. 0 resources managed;`);
   });
 
-  it.each(['comment', 'check'] as const)('is shown in the %s with digest, expiry, who may decide, and what to type', (surface) => {
+  it.each(['comment', 'check'] as const)('shows its digest, expiry, approvers and commands in the %s', (surface) => {
     const text = surface === 'comment' ? renderComment(asks()).body : renderCheck(asks()).summary;
     for (const part of [
       digest,
@@ -96,7 +93,7 @@ Waiting for approval: 1 to create. 0 resources managed;`);
     ['destroy', {}, '**Approval required to destroy**', 'Destroy waiting for approval: 2 to delete'],
     ['prune', {}, '**Approval required to prune**', 'Prune waiting for approval: 2 to delete'],
     ['prune', { undoes: 'cff5f27b9268a0' }, '**Approval required to undo** what run `cff5f27b9268`', 'Undo waiting for approval: 2 to delete'],
-  ] as const)('that takes away (%s) says so, and names everything it deletes before anything else', (kind, more, asks_, title) => {
+  ] as const)('for a %s names the kind and lists deletions first', (kind, more, asks_, title) => {
     const gone = (key: string, label: string) => changeOf(key, { kind: 'delete', label });
     const lines = [
       lineOf('invite', { status: 'unchanged' }),
@@ -113,7 +110,7 @@ Waiting for approval: 1 to create. 0 resources managed;`);
     expect(renderCheck({ ...report, status: 'rejected' }).title).toBe(`${title.split(' ')[0]} rejected, no changes made`);
   });
 
-  it('says what leaves the plan and stays, and types its commands for the stack that asks', () => {
+  it('lists orphans and adds the installation name to commands', () => {
     const drift = [
       { kind: 'orphan', adapter: 'clerk', op: 'redirect_allow', resource: { key: 'redirect:x', label: 'Clerk redirect x' }, message: '' },
     ] as const;
@@ -122,18 +119,18 @@ Waiting for approval: 1 to create. 0 resources managed;`);
     expect(body).toContain(`\`lockkeeper approve ${digest.slice(0, 12)} --stack releases\``);
   });
 
-  it('keeps its question in a comment that is too long for its lines', () => {
+  it('keeps the approval section in a truncated comment', () => {
     const many = Array.from({ length: 3_000 }, (_, at) => lineOf(`line-${at}`, { status: 'create', changes: [changeOf(`key-${at}`)] }));
     const { body } = renderComment(asks({ lines: many }));
     expect(body.length).toBeLessThan(60_001);
     expect(body).toContain(digest);
   });
 
-  it('is told to programs in the status block', () => {
+  it('appears in the status block', () => {
     expect(JSON.parse(statusJson(asks({ stops: [stop] })))).toMatchObject({ status: 'awaiting', question, stale: { cause: 'state', replanned: next } });
   });
 
-  it('says how often the world moved before, on every surface', () => {
+  it('lists earlier stops in every channel', () => {
     const report = asks({ stops: [stop, { ...stop, round: 2, step: 'db', cause: 'drift' }] });
     for (const text of [terminal(report, 400), renderComment(report).body, renderCheck(report).summary]) {
       expect(text).toContain('The ledger changed after plan 3f2a9c81e4d0 was approved.');
@@ -142,8 +139,8 @@ Waiting for approval: 1 to create. 0 resources managed;`);
   });
 });
 
-describe('a run that people decided on', () => {
-  it.each(['complete', 'rejected', 'failed'] as const)('that is %s names them on every surface', (status) => {
+describe('a run with decisions', () => {
+  it.each(['complete', 'rejected', 'failed'] as const)('lists them in every channel when %s', (status) => {
     const report = reportOf({ status, question, decisions: [approval], lines: [lineOf('db')] });
     for (const text of [terminal(report, 400), renderComment(report).body, renderCheck(report).summary]) {
       expect(text).toContain('kim (unverified, self) approved plan 3f2a9c81e4d0');
@@ -153,7 +150,7 @@ describe('a run that people decided on', () => {
   });
 });
 
-describe('a problem of the run that one of its lines tells', () => {
+describe('an error shared by a run and a line', () => {
   const problem = { code: 'SECRET_UNRESOLVED', message: 'the variable DSN is not set' } as const;
   const report = reportOf({ status: 'failed', problem, lines: [lineOf('db', { status: 'failed', problem })] });
 
@@ -161,13 +158,13 @@ describe('a problem of the run that one of its lines tells', () => {
     ['terminal', (one: RunReport) => terminal(one, 400)],
     ['comment', (one: RunReport) => renderComment(one).body],
     ['check', (one: RunReport) => renderCheck(one).summary],
-  ])('is told once on the %s', (_, render) => {
+  ])('appears once in the %s', (_, render) => {
     expect(render(report).split(problem.message)).toHaveLength(2);
     expect(render({ ...report, lines: [] }).split(problem.message)).toHaveLength(2);
   });
 });
 
-it('lets no foreign name in a question, stop or decision leave its place', () => {
+it('escapes untrusted names in approval requests, stops and decisions', () => {
   fc.assert(
     fc.property(hostile, (text) => {
       const report = asks({

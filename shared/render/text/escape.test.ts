@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { hostile } from '../../../test/support/reports/hostile.ts';
 import { asciiJson, code, htmlCode, jsonBlock, message, plain, prose } from './escape.ts';
 
-describe('text of others inside Markdown', () => {
+describe('untrusted text in Markdown', () => {
   it.each([
     ['mentions nobody', 'ask @acme/owners', 'ask @&#8203;acme/owners'],
     ['names no issue', 'fixes #12 and GH-7', 'fixes #&#8203;12 and GH-&#8203;7'],
@@ -32,7 +32,7 @@ describe('text of others inside Markdown', () => {
     );
   });
 
-  it('is cut between characters, and says that it was cut', () => {
+  it('is truncated at a character boundary with an ellipsis', () => {
     expect(plain('😀'.repeat(10), 5)).toBe('😀😀…');
     expect(prose('x'.repeat(2000))).toHaveLength(1001);
   });
@@ -51,7 +51,7 @@ describe('names and values as code', () => {
     expect(code(text)).toBe(shown);
   });
 
-  it('is one balanced span, whatever goes in', () => {
+  it('is one balanced span for any input', () => {
     fc.assert(
       fc.property(hostile, (text) => {
         expect(code(text)).toMatch(/^(?:`[^`|<>\r\n]+`|<code>[^`|<>@:*_[\]\r\n]+<\/code>)$/u);
@@ -59,7 +59,7 @@ describe('names and values as code', () => {
     );
   });
 
-  it('in a line of HTML holds no tag but its own', () => {
+  it('cannot add tags in HTML', () => {
     fc.assert(
       fc.property(hostile, (text) => {
         expect(htmlCode(text).slice('<code>'.length, -'</code>'.length)).not.toMatch(/[<>@\r\n]/);
@@ -68,8 +68,8 @@ describe('names and values as code', () => {
   });
 });
 
-describe('JSON for programs', () => {
-  it('says the same in ASCII, without anything that could end its fence', () => {
+describe('asciiJson', () => {
+  it('round-trips and cannot close its fence', () => {
     fc.assert(
       fc.property(fc.oneof(hostile, fc.jsonValue()), (value) => {
         const json = asciiJson(value);
@@ -93,7 +93,7 @@ describe('a message', () => {
     expect(message(text)).toBe(shown);
   });
 
-  it('opens no code that it does not end, and is prose outside of it, whatever text goes in', () => {
+  it('has balanced code spans and escaped prose for any input', () => {
     fc.assert(
       fc.property(hostile, (text) => {
         const outside = message(text)

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { lineOf } from '../../../test/support/reports/report.ts';
 import { count, lineStyle, statusStyles } from './labels.ts';
 
-describe('the words for a line’s status', () => {
+describe('line status labels', () => {
   it.each([
     ['create', '+'],
     ['update', '~'],
@@ -18,7 +18,7 @@ describe('the words for a line’s status', () => {
     expect(statusStyles[status].symbol).toBe(symbol);
   });
 
-  it('that a run only planned are no deeds once it is over, and those that an earlier round did are', () => {
+  it('distinguish unapplied changes from those applied in an earlier round', () => {
     const planned = lineOf('db', { status: 'create' });
     expect(lineStyle(planned, { kind: 'apply', status: 'awaiting' })).toMatchObject({ symbol: '+', word: 'create', tone: 'done' });
     expect(lineStyle(planned, { kind: 'plan', status: 'failed' })).toMatchObject({ word: 'create' });
@@ -32,7 +32,7 @@ describe('the words for a line’s status', () => {
     });
   });
 
-  it('counts in the singular and the plural', () => {
+  it('count pluralizes', () => {
     expect([count(0, 'line'), count(1, 'line'), count(2, 'line'), count(2, 'entry', 'entries')]).toEqual(['0 lines', '1 line', '2 lines', '2 entries']);
   });
 });

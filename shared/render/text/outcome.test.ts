@@ -4,7 +4,7 @@ import type { LineStatus, RunKind, RunReport, RunStatus } from '../../model/run/
 import { outcomeOf } from './outcome.ts';
 
 const withLines = (...statuses: LineStatus[]): Partial<RunReport> => ({ lines: statuses.map((status, at) => lineOf(`line-${at}`, { status })) });
-/** A plan's lines, each with what it would do to its resources; the first of them names its status. */
+/** Builds lines from their change kinds. The first kind is the line's status. */
 const withChanges = (...lines: ('create' | 'update' | 'unchanged' | 'delete')[][]) => ({
   lines: lines.map((kinds, at) =>
     lineOf(`line-${at}`, {
@@ -16,7 +16,7 @@ const withChanges = (...lines: ('create' | 'update' | 'unchanged' | 'delete')[][
 const gone = (id: string) => lineOf(id, { status: 'destroyed', notes: { destroyed: 'thing x' } });
 const failing = lineOf('db', { status: 'failed', problem: { code: 'PROVIDER_INVALID', message: 'no' } });
 
-describe('what the end of a run is called', () => {
+describe('outcome titles', () => {
   it.each<[Partial<RunReport>, string]>([
     [{ kind: 'plan', ...withChanges(['create', 'create', 'update', 'unchanged']) }, 'Would update 1, create 2, leave 1'],
     [{ kind: 'plan', lines: [...withChanges(['create']).lines, lineOf('b', { status: 'pending' })] }, 'Would create 1, 1 line pending'],
@@ -69,7 +69,7 @@ describe('what the end of a run is called', () => {
   const kinds: RunKind[] = ['plan', 'apply', 'destroy'];
   const linesOfAllKinds = withLines('create', 'update', 'unchanged', 'pending', 'blocked', 'error', 'applied', 'waiting', 'failed', 'rolled_back', 'destroyed');
 
-  it.each(kinds.flatMap((kind) => statuses.map((status) => [kind, status] as const)))('%s that ends %s is said in ten words', (kind, status) => {
+  it.each(kinds.flatMap((kind) => statuses.map((status) => [kind, status] as const)))('a %s with status %s has at most ten words', (kind, status) => {
     for (const changes of [{}, linesOfAllKinds, withLines('create', 'update', 'unchanged', 'pending'), { lines: [failing], kept: ['x', 'y'], managed: 7 }]) {
       const { title } = outcomeOf(reportOf({ kind, status, ...changes }));
       expect(title.split(' ').length, title).toBeLessThanOrEqual(10);

@@ -22,7 +22,7 @@ describe('shortening', () => {
     expect(left).toEqual(['1 of 1']);
   });
 
-  it('shows no frame around nothing', () => {
+  it('omits the frame of an empty block', () => {
     expect(shorten([block([], 0), block(['too long for this'], 1)], 10)).toEqual({ text: '', left: ['1 of 1'] });
   });
 

@@ -10,7 +10,7 @@ async function stored(): Promise<RunReport> {
 }
 
 describe('a stored report', () => {
-  it('is shown as it is, with whatever a later version has added to it', async () => {
+  it('may have fields from a newer version', async () => {
     const report = { ...(await stored()), added: 'later' };
     expect(validateStoredReport(report, 'It')).toBe(report);
   });
@@ -22,7 +22,7 @@ describe('a stored report', () => {
     ['a note that is no text', 'lines.0.notes.a', ({ lines: [first] }) => ({ lines: [{ ...first, notes: { a: null } }] })],
     ['a warning of a code that nobody knows', 'warnings.0', () => ({ warnings: [{ code: 'constructor', message: 'x' }] })],
     ['a time that is none', 'question.expiresAt', () => ({ question: { digest: 'd', expiresAt: 'soon' } })],
-  ])('with %s is told to be damaged, and where', async (_what, at, change) => {
+  ])('with %s is reported as corrupt, with the path', async (_what, at, change) => {
     const report = await stored();
     const damaged = { ...report, ...change(report) } as RunReport;
     expect(() => validateStoredReport(damaged, 'The report of run r')).toThrow(`The report of run r is damaged at ${at}: it cannot be shown.`);

@@ -2,12 +2,12 @@ import { expect, it } from 'vitest';
 import { painter } from '../terminal/paint.ts';
 import { wrapLines } from './wrap.ts';
 
-it('breaks no word, however narrow the screen, and sets what follows in below its row', () => {
+it('keeps words whole and indents continuation rows', () => {
   expect(wrapLines('  error PLAN_MISSING There is no plan.\nshort', 20)).toBe('  error PLAN_MISSING\n    There is no\n    plan.\nshort');
   expect(wrapLines('x'.repeat(40), 20)).toBe('x'.repeat(40));
 });
 
-it('breaks no command, which is typed as it stands; a backtick that nothing closes begins none', () => {
+it('keeps commands whole and ignores unmatched backticks', () => {
   expect(wrapLines('Type `lockkeeper plan --sim` or nothing.', 14)).toBe('Type\n  `lockkeeper plan --sim`\n  or nothing.');
   expect(wrapLines('    lockkeeper plan --sim', 14)).toBe('    lockkeeper plan --sim');
   expect(wrapLines('a ` b c', 3)).toBe('a `\n  b\n  c');
@@ -18,7 +18,7 @@ it('does not count colours', () => {
   expect(wrapLines(text, 18)).toBe(text);
 });
 
-it('leaves everything as it is where there is no screen', () => {
+it('does not wrap without a width', () => {
   const text = 'word '.repeat(100);
   expect(wrapLines(text)).toBe(text);
 });

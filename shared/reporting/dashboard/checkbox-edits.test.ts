@@ -21,42 +21,42 @@ const edit = (login: string | null, body: string | null): IssueEdit => {
   const by = login === null ? null : { login, type: login.endsWith('[bot]') ? 'Bot' : 'User', ours: login === 'lockkeeper[bot]' };
   return { at: `2026-01-06T09:00:${String(second).padStart(2, '0')}Z`, by, body };
 };
-/** Newest first, as the host has them. */
+/** Reverses the edits, because GitHub returns the newest first. */
 const who = (...oldestFirst: readonly IssueEdit[]): Record<string, string> =>
   Object.fromEntries(
     findCheckboxEdits(oldestFirst.toReversed()).map(({ marker, ticked, by }) => [marker.box, `${by.login} ${ticked ? 'ticked' : 'took it back'}`]),
   );
 const ours = (...ticked: readonly CheckboxMarker['box'][]) => edit('lockkeeper[bot]', bodyOf(...ticked));
 
-describe('who ticked, by the history of the body (I7)', () => {
-  it('is whoever made the first state in which the box is ticked, whoever edited it after', () => {
+describe('checkbox attribution (I7)', () => {
+  it('credits the first user who selected it, not later editors', () => {
     expect(who(ours(), edit('kim', bodyOf('apply')), edit('robin', `${bodyOf('apply')}\nhello`))).toEqual({ apply: 'kim ticked' });
   });
 
-  it('is each for the box of their own', () => {
+  it('credits each checkbox separately', () => {
     expect(who(ours(), edit('kim', bodyOf('apply')), edit('robin', bodyOf('apply', 'repair')))).toEqual({ apply: 'kim ticked', repair: 'robin ticked' });
   });
 
-  it('is whoever ticked a box that a write of ours went over', () => {
+  it('keeps a selection that Lockkeeper overwrote', () => {
     expect(who(ours(), edit('kim', bodyOf('apply')), ours())).toEqual({ apply: 'kim ticked' });
   });
 
-  it('is the last who ticked, where somebody took it back between', () => {
+  it('credits the last user after the checkbox was cleared', () => {
     expect(who(ours(), edit('kim', bodyOf('apply')), edit('robin', bodyOf()), edit('lee', bodyOf('apply')))).toEqual({ apply: 'lee ticked' });
     expect(who(ours(), edit('kim', bodyOf('apply')), edit('robin', bodyOf()))).toEqual({ apply: 'robin took it back' });
   });
 
-  it('is never us: a tick that we carried over is somebody’s already', () => {
+  it('never credits Lockkeeper', () => {
     expect(who(ours(), ours('apply'))).toEqual({});
   });
 
-  it('is nobody where the state before, the author or the body is not told', () => {
+  it('credits no user if the previous revision, author or body is missing', () => {
     expect(who(edit('kim', bodyOf('apply')))).toEqual({});
     expect(who(ours(), edit(null, bodyOf('apply')))).toEqual({});
     expect(who(ours(), edit('kim', null), edit('robin', bodyOf('apply')))).toEqual({});
   });
 
-  it('is an app where an app ticked, so that it can be refused', () => {
+  it('credits an app, so that the request can be refused', () => {
     expect(findCheckboxEdits([edit('renovate[bot]', bodyOf('apply')), ours()])).toMatchObject([{ by: { login: 'renovate[bot]', type: 'Bot' } }]);
   });
 });

@@ -4,17 +4,16 @@ import type { DashboardRequest } from '../../store/dashboard/dashboard-request.t
 import { type IssueItem, issueItemOf } from '../../store/dashboard/issue-item.ts';
 import type { Row } from '../../store/dashboard/row.ts';
 
-/** A bench whose repository has a dashboard; `production` is pushed to, `staging` too and not protected. */
+/** A harness with a dashboard. Pushes deploy to `production` and to the unprotected `staging`. */
 export function benchWithBoard(staging = '{}'): Workbench {
   const bench = openWorkbench('deployed');
   onBoard(bench, staging);
   return bench;
 }
 
-/** Gives a bench's repository a dashboard. */
 export const onBoard = (bench: Workbench, staging = '{}'): void => setPolicy(bench, staging);
 
-/** The policy as it lies at the tip of the default branch, and at every commit that is pushed after. */
+/** Sets the policy for the default branch and for later pushes. */
 export function setPolicy(bench: Workbench, staging: string, dashboard = '{enabled: true}'): void {
   policies.set(bench, `version: 1\nevents: {push: [staging]}\nenvironments: {staging: ${staging}}\ndashboard: ${dashboard}\n`);
   const tip = bench.code.tips.get('main') ?? commitOf('base');
@@ -23,7 +22,7 @@ export function setPolicy(bench: Workbench, staging: string, dashboard = '{enabl
 }
 const policies = new WeakMap<Workbench, string>();
 
-/** Pushes a commit with these lines, until it is quiet. */
+/** Pushes a commit and drains the queues. */
 export async function pushed(bench: Workbench, commit: string, changes: readonly object[]): Promise<void> {
   bench.clock.advance(1000);
   bench.code.history.push(commitOf(commit));
@@ -33,7 +32,7 @@ export async function pushed(bench: Workbench, commit: string, changes: readonly
   await bench.quiet();
 }
 
-/** Somebody edits the dashboard, and the webhook tells of it. */
+/** Edits the issue and delivers the webhook. */
 export async function edited(bench: Workbench, login: string, change: (body: string) => string): Promise<void> {
   const { number } = theIssue(bench);
   bench.code.issues.edit(number, login, change);
@@ -45,7 +44,7 @@ export async function told(bench: Workbench, login = 'mona', action: 'edited' | 
   await bench.happens({ format: 7, event: 'issues', action, repository, sender: { login, type: 'User' }, issue: { number } });
 }
 
-/** Ticks the first box of that kind in the body. */
+/** Selects the first checkbox of a kind. */
 export const ticking =
   (box: string) =>
   (body: string): string =>

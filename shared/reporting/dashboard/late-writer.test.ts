@@ -4,7 +4,7 @@ import { benchWithBoard, bodyNow, edited, issueNow, pushed, ticking } from './da
 
 const plan = [{ id: 'a', things: { x: '1' } }];
 
-/** What follows goes on while one call stands still, for longer than any function lives; then that call is made, too. */
+/** Stalls one call past the function timeout while the scenario runs, then completes it. */
 async function late(bench: Workbench, call: string, story: () => Promise<void>): Promise<void> {
   bench.fates.plan(0, 'frozen', (name) => name === call);
   const still = bench.fates.frozen();
@@ -23,7 +23,7 @@ async function late(bench: Workbench, call: string, story: () => Promise<void>):
 
 const open = (bench: Workbench) => bench.code.issues.kept.filter(({ open, gone }) => open && !gone).map(({ number }) => number);
 
-test.each(['table.list', 'issues.write'])('a writer that stood still at %s and comes late leaves no older body behind', async (call) => {
+test.each(['table.list', 'issues.write'])('a writer stalled at %s does not leave an outdated body', async (call) => {
   const bench = benchWithBoard();
   bench.code.people.set('mona', 'write');
   await pushed(bench, 'one', plan);
@@ -34,7 +34,7 @@ test.each(['table.list', 'issues.write'])('a writer that stood still at %s and c
   await late(bench, call, look);
 });
 
-test('of two issues that two writers made the first is kept, and the other is closed', async () => {
+test('if two writers create an issue, the second issue is closed', async () => {
   const bench = benchWithBoard();
   await late(bench, 'issues.create', () => pushed(bench, 'one', plan));
   expect(open(bench)).toEqual([issueNow(bench).number]);

@@ -49,8 +49,8 @@ const found = async (bench: Workbench, ...all: readonly Findings[]): Promise<Row
 const repair = (digest: string) => ({ repair: { digest: digest.repeat(64), lines: [] } });
 const [early, late] = ['2026-01-06T08:00:00.000Z', '2026-01-06T09:00:00.000Z'];
 
-describe('what a scan found, in its row', () => {
-  it('shows what is live behind what the plan has there, and since when', async () => {
+describe('recording a scan', () => {
+  it('stores expected and live values with the detection time', async () => {
     const row = await found(openWorkbench(), findings('s1', 1, early, [line('a', [drifted('x')])], repair('a')));
     expect(row.drift).toMatchObject({
       digest: 'a'.repeat(64),
@@ -59,21 +59,21 @@ describe('what a scan found, in its row', () => {
     });
   });
 
-  it('never replaces what a newer look found, whatever the clocks say (I11)', async () => {
+  it('never replaces newer findings, despite clock skew (I11)', async () => {
     const bench = openWorkbench();
     const newer = findings('s2', 2, early, [line('a', [])]);
     expect((await found(bench, newer, findings('s1', 1, late, [line('a', [drifted('x')])], repair('a')))).drift).toBeUndefined();
     expect((await found(bench, findings('s3', 2, late, [line('a', [drifted('x')])], repair('a')))).drift?.run).toBe('s3');
   });
 
-  it('keeps the run that first found the same, so that the box in front of people stays good', async () => {
+  it('keeps the run id of unchanged drift so that its checkbox stays valid', async () => {
     const bench = openWorkbench();
     const first = findings('s1', 1, early, [line('a', [drifted('x')])], repair('a'));
     expect((await found(bench, first, { ...first, run: 's2', asOf: { fence: 1, at: late } })).drift?.run).toBe('s1');
     expect((await found(bench, { ...first, run: 's3', asOf: { fence: 1, at: late }, ...repair('b') })).drift?.run).toBe('s3');
   });
 
-  it('R2.9 leaves the row as it was where it could not look, and counts that', async () => {
+  it('keeps the row and counts the failure when a read fails (R2.9)', async () => {
     const bench = openWorkbench();
     const problem = { code: 'PROVIDER_TIMEOUT', message: 'nothing came' } as const;
     const failed = line('a', [drifted('x')], { looked: 'failed', failed: { step: 'check', problem, times: 3, since: early } });
@@ -84,7 +84,7 @@ describe('what a scan found, in its row', () => {
     expect(await found(bench, broken)).toMatchObject({ failed: { code: 'PLAN_MISSING' }, drift: { digest: 'a'.repeat(64) } });
   });
 
-  it('R2.9 keeps what is pending of a line that a run was in the way of, and takes what is new of the others once all were seen', async () => {
+  it('keeps pending changes of a busy line until every line is scanned (R2.9)', async () => {
     const bench = openWorkbench();
     const { drifted: _drifted, ...wanted } = drifted('x');
     const pending = line('a', [{ ...wanted, pending: true }]);
@@ -96,7 +96,7 @@ describe('what a scan found, in its row', () => {
     expect(seen.pending).toBeUndefined();
   });
 
-  it('R2.6 of some lines says nothing of what is pending, and of drift only where it saw all of it', async () => {
+  it('of some lines keeps pending changes and updates drift only if it covers all of it (R2.6)', async () => {
     const bench = openWorkbench();
     await found(bench, findings('s1', 1, early, [line('a', [drifted('x')]), line('b', [drifted('y')])], repair('a')));
     const partly = await found(bench, findings('s2', 1, late, [line('a', [])], { partial: true }));
@@ -105,7 +105,7 @@ describe('what a scan found, in its row', () => {
     expect(all.drift).toMatchObject({ counts: { changed: 1 }, digest: 'b'.repeat(64) });
   });
 
-  it('R2.18, R2.25 counts a resource that has something pending, too, in that box alone, and names it there', async () => {
+  it('counts a drifted resource with pending changes only under Apply (R2.18, R2.25)', async () => {
     const both = { ...drifted('x'), pending: true as const };
     const boxes = { ...repair('a'), apply: { digest: 'c'.repeat(64), lines: [] } };
     const row = await found(openWorkbench(), findings('s1', 1, early, [line('a', [both, drifted('y')])], boxes));
@@ -113,7 +113,7 @@ describe('what a scan found, in its row', () => {
     expect(row.pending?.changes).toMatchObject([{ line: 'a', change: { label: 'x' }, drifted: 'changed', firstSeen: early }]);
   });
 
-  it('R2.6, R2.18 tells below what is pending what some lines alone show of it, and is not sure of a row that does not know it', async () => {
+  it('of some lines merges drift into pending changes, or marks the row uncertain (R2.6, R2.18)', async () => {
     const bench = openWorkbench();
     const { drifted: _drifted, firstSeen: _firstSeen, ...wanted } = drifted('x');
     const boxes = { apply: { digest: 'c'.repeat(64), lines: [] } };
@@ -130,7 +130,7 @@ describe('what a scan found, in its row', () => {
     expect([nobodyLooked.unsure, nobodyLooked.drift]).toEqual([true, undefined]);
   });
 
-  it('R2.30 is nowhere where the run has no row', async () => {
+  it('stores nothing without a dashboard (R2.30)', async () => {
     const bench = openWorkbench();
     await recordScanOnDashboard(bench.world(), {}, findings('s1', 1, early, [line('a', [drifted('x')])], repair('a')));
     expect(bench.memory.items()).toEqual([]);

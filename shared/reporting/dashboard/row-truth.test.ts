@@ -29,7 +29,7 @@ const benchWithScans = (staging = '{drift: {enabled: true}}'): Workbench => {
   return bench;
 };
 
-/** `x` was edited outside and put back by a tick; `y` is pending: its push met the edit. */
+/** Drift in `x` blocked a push and was then repaired, leaving `y` pending. */
 async function pendingAfterRepair(): Promise<Workbench> {
   const bench = benchWithScans();
   await pushed(bench, 'one', released);
@@ -44,7 +44,7 @@ async function pendingAfterRepair(): Promise<Workbench> {
 const stateNow = (bench: Workbench): string => rowsNow(bench).map(rowState).join();
 
 describe('a row', () => {
-  it('R2.9 keeps what is pending, and its box, while nothing can be looked at', async () => {
+  it('keeps its pending changes and checkbox while scans fail (R2.9)', async () => {
     const bench = await pendingAfterRepair();
     const [before] = rowsNow(bench);
     expect(before?.pending?.digest).toBeDefined();
@@ -63,7 +63,7 @@ describe('a row', () => {
     expect(stateNow(bench)).toBe('pending');
   });
 
-  it('R2.9 of which the first look failed is not looked at yet, and not in sync', async () => {
+  it('is not in sync if its first scan failed (R2.9)', async () => {
     const bench = benchWithScans();
     await pushed(bench, 'one', released);
     await bench.memory.table.write({ pk: `DASH#${repository.id}`, sk: 'ROW#main#staging' }, { remove: ['seen', 'applied'] }, { is: 'always' });
@@ -75,7 +75,7 @@ describe('a row', () => {
     expect(stateNow(bench)).toBe('in-sync');
   });
 
-  it('keeps a preview that failed until a look has seen every line', async () => {
+  it('keeps a plan failure until every line is scanned', async () => {
     const bench = benchWithScans();
     await pushed(bench, 'one', released);
     await pushed(bench, 'two', [{ id: 'a', op: 'nonsense' }]);
@@ -86,7 +86,7 @@ describe('a row', () => {
     expect(stateNow(bench)).toBe('preview-failed');
   });
 
-  it('is not in sync once it was destroyed: a look tells what is missing', async () => {
+  it('is rescanned after a destroy', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', released);
     await bench.command({ intent: 'destroy', commit: 'one', environment: 'staging', scope: 'main', branch: 'main' });
@@ -97,7 +97,7 @@ describe('a row', () => {
     expect(bodyNow(bench)).not.toContain('Recently deployed');
   });
 
-  it('is looked at by whoever repeats the end of the run, where a death cut the look off, and once (P1)', async () => {
+  it('is rescanned exactly once when a crash interrupts the end of a run (P1)', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', released);
     const id = await bench.command({ intent: 'destroy', commit: 'one', environment: 'staging', scope: 'main', branch: 'main' });
@@ -113,7 +113,7 @@ describe('a row', () => {
     expect(looks().map(({ pk }) => pk)).toEqual([look?.pk]);
   });
 
-  it('is not in sync where the newest commit failed: a look tells what of it is pending', async () => {
+  it('is rescanned for pending changes after a failed apply', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', released);
     bench.provider.faults.fail(({ method }) => method !== 'GET', refused, 1);
@@ -124,7 +124,7 @@ describe('a row', () => {
     expect(bodyNow(bench)).toMatch(/\*\*Apply\*\* 1 pending change/);
   });
 
-  it('is not in sync either where that look is refused', async () => {
+  it('is not in sync if that rescan fails', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', released);
     bench.provider.faults.fail(({ method }) => method !== 'GET', refused, 500);
@@ -132,7 +132,7 @@ describe('a row', () => {
     expect(stateNow(bench)).not.toBe('in-sync');
   });
 
-  it('R2.18 is pending beside what drifted, and no failed preview, where a push met drift that is known: what it would have read is read', async () => {
+  it('shows pending changes, not a plan failure, when known drift blocks a push (R2.18)', async () => {
     const bench = benchWithScans();
     await pushed(bench, 'one', released);
     bench.provider.edit('x', 'by hand');
@@ -144,7 +144,7 @@ describe('a row', () => {
     expect(rowsNow(bench)).toMatchObject([{ pending: { counts: { update: 1 } }, drift: { counts: { changed: 1 } } }]);
   });
 
-  it('shows both where a push met drift that nobody knew of, scheduled scans or not, and looks once for it', async () => {
+  it('is rescanned once when new drift blocks a push, even with scheduled scans off', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', released);
     bench.provider.edit('x', 'by hand');
@@ -154,13 +154,13 @@ describe('a row', () => {
     expect(bench.memory.items().filter(({ sk, kind }) => sk === 'META' && kind === 'drift')).toHaveLength(1);
   });
 
-  it('names no commit as deployed for a repair, which deploys none', async () => {
+  it('does not record a repair as a deployment', async () => {
     const bench = await pendingAfterRepair();
     expect(bench.provider.find('x')?.value).toBe('1');
     expect(rowsNow(bench)[0]?.applied?.commit).toBe(bench.code.history[0]);
   });
 
-  it('says which run repaired it and for whom, until something is deployed', async () => {
+  it('shows the last repair until the next deployment', async () => {
     const bench = await pendingAfterRepair();
     expect(rowsNow(bench)[0]).toMatchObject({ repaired: { by: 'mona' } });
     expect(bodyNow(bench)).toMatch(/🔧 Drift repaired by `mona` in run `\w{12}` on .*\./);
@@ -169,7 +169,7 @@ describe('a row', () => {
     expect(bodyNow(bench)).not.toContain('🔧');
   });
 
-  it('keeps the run that deployed something where a later one found nothing to do', async () => {
+  it('keeps the last deployment after a no-op run', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', released);
     const [before] = rowsNow(bench);
@@ -180,13 +180,11 @@ describe('a row', () => {
     expect(row?.applied).toEqual(before?.applied);
   });
 
-  it('counts what is left of lines that the plan does not have any more', async () => {
+  it('counts orphans', async () => {
     const bench = benchWithScans();
     await pushed(bench, 'one', released);
     await pushed(bench, 'two', released.slice(0, 1));
-    expect(bodyNow(bench)).toContain(
-      '🧹 1 resource is no longer in the plan. Run `lockkeeper prune --env staging --branch main` to list it.',
-    );
+    expect(bodyNow(bench)).toContain('🧹 1 resource is no longer in the plan. Run `lockkeeper prune --env staging --branch main` to list it.');
     await scanned(bench);
     expect(rowsNow(bench)[0]?.orphans).toBe(1);
     await pushed(bench, 'three', released);

@@ -11,7 +11,7 @@ async function first(bench: Workbench): Promise<void> {
   before = bodyNow(bench);
 }
 
-/** Somebody who may not ticks a box and types into the body: the tick is theirs, answered once, and the body is what the table says. */
+/** An unauthorized user selects a checkbox and edits the text. The request must be refused once and the body restored. */
 async function tickedAndTyped(bench: Workbench): Promise<void> {
   await edited(bench, 'kim', (body) => `${ticking('rescan')(body)}\r\nhello`);
   await bench.quiet();

@@ -27,7 +27,7 @@ import { updateDashboardIssue } from './update-issue.ts';
 const changes = [{ id: 'a', things: { x: '1' } }];
 
 describe('the dashboard issue', () => {
-  it('R2.30 is not there, nor any item of it, where policy says nothing of it', async () => {
+  it('is not created unless policy enables it (R2.30)', async () => {
     const bench = openWorkbench('deployed');
     await bench.push('one', changes);
     await bench.quiet();
@@ -35,7 +35,7 @@ describe('the dashboard issue', () => {
     expect(bench.memory.items().filter(({ pk }) => pk.startsWith('DASH#'))).toEqual([]);
   });
 
-  it('is made with the first push, and says that the row is in sync once it is released', async () => {
+  it('is created by the first push and shows the row in sync', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', changes);
     expect(rowsNow(bench)).toMatchObject([{ plan: 'main', environment: 'staging', applied: { by: 'mona' } }]);
@@ -45,7 +45,7 @@ describe('the dashboard issue', () => {
     expect(bench.code.issues.kept).toHaveLength(1);
   });
 
-  it('says of a run that failed how it ended, and forgets that with the next that does not', async () => {
+  it('shows a failed run until the next success', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', changes);
     await pushed(bench, 'two', [{ id: 'a', op: 'nonsense' }]);
@@ -54,7 +54,7 @@ describe('the dashboard issue', () => {
     expect(bodyNow(bench)).toContain('### In sync (1)');
   });
 
-  it('shows what a gated run asks about as pending, with a box for exactly that', async () => {
+  it('shows a plan awaiting approval as pending, with a matching checkbox', async () => {
     const bench = benchWithBoard('{protected: true}');
     await pushed(bench, 'one', changes);
     expect(bodyNow(bench)).toContain('### Pending (1)');
@@ -67,7 +67,7 @@ describe('the dashboard issue', () => {
     });
   });
 
-  it('is rebuilt when somebody empties it, cuts it off or types into it', async () => {
+  it('is restored after manual edits', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', changes);
     const body = bodyNow(bench);
@@ -78,7 +78,7 @@ describe('the dashboard issue', () => {
     }
   });
 
-  it('is not written when nothing of it changed', async () => {
+  it('is not rewritten when unchanged', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', changes);
     const { writes } = bench.code.issues;
@@ -88,7 +88,7 @@ describe('the dashboard issue', () => {
     expect(issueNow(bench).dirty).toBeUndefined();
   });
 
-  it('says once that policy has turned it off, and since when, and is back in the same issue when that is turned on again', async () => {
+  it('shows a notice when disabled and is reused when enabled again', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', changes);
     const { number } = theIssue(bench);
@@ -108,7 +108,7 @@ describe('the dashboard issue', () => {
     expect(issueNow(bench)).not.toHaveProperty('off');
   });
 
-  it('answers what was ticked before it was turned off, and only then says so', async () => {
+  it('finishes active requests before showing the disabled notice', async () => {
     const bench = benchWithBoard();
     bench.code.people.set('mona', 'write');
     await pushed(bench, 'one', changes);
@@ -150,7 +150,7 @@ describe('the dashboard issue', () => {
     expect(issueNow(bench).dirty).toBeDefined();
   });
 
-  it('tells that a scan is at work, and that none is once it has ended, and forgets a run of which nobody told the end', async () => {
+  it('shows scans in progress and drops finished runs', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', changes);
     const plan = { name: 'main', path: 'release.plan.yaml' };
@@ -171,7 +171,7 @@ describe('the dashboard issue', () => {
     expect(bodyNow(bench)).not.toContain('scanning');
   });
 
-  it('is opened again when somebody closes it, and made anew when somebody deletes it', async () => {
+  it('is reopened when closed and recreated when deleted', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', changes);
     const { number } = theIssue(bench);
@@ -199,7 +199,7 @@ describe('the dashboard issue', () => {
     expect(issueNow(bench).number).toBe(number);
   });
 
-  it('of somebody else is none, whatever it says', async () => {
+  it('must have been created by the App', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', changes);
     const other = bench.code.issues.open('mallory', 'lockkeeper', bodyNow(bench));
@@ -211,7 +211,7 @@ describe('the dashboard issue', () => {
     expect(issueNow(bench).number).not.toBe(other);
   });
 
-  it('of a newer version is left alone, and so it is once somebody edits that', async () => {
+  it('is left untouched if a newer version wrote it, even after a user edit', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', changes);
     const newer = bodyNow(bench).replace('v="1"', 'v="2"').replace('In sync', 'Something new');
@@ -224,7 +224,7 @@ describe('the dashboard issue', () => {
     expect(bodyNow(bench)).toBe(`${newer}.`);
   });
 
-  it('is written on when a person raises the version in its first line (I7)', async () => {
+  it('ignores a marker version raised by a user (I7)', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', changes);
     const body = bodyNow(bench);
@@ -233,7 +233,7 @@ describe('the dashboard issue', () => {
     expect(bodyNow(bench)).toBe(body);
   });
 
-  it('stays as it is where issues are turned off, which keeps no run from ending and is said', async () => {
+  it('reports disabled issues without blocking runs', async () => {
     const bench = benchWithBoard();
     bench.code.issues.off = true;
     await pushed(bench, 'one', changes);
@@ -262,7 +262,7 @@ describe('the dashboard issue', () => {
     expect(at.length).toBeLessThanOrEqual(4);
   });
 
-  it('says that an environment is frozen, and that it is no longer', async () => {
+  it('shows a freeze until it ends', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', changes);
     const policy = policyFrom('version: 1\nenvironments: {staging: {}}\n');
@@ -275,7 +275,7 @@ describe('the dashboard issue', () => {
     expect(bodyNow(bench)).not.toContain('🧊');
   });
 
-  it('stays as it is while there is a mistake in the policy, and nothing dies of that', async () => {
+  it('stays unchanged without crashing while the policy is invalid', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', changes);
     const body = bodyNow(bench);
@@ -290,7 +290,7 @@ describe('the dashboard issue', () => {
     expect(bodyNow(bench)).toBe(body);
   });
 
-  it('has one writer at a time: another comes back later, and finds nothing to do', async () => {
+  it('has one writer at a time', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', changes);
     bench.code.issues.edit(theIssue(bench).number, 'kim', () => 'gone');
@@ -305,7 +305,7 @@ describe('the dashboard issue', () => {
     expect(issueNow(bench).dirty).toBeUndefined();
   });
 
-  it('is written again for what changed while it was written (I10)', async () => {
+  it('is updated again for changes made during a write (I10)', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', changes);
     const body = bodyNow(bench);
@@ -323,7 +323,7 @@ describe('the dashboard issue', () => {
     expect(bodyNow(bench)).toBe(body);
   });
 
-  it('is not written within three seconds of the last time, whoever asks', async () => {
+  it('delays a write within three seconds of the last', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', changes);
     await edited(bench, 'kim', () => 'gone');
@@ -335,7 +335,7 @@ describe('the dashboard issue', () => {
     expect(issueNow(bench).dirty).toBeUndefined();
   });
 
-  it('is written more slowly once it was written three hundred times in an hour', () => {
+  it('slows down after 300 writes in an hour', () => {
     const now = Date.parse('2026-01-06T09:30:00.000Z');
     const item = { repository, wroteAt: now, hour: now / 3_600_000 - 0.5 };
     expect([299, 300].map((writes) => nextWriteAt({ ...item, writes }, now) - now)).toEqual([3000, 20_000]);
@@ -344,7 +344,7 @@ describe('the dashboard issue', () => {
     expect(countIssueWrite({ ...item, writes: 300 }, now + 3_600_000)).toMatchObject({ writes: 1 });
   });
 
-  it('is written by the sweep when every message of it was lost', async () => {
+  it('is updated by the sweep if its messages are lost', async () => {
     const bench = benchWithBoard();
     await pushed(bench, 'one', changes);
     await markDashboardDirty(bench.world(), repository);
@@ -357,14 +357,14 @@ describe('the dashboard issue', () => {
   });
 });
 
-describe('a tick', () => {
+describe('a dashboard request', () => {
   const asking = async () => {
     const bench = benchWithBoard('{protected: true}');
     await pushed(bench, 'one', changes);
     return bench;
   };
 
-  it('is written down once, with whose edit made it', async () => {
+  it('is recorded once with its author', async () => {
     const bench = await asking();
     await edited(bench, 'kim', ticking('rescan'));
     await told(bench, 'kim');
@@ -372,7 +372,7 @@ describe('a tick', () => {
     expect(ticksNow(bench)).toMatchObject([{ box: 'rescan', by: { login: 'kim', type: 'User' } }]);
   });
 
-  it('of one person is not taken for another’s whose event came first', async () => {
+  it('is attributed correctly when webhooks arrive out of order', async () => {
     const bench = await asking();
     await edited(bench, 'kim', ticking('rescan'));
     bench.code.issues.edit(theIssue(bench).number, 'lee', ticking('apply'));
@@ -380,7 +380,7 @@ describe('a tick', () => {
     expect(Object.fromEntries(ticksNow(bench).map(({ box, by }) => [box, by?.login]))).toEqual({ rescan: 'kim', apply: 'lee' });
   });
 
-  it('that lands between our read and our write is not lost', async () => {
+  it('is not lost between the read and write of the issue', async () => {
     const bench = await asking();
     bench.code.issues.edit(theIssue(bench).number, 'lee', (body) => `${body}.`);
     await told(bench, 'lee');
@@ -396,7 +396,7 @@ describe('a tick', () => {
     expect(ticksNow(bench)).toMatchObject([{ box: 'rescan', by: { login: 'kim' } }]);
   });
 
-  it('that has everything looked at again is named beside the box', async () => {
+  it('for a rescan is shown next to the checkbox', async () => {
     const bench = await asking();
     bench.code.people.set('mona', 'write');
     expect(bodyNow(bench)).not.toContain('last requested');
@@ -408,7 +408,7 @@ describe('a tick', () => {
   const comments = (bench: Awaited<ReturnType<typeof asking>>): string[] =>
     [...bench.code.comments.values()].filter((body) => body.includes('lockkeeper ticks:'));
 
-  it('that came to nothing is told its person in one comment for all of ten minutes, which names them once', async () => {
+  it('that is refused shares one comment and mention per user per ten minutes', async () => {
     const bench = await asking();
     for (let count = 0; count < 12; count += 1) {
       await edited(bench, 'sam', ticking('rescan'));
@@ -425,7 +425,7 @@ describe('a tick', () => {
     expect(comments(bench)).toHaveLength(told.length + 1);
   });
 
-  it('of a bot comes to nothing, and nobody is told so', async () => {
+  it('from a bot is refused without a comment', async () => {
     const bench = await asking();
     bench.code.issues.edit(theIssue(bench).number, 'renovate[bot]', ticking('rescan'), 'Bot');
     await told(bench, 'renovate[bot]');
@@ -434,7 +434,7 @@ describe('a tick', () => {
     expect(comments(bench)).toEqual([]);
   });
 
-  it('that is taken back before anybody judged it counts for nothing, and may be made again', async () => {
+  it('can be withdrawn before processing and made again', async () => {
     const bench = await asking();
     bench.code.issues.edit(theIssue(bench).number, 'kim', ticking('apply'));
     bench.clock.advance(2000);
@@ -444,7 +444,7 @@ describe('a tick', () => {
     expect(ticksNow(bench)).toEqual([]);
   });
 
-  it.each(['repair', 'rescan', 'apply'])('I7 under a number that no box of ours had is none: %s', async (box) => {
+  it.each(['repair', 'rescan', 'apply'])('with a forged sequence number is ignored: %s (I7)', async (box) => {
     const bench = await asking();
     const row = `<!-- lockkeeper:${box} plan="${box === 'rescan' ? '' : 'main'}" env="${box === 'rescan' ? '' : 'staging'}" run="r" digest="${'e'.repeat(64)}" no="999999" -->`;
     const forged = (body: string) => parseCheckboxes(body).find(({ marker }) => marker.box === box)?.marker;
@@ -463,7 +463,7 @@ describe('a tick', () => {
     expect(ticksNow(bench)).toMatchObject([{ by: { login: 'mona' }, no: 0 }]);
   });
 
-  it('of a box whose former answers are forgotten by now is taken all the same', async () => {
+  it('is accepted after earlier requests for its checkbox have expired', async () => {
     const bench = await asking();
     await edited(bench, 'kim', ticking('rescan'));
     await bench.quiet();
@@ -478,7 +478,7 @@ describe('a tick', () => {
     expect(ticksNow(bench)).toMatchObject([{ box: 'rescan', no: 1 }]);
   });
 
-  it('I7 in a box that somebody wrote for a row that is not there is none', async () => {
+  it('for an unknown row is ignored (I7)', async () => {
     const bench = await asking();
     await edited(
       bench,

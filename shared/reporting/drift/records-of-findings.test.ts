@@ -28,12 +28,12 @@ const line = (more: Partial<LineFinding> = {}): LineFinding => ({
 const records = (lines: readonly LineFinding[], beside: readonly DriftItem[] = []) =>
   recordsOfFindings({ plan: 'shop', endedAt: '2026-11-30T10:00:00.000Z', lines, beside });
 const whose = ['member', 'engine', 'address', 'resourceType', 'node', 'instanceOf', 'observedAt', 'read'];
-/** What is said of one resource, beside whose it is. */
+/** A resource's record without its identity fields. */
 const said = (more: Partial<ScannedResource>) =>
   Object.fromEntries(records([line({ resources: [resource(more)] })]).flatMap((one) => Object.entries(one).filter(([name]) => !whose.includes(name))));
 
 describe('a scan as drift records (R3.1)', () => {
-  it('is of the plan, by lockkeeper, at the line and the key of its resource (R3.3, R3.17)', () => {
+  it('identifies the plan, engine, line and resource key (R3.3, R3.17)', () => {
     expect(records([line({ resources: [resource({ key: 'env:preview:feat/"x":NAME' })] })])).toEqual([
       {
         member: 'shop',
@@ -49,7 +49,7 @@ describe('a scan as drift records (R3.1)', () => {
     ]);
   });
 
-  it('says what was expected before, and what is live after', () => {
+  it('puts the expected value in before and the live value in after', () => {
     const fields = [{ path: 'value', before: literal('live'), after: literal('wanted') }];
     expect(said({ drifted: 'changed', change: change('update', ...fields) })).toEqual({
       status: 'drifted',
@@ -59,13 +59,13 @@ describe('a scan as drift records (R3.1)', () => {
     expect(said({ drifted: 'missing', change: change('create') })).toEqual({ status: 'missing' });
   });
 
-  it('keeps drift and what is pending apart: only what was never made is pending', () => {
+  it('marks only uncreated resources as pending', () => {
     expect(said({ pending: true, change: change('create') })).toEqual({ status: 'pending' });
     expect(said({ pending: true, change: change('update', { path: 'a', before: literal('1'), after: literal('2') }) })).toEqual({ status: 'in-sync' });
     expect(said({ pending: true, drifted: 'changed', change: change('update') })).toMatchObject({ status: 'drifted', attributes: [] });
   });
 
-  it('shows no value of the plan as what was expected where the plan has changed it, too: that never was there (R2.16)', () => {
+  it('omits the expected value if the plan also changed it (R2.16)', () => {
     const fields = [{ path: 'value', before: literal('live'), after: literal('never applied') }];
     expect(said({ drifted: 'changed', pending: true, change: change('update', ...fields) })).toEqual({
       status: 'drifted',
@@ -74,13 +74,13 @@ describe('a scan as drift records (R3.1)', () => {
     });
   });
 
-  it('calls what policy ignores, and is gone, neither in sync nor missing: nothing of it was compared (R3.20)', () => {
+  it('marks a missing but ignored resource as not compared (R3.20)', () => {
     const ignored = [{ reason: 'marketing changes it' }];
     expect(said({ ignored })).toMatchObject({ status: 'in-sync', attributesUnobserved: { reason: 'filtered' } });
     expect(said({ ignored, gone: true })).toEqual({ status: 'not-observed', unobserved: { reason: 'filtered', detail: 'ignored, marketing changes it' } });
   });
 
-  it('tells since when, the last clean look and the last run that wrote it, which are no part of what a digest is of; an edit that is another one has another digest', () => {
+  it('includes drift history but excludes it from the digest', () => {
     const drifted = (fingerprint: string, firstSeen: string) => {
       const found = { ...resource({ drifted: 'changed', fingerprint }), firstSeen };
       return records([line({ resources: [found], cleanAt: '2026-11-28T10:00:00.000Z', lastRun: 'r7' })]);
@@ -92,7 +92,7 @@ describe('a scan as drift records (R3.1)', () => {
     expect(digest('f2', '2026-11-29T10:00:00.000Z')).not.toBe(digest('f1', '2026-11-29T10:00:00.000Z'));
   });
 
-  it('shows no value of a secret, nor of a variable that is called like one (I1, R3.9, R3.11)', () => {
+  it('hides values of secrets and secret-looking names (I1, R3.9, R3.11)', () => {
     const hidden = { path: 'value', before: { state: 'sensitive' }, after: literal('CANARY') } as const;
     const shown = { path: 'value', before: literal('CANARY'), after: literal('CANARY') };
     const attributes = [{ path: 'value', sensitive: true }];
@@ -100,12 +100,12 @@ describe('a scan as drift records (R3.1)', () => {
       status: 'drifted',
       attributes,
     });
-    // Of a value that the plan says in clear nothing says that it is a secret: it is not shown, and that is all.
+    // A hidden literal is not marked as a secret.
     expect(said({ drifted: 'changed', change: change('update', hidden) })).toEqual({ status: 'drifted', attributes: [{ path: 'value' }] });
     expect(said({ key: 'env:preview:DB_PASSWORD', drifted: 'changed', change: change('update', shown) })).toEqual({ status: 'drifted', attributes });
   });
 
-  it('says of what is accepted or ignored that nobody compared it, and why (R3.20)', () => {
+  it('marks accepted and ignored resources as not compared, with a reason (R3.20)', () => {
     const accepted = { until: '2027-01-01T00:00:00.000Z', by: 'ada', reason: 'until the move' };
     const detail = 'accepted until 2027-01-01 00:00 UTC, until the move';
     expect(said({ accepted })).toEqual({ status: 'in-sync', attributesUnobserved: { reason: 'filtered', detail } });
@@ -115,7 +115,7 @@ describe('a scan as drift records (R3.1)', () => {
     });
   });
 
-  it('says which output a line waits for before anybody knows what to look for (R3.5)', () => {
+  it('names the output that a line is waiting for (R3.5)', () => {
     const detail = 'It waits for variables.preview_url, which is not known yet.';
     expect(records([line({ looked: 'cannot', resources: [], waits: 'variables.preview_url' })])).toMatchObject([
       { address: 'web', status: 'not-observed', unobserved: { reason: 'preview-failed', detail } },
@@ -125,7 +125,7 @@ describe('a scan as drift records (R3.1)', () => {
   it.each([
     ['busy', 'in-motion'],
     ['cannot', 'cannot-read'],
-  ] as const)('never takes a line that was not looked at (%s) for one in sync: the reason is %s (R3.5, R2.10)', (looked, reason) => {
+  ] as const)('reports an unscanned line (%s) with reason %s (R3.5, R2.10)', (looked, reason) => {
     const unobserved = { status: 'not-observed', unobserved: { reason } };
     expect(records([line({ looked })])).toMatchObject([{ address: 'web["k"]', ...unobserved }]);
     expect(records([line({ looked, resources: [] })])).toMatchObject([{ address: 'web', node: 'shop/web', ...unobserved }]);
@@ -134,7 +134,7 @@ describe('a scan as drift records (R3.1)', () => {
   it.each([
     ['preview', 'preview-failed'],
     ['check', 'read-failed'],
-  ] as const)('says why a look failed, whatever it found before (R2.9)', (step, reason) => {
+  ] as const)('reports a failed read instead of earlier findings (R2.9)', (step, reason) => {
     const problem = { code: 'PROVIDER_TIMEOUT', message: 'It did not answer.' } as const;
     const failed = { step, problem, times: 3, since: '2026-11-29T10:00:00.000Z' };
     expect(records([line({ looked: 'failed', failed, resources: [resource({ drifted: 'changed' })] })])).toMatchObject([
@@ -145,7 +145,7 @@ describe('a scan as drift records (R3.1)', () => {
   it.each([
     ['ADOPT_REQUIRED', { verdict: 'adoptable', by: 'record', adopt: true }],
     ['OWNED_BY_OTHER_SCOPE', { verdict: 'foreign', by: 'record' }],
-  ] as const)('calls unclaimed what lies where its resource would be: %s (R3.6, R3.8)', (code, ownership) => {
+  ] as const)('marks a conflicting resource as unclaimed: %s (R3.6, R3.8)', (code, ownership) => {
     const problem = { code, message: 'It is there.', details: { key: 'k2' } };
     const failed = { step: 'preview', problem, times: 1, since: '2026-11-29T10:00:00.000Z' } as const;
     const lying = { address: 'web["k2"]', status: 'unclaimed', ownership, evidence: { engineCode: code } };
@@ -154,7 +154,7 @@ describe('a scan as drift records (R3.1)', () => {
     expect(records([line({ looked: 'failed', failed, resources: before })])).toMatchObject([lying, { address: 'web["k3"]', status: 'not-observed' }]);
   });
 
-  it('calls undeclared what no line wants any more, and what nobody manages', () => {
+  it('marks orphans and unmanaged resources as undeclared', () => {
     const item = (kind: DriftItem['kind'], key: string): DriftItem => ({ kind, adapter: 'vercel', op: 'env', line: 'old', resource: { key }, message: 'm' });
     expect(records([], [item('orphan', 'a'), item('unmanaged', 'b'), item('changed', 'c')])).toMatchObject([
       { address: 'old["a"]', status: 'undeclared', ownership: { verdict: 'owned', by: 'record' } },

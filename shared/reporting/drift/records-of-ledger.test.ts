@@ -25,8 +25,8 @@ const read = (ledger: readonly { line: string; entries: readonly Entry[] }[], ..
     observedAt: '2026-11-30T10:00:00.000Z',
   }).map(({ address, status, read: way, unobserved, ownership, evidence }) => ({ address, status, way, unobserved, ownership, evidence }));
 
-describe('what is recorded, as drift records (R3.9, R3.19)', () => {
-  it('is `recorded` of what the ledger holds, and `pending` of a declared line of which it holds nothing', () => {
+describe('the ledger as drift records (R3.9, R3.19)', () => {
+  it('marks entries as recorded and lines without entries as pending', () => {
     expect(
       read(
         [
@@ -45,7 +45,7 @@ describe('what is recorded, as drift records (R3.9, R3.19)', () => {
     ]);
   });
 
-  it('says of a creation that was begun that nobody knows, and of an orphan what it is', () => {
+  it('identifies unfinished creates and orphans', () => {
     expect(read([{ line: 'web', entries: [entry('a', { createdBy: 'intent' }), entry('b', { orphan: true })] }])).toMatchObject([
       { address: 'web["a"]', status: 'not-observed', unobserved: { reason: 'in-motion' } },
       { address: 'web["b"]', status: 'recorded', evidence: { engineCode: 'orphan' } },

@@ -5,7 +5,7 @@ const lines = [{ id: 'a', things: { a: '1' } }];
 const checkOf = (bench: Workbench, commit: string) =>
   [...bench.code.checks.values()].filter((check) => check.commit === commitOf(commit) && check.name === 'lockkeeper / preview');
 
-/** A run that wrote something and whose messages are all lost from then on, with its lease run out. */
+/** A run that made a change, then lost its messages and its lease. */
 async function deadRun(bench: Workbench): Promise<string> {
   bench.pull(7, 'one', lines);
   const dead = await bench.event('opened', 7, 'one');
@@ -16,7 +16,7 @@ async function deadRun(bench: Workbench): Promise<string> {
 }
 
 describe('the check run of a run that lost its lease', () => {
-  test('is ended as a failure, and comment and check of the new holder stay as they are', async () => {
+  test('fails without affecting the comment or check of the new holder', async () => {
     const bench = openWorkbench();
     const dead = await deadRun(bench);
     expect(checkOf(bench, 'one')).toMatchObject([{ status: 'in_progress', externalId: dead }]);
@@ -30,7 +30,7 @@ describe('the check run of a run that lost its lease', () => {
     expect([...bench.code.comments]).toEqual(comments);
   });
 
-  test('is left to the new holder when that is at work on the same commit', async () => {
+  test('is left to the new holder if both run the same commit', async () => {
     const bench = openWorkbench();
     const dead = await deadRun(bench);
     const next = await bench.event('synchronize', 7, 'one');

@@ -23,12 +23,12 @@ const asked = (commit = 'one', what: readonly object[] = changes, more: object =
 const textOfCard = (at = 0): string => textOf(bench.slack.cards()[at]?.blocks);
 const buttonsOfCard = (at = 0) => buttonsOf(bench.slack.cards()[at]?.blocks ?? []);
 const now = async (run: Run): Promise<Run> => bench.run(run.id);
-/** What was not logged as news: warnings and errors. */
+/** Logged warnings and errors. */
 const complaints = () => bench.logged.filter(({ level }) => level === 'warn' || level === 'error' || level === 'thrown');
 const decisions = () => bench.memory.items().filter(({ sk }) => sk.startsWith('DECISION#'));
 
-describe('a question of a protected environment', () => {
-  test('is one card in the channel that policy names, with two buttons', async () => {
+describe('an approval request in Slack', () => {
+  test('is one card with two buttons in the configured channel', async () => {
     await asked();
     expect(bench.slack.cards()).toHaveLength(1);
     expect(buttonsOfCard()).toHaveLength(2);
@@ -36,7 +36,7 @@ describe('a question of a protected environment', () => {
     expect(complaints()).toEqual([]);
   });
 
-  test('is nowhere in Slack where policy names no channel', async () => {
+  test('is not posted without a channel', async () => {
     putPolicy(bench, JSON.stringify({ version: 1, environments: { production: { approvers: [{ github: 'robin', slack: 'U0000ROBIN' }] } } }));
     expect((await asked()).phase).toBe('awaiting');
     expect(bench.slack.calls).toEqual([]);
@@ -49,7 +49,7 @@ describe('a question of a protected environment', () => {
     expect(bench.slack.calls).toEqual(['chat.postMessage']);
   });
 
-  test.each(['lost', 'after', 'before'] as const)('is one card though the function meets its end at the post: %s', async (fate) => {
+  test.each(['lost', 'after', 'before'] as const)('is posted once despite a fault: %s', async (fate) => {
     bench.fates.plan(0, fate, (name) => name === 'chat.post');
     const run = await asked();
     expect(bench.fates.met()).toContain('chat.post');
@@ -63,7 +63,7 @@ describe('a question of a protected environment', () => {
   test.each([
     ['its first', 0],
     ['a later', 3],
-  ])('is one card though the answer to %s post is lost and the channel is busy by the time somebody looks', async (_, hoursDown) => {
+  ])('is posted once in a busy channel when the response to %s post is lost', async (_, hoursDown) => {
     if (hoursDown > 0) bench.slack.answer = () => ({ status: 503, body: {} });
     else bench.fates.plan(0, 'lost', (name) => name === 'chat.post');
     const run = await asked();
@@ -81,7 +81,7 @@ describe('a question of a protected environment', () => {
     expect(bench.slack.cards().filter(({ blocks }) => blocks.length > 0)).toHaveLength(1);
   });
 
-  test('stays answerable everywhere else while Slack is down, and has its card once Slack is back', async () => {
+  test('stays open during a Slack outage and is posted afterwards', async () => {
     bench.slack.answer = () => ({ status: 503, body: {} });
     const run = await asked();
     expect((await now(run)).phase).toBe('awaiting');
@@ -91,7 +91,7 @@ describe('a question of a protected environment', () => {
     expect(bench.slack.cards()).toHaveLength(1);
   });
 
-  test('is decided through AWS while Slack is down to the end', async () => {
+  test('can be approved through AWS while Slack is down', async () => {
     askInSlack(bench, { approvers: [{ github: 'robin', slack: 'U0000ROBIN', aws: throughAws('robin').principal }] });
     bench.slack.answer = () => 'hang';
     const run = await asked();
@@ -101,17 +101,14 @@ describe('a question of a protected environment', () => {
     expect((await now(run)).outcome).toBe('complete');
   });
 
-  test.each(['channel_not_found', 'not_in_channel', 'is_archived', 'invalid_auth', 'invalid_blocks'])(
-    'costs a line in the log where Slack says %s',
-    async (error) => {
-      bench.slack.answer = () => ({ status: 200, body: { ok: false, error } });
-      const run = await asked();
-      expect((await now(run)).phase).toBe('awaiting');
-      expect(complaints()).toMatchObject([{ message: 'a surface could not be written' }]);
-    },
-  );
+  test.each(['channel_not_found', 'not_in_channel', 'is_archived', 'invalid_auth', 'invalid_blocks'])('only logs the Slack error %s', async (error) => {
+    bench.slack.answer = () => ({ status: 200, body: { ok: false, error } });
+    const run = await asked();
+    expect((await now(run)).phase).toBe('awaiting');
+    expect(complaints()).toMatchObject([{ message: 'a surface could not be written' }]);
+  });
 
-  test('waits with its card as long as Slack asks for', async () => {
+  test('respects the Slack retry delay', async () => {
     bench.slack.answer = () => ({ status: 429, body: { ok: false, error: 'ratelimited' }, headers: { 'retry-after': '30' } });
     await asked();
     expect(bench.slack.calls).toEqual(['chat.postMessage']);
@@ -122,7 +119,7 @@ describe('a question of a protected environment', () => {
 });
 
 describe('a click', () => {
-  test('of an approver lets the run go on as that GitHub user, and the card says who it was', async () => {
+  test('on Approve resumes the run and names the approver', async () => {
     const run = await asked();
     await presses(bench, 'U0000ROBIN');
     expect(await now(run)).toMatchObject({ phase: 'done', outcome: 'complete' });
@@ -133,7 +130,7 @@ describe('a click', () => {
     expect(toldTo(bench, 'U0000ROBIN')).toContain('Your approval of plan');
   });
 
-  test('of Reject ends the run', async () => {
+  test('on Reject ends the run', async () => {
     const run = await asked();
     await presses(bench, 'U0000ROBIN', 'Reject');
     expect((await now(run)).outcome).toBe('rejected');
@@ -142,7 +139,7 @@ describe('a click', () => {
     expect(buttonsOfCard()).toEqual([]);
   });
 
-  test('of one of two who are needed is counted on the card', async () => {
+  test('updates the approval count', async () => {
     askInSlack(bench, { required: 2 });
     const run = await asked();
     await presses(bench, 'U0000ROBIN');
@@ -152,7 +149,7 @@ describe('a click', () => {
     expect((await now(run)).outcome).toBe('complete');
   });
 
-  test('counts once for one person, whatever else they answer through', async () => {
+  test('counts once per user across channels', async () => {
     askInSlack(bench, { required: 2, approvers: [{ github: 'robin', slack: 'U0000ROBIN', aws: throughAws('robin').principal }, { github: 'alex' }] });
     const run = await asked();
     await presses(bench, 'U0000ROBIN');
@@ -163,7 +160,7 @@ describe('a click', () => {
     expect(textOfCard()).toContain('*1 of 2* approved (robin)');
   });
 
-  test('made twice is one answer', async () => {
+  test('made twice is one decision', async () => {
     const run = await asked();
     await press(bench, { user: 'U0000ROBIN', button: 'Approve' });
     await press(bench, { user: 'U0000ROBIN', button: 'Approve' });
@@ -172,7 +169,7 @@ describe('a click', () => {
     expect(decisions()).toHaveLength(1);
   });
 
-  test('told twice by Slack changes nothing the second time (I10)', async () => {
+  test('is idempotent when redelivered (I10)', async () => {
     const run = await asked();
     const request = signed(pressed(bench.slack.state, { user: 'U0000ROBIN', button: 'Approve' }), signingSecret, bench.clock.now());
     await take(bench, request);
@@ -184,7 +181,7 @@ describe('a click', () => {
     expect((await now(run)).outcome).toBe('complete');
   });
 
-  test('of two people at once: both are told, and the run is applied once', async () => {
+  test('by two users at once notifies both and applies once', async () => {
     const run = await asked();
     await Promise.all(['U0000ROBIN', 'U0000ALEX'].map((user) => press(bench, { user, button: 'Approve' })));
     await bench.quiet();
@@ -202,7 +199,7 @@ describe('a click', () => {
     expect(bench.memory.items().find(({ pk }) => pk.startsWith('DELIVERY#'))).toMatchObject({ status: 'done' });
   });
 
-  test('waits while GitHub does not answer who it is, and is not judged without it', async () => {
+  test('waits until GitHub can verify the user', async () => {
     const run = await asked();
     bench.code.onAsk = (question) => {
       if (question === 'permission') throw new Error('GitHub is away');
@@ -219,8 +216,8 @@ describe('a click', () => {
   });
 });
 
-describe('a click that comes to nothing is told to whoever made it, and to nobody else', () => {
-  test('an account that policy maps to nobody: what is missing is said', async () => {
+describe('a refusal is sent only to the user who clicked', () => {
+  test('an unmapped Slack account', async () => {
     const run = await asked();
     await presses(bench, 'U0STRANGER');
     expect(toldTo(bench, 'U0STRANGER')).toContain('maps your Slack account to nobody');
@@ -230,7 +227,7 @@ describe('a click that comes to nothing is told to whoever made it, and to nobod
     expect(bench.slack.below(bench.slack.cards()[0]?.ts as string)).toEqual([]);
   });
 
-  test('somebody whom policy knows, and does not let decide here', async () => {
+  test('a mapped user who is not an approver', async () => {
     putPolicy(
       bench,
       JSON.stringify({
@@ -244,21 +241,21 @@ describe('a click that comes to nothing is told to whoever made it, and to nobod
     expect((await now(run)).phase).toBe('awaiting');
   });
 
-  test('whoever started the run', async () => {
+  test('the user who started the run', async () => {
     const run = await asked('one', changes, { triggeredBy: 'robin' });
     await presses(bench, 'U0000ROBIN');
     expect(toldTo(bench, 'U0000ROBIN')).toContain('may not approve it');
     expect((await now(run)).phase).toBe('awaiting');
   });
 
-  test('an account that is no person’s at GitHub, or is gone from the repository', async () => {
+  test('a bot, or a user without repository access', async () => {
     await asked();
     bench.code.people.delete('robin');
     await presses(bench, 'U0000ROBIN');
     expect(toldTo(bench, 'U0000ROBIN')).toMatch(/does not count/);
   });
 
-  test('somebody of another workspace [SEC-63]', async () => {
+  test('a user from another workspace [SEC-63]', async () => {
     const run = await asked();
     await press(bench, { user: 'U0000ROBIN', button: 'Approve', team: 'T000OTHER' });
     await bench.quiet();
@@ -266,7 +263,7 @@ describe('a click that comes to nothing is told to whoever made it, and to nobod
     expect([decisions(), (await now(run)).phase]).toEqual([[], 'awaiting']);
   });
 
-  test('a second answer that takes a rejection back', async () => {
+  test('an approval after a rejection', async () => {
     askInSlack(bench, { required: 2 });
     await asked();
     const payload = pressed(bench.slack.state, { user: 'U0000ROBIN', button: 'Approve' });
@@ -276,7 +273,7 @@ describe('a click that comes to nothing is told to whoever made it, and to nobod
     expect(toldTo(bench, 'U0000ROBIN')).toMatch(/rejected|not open any more/);
   });
 
-  test('a question that has run out', async () => {
+  test('an expired request', async () => {
     const run = await asked();
     const payload = pressed(bench.slack.state, { user: 'U0000ROBIN', button: 'Approve' });
     bench.clock.advance(24 * 3_600_000);
@@ -288,7 +285,7 @@ describe('a click that comes to nothing is told to whoever made it, and to nobod
     expect(textOfCard()).toContain('Expired without approval');
   });
 
-  test('a policy with a mistake in it lets nobody decide', async () => {
+  test('an invalid policy', async () => {
     const run = await asked();
     putPolicy(bench, 'version: 2');
     await presses(bench, 'U0000ROBIN');
@@ -296,7 +293,7 @@ describe('a click that comes to nothing is told to whoever made it, and to nobod
     expect((await now(run)).phase).toBe('awaiting');
   });
 
-  test('somebody who cannot be told has decided all the same', async () => {
+  test('a decision counts even if its confirmation cannot be sent', async () => {
     const run = await asked();
     bench.slack.answer = (method) => (method === 'chat.postEphemeral' ? { status: 200, body: { ok: false, error: 'user_not_in_channel' } } : undefined);
     await presses(bench, 'U0000ROBIN');
@@ -304,8 +301,8 @@ describe('a click that comes to nothing is told to whoever made it, and to nobod
   });
 });
 
-describe('a question that is asked again because the world moved', () => {
-  /** Approved, and moved before the guard looked: the run asks once more. */
+describe('a new approval request after a stale plan', () => {
+  /** Changes the state between the approval and the approval check. */
   async function movedOnce(): Promise<Run> {
     await asked();
     await presses(bench, 'U0000ROBIN');
@@ -317,7 +314,7 @@ describe('a question that is asked again because the world moved', () => {
     return now(run);
   }
 
-  test('keeps its card, and those who decided before are told below it what moved (R4.8)', async () => {
+  test('reuses the card and notifies earlier approvers in its thread (R4.8)', async () => {
     const run = await movedOnce();
     expect(run).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
     expect(bench.slack.cards()).toHaveLength(2);
@@ -328,7 +325,7 @@ describe('a question that is asked again because the world moved', () => {
     ]);
   });
 
-  test('takes the answer to the new plan alone: the old card’s button approves nothing (I12) [SEC-64]', async () => {
+  test('ignores buttons from the old plan (I12) [SEC-64]', async () => {
     await asked();
     await presses(bench, 'U0000ROBIN');
     bench.clock.advance(60_000);
@@ -345,7 +342,7 @@ describe('a question that is asked again because the world moved', () => {
     expect((await now(run)).outcome).toBe('complete');
   });
 
-  test.each(['lost', 'after'] as const)('is told once, though the function meets its end at the reply: %s', async (fate) => {
+  test.each(['lost', 'after'] as const)('posts one reply despite a fault: %s', async (fate) => {
     await asked();
     await presses(bench, 'U0000ROBIN');
     bench.clock.advance(60_000);
@@ -360,8 +357,8 @@ describe('a question that is asked again because the world moved', () => {
   });
 });
 
-describe('while nobody answers', () => {
-  test('people are reminded at half and at nine tenths of the time, each once', async () => {
+describe('while a request is open', () => {
+  test('reminders are sent at 50% and 90% of its lifetime', async () => {
     await asked();
     const counts: number[] = [];
     for (const hours of [11, 2, 8, 1, 1]) {
@@ -373,7 +370,7 @@ describe('while nobody answers', () => {
     expect(bench.slack.below(bench.slack.cards()[0]?.ts as string)[0]?.text).toContain('<!subteam^S0RELEASERS> Still waiting for an answer');
   });
 
-  test('nobody is reminded of what is approved and frozen: the card says until when it waits, and then applies', async () => {
+  test('an approved but frozen plan gets no reminder and applies after the freeze', async () => {
     const run = await asked();
     const word = { by: { name: 'alex', through: 'github' }, start: 'a freeze', at: new Date(bench.clock.now()).toISOString() } as const;
     await freeze({ table: bench.memory.table, ids: bench.world().ids }, repository.id, 'production', word, '23h', 'year end');
@@ -387,13 +384,13 @@ describe('while nobody answers', () => {
     expect(textOfCard()).toContain('1 line applied');
   });
 
-  test('a reminder that both times have passed is said once', async () => {
+  test('two overdue reminders are sent as one', async () => {
     await asked();
     await bench.sweep(23 * 60);
     expect(bench.slack.below(bench.slack.cards()[0]?.ts as string)).toHaveLength(1);
   });
 
-  test('the card says in the end that nobody approved', async () => {
+  test('the card shows when it has expired', async () => {
     const run = await asked();
     await bench.sweep(25 * 60);
     expect((await now(run)).outcome).toBe('expired');
@@ -403,7 +400,7 @@ describe('while nobody answers', () => {
 });
 
 describe('a newer commit', () => {
-  test('that would do the same takes over the card', async () => {
+  test('with the same changes takes over the card', async () => {
     const first = await asked();
     bench.clock.advance(60_000);
     const second = await asked('two');
@@ -417,7 +414,7 @@ describe('a newer commit', () => {
     expect((await now(second)).outcome).toBe('complete');
   });
 
-  test('that asks first keeps its card: a step of the older one that comes late does not take it', async () => {
+  test('keeps its card despite a late step of the older run', async () => {
     const first = await asked();
     bench.clock.advance(60_000);
     const second = await asked('two');
@@ -426,7 +423,7 @@ describe('a newer commit', () => {
     expect(buttonsOfCard()).toHaveLength(2);
   });
 
-  test('that dies before it has taken the card over leaves it to the older one, which shows its own end there', async () => {
+  test('leaves the card to the older run if it crashes before the takeover', async () => {
     const first = await asked();
     bench.clock.advance(60_000);
     await bench.memory.table.write(chatKey(first.id, 'card'), { set: { passedTo: 'a run that never came' } }, { is: 'always' });
@@ -434,7 +431,7 @@ describe('a newer commit', () => {
     expect(buttonsOfCard()).toHaveLength(0);
   });
 
-  test('that would do something else has a card of its own, and the older one says that it is over', async () => {
+  test('with different changes gets a new card and closes the old one', async () => {
     await asked();
     bench.clock.advance(60_000);
     await asked('two', [{ id: 'a', things: { x: '2' } }]);
@@ -444,7 +441,7 @@ describe('a newer commit', () => {
   });
 });
 
-test('of two cards the one that its run does not know loses its buttons when it is clicked', async () => {
+test('clicking a duplicate card removes its buttons', async () => {
   const run = await asked();
   const [known] = bench.slack.cards();
   const [place] = bench.slack.state.channels;
@@ -457,7 +454,7 @@ test('of two cards the one that its run does not know loses its buttons when it 
   expect(textOf(stray?.blocks)).toContain('no longer updated');
 });
 
-test('a click whose message died is out of the sweep’s list, and the question stays', async () => {
+test('a dead-lettered click leaves the sweep and the request stays open', async () => {
   const run = await asked();
   await press(bench, { user: 'U0000ROBIN', button: 'Approve' });
   await handleDeadStep(bench.world(), bench.queues.takeAt(0)?.message as ControlMessage);
@@ -469,8 +466,8 @@ test('a click whose message died is out of the sweep’s list, and the question 
   expect(buttonsOfCard()).toHaveLength(2);
 });
 
-describe('a card whose end did not get through', () => {
-  test('shows it as soon as Slack is back', async () => {
+describe('a failed final card update', () => {
+  test('succeeds when Slack recovers', async () => {
     const run = await asked();
     bench.slack.answer = (method) => (method === 'chat.update' ? { status: 503, body: {} } : undefined);
     await press(bench, { user: 'U0000ROBIN', button: 'Approve' });
@@ -483,7 +480,7 @@ describe('a card whose end did not get through', () => {
     expect(buttonsOfCard()).toEqual([]);
   });
 
-  test('is tried a few times, and no more', async () => {
+  test('has limited retries', async () => {
     await asked();
     bench.slack.answer = (method) => (method === 'chat.update' ? 'hang' : undefined);
     await presses(bench, 'U0000ROBIN');
@@ -494,7 +491,7 @@ describe('a card whose end did not get through', () => {
   });
 });
 
-describe('wherever a fault falls between the question and its end in Slack (I10, I11)', () => {
+describe('a fault at any call of a Slack approval (I10, I11)', () => {
   const speaks = (name: string): boolean => name.startsWith('chat.');
   const story = async (at: Workbench): Promise<Run> => {
     bench = at;

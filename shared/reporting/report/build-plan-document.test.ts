@@ -48,7 +48,7 @@ interface Shuffle {
   readonly attempt: number;
 }
 
-/** A world, told in another order and by another run. */
+/** Builds the same plan with different ordering and run metadata. */
 function told({ lines, inside, id, at, attempt }: Shuffle) {
   const of = <T>(list: readonly T[]): T[] => inside.map((place) => list[place] as T);
   const line = (name: string, order: number): RunLine => {
@@ -72,7 +72,7 @@ function told({ lines, inside, id, at, attempt }: Shuffle) {
 
 const places = fc.shuffledSubarray([0, 1, 2], { minLength: 3 });
 
-test('two runs over the same world make the same bytes, whatever the order of lines, table and provider, the time, the attempts and the ids [MUT-30]', () => {
+test('the document does not depend on ordering, time, attempts or ids [MUT-30]', () => {
   const first = told({ lines: [0, 1, 2], inside: [0, 1, 2], id: 'first', at: '2026-01-01T00:00:00.000Z', attempt: 1 });
   expect(first).not.toContain('2026');
   expect(first).not.toContain('at ten');
@@ -92,7 +92,7 @@ test('two runs over the same world make the same bytes, whatever the order of li
   );
 });
 
-test('a run that is made later plans the same world under the same digest, and says what it found as it is', async () => {
+test('a later run over the same state has the same digest and includes unchanged resources', async () => {
   const bench = openWorkbench();
   bench.provider.edit('y', '2');
   bench.pull(7, 'one', [

@@ -12,8 +12,8 @@ const entries = async (bench: Workbench) =>
     line.entries.map((entry) => `${line.line} ${entry.key.slice(6)}${entry.orphan ? ' orphan' : ''}`),
   );
 
-describe('what no line wants any more', () => {
-  test('stays, marked as an orphan and reported, whether its line or only its key is gone (R0.6, R0.21, R1.61)', async () => {
+describe('a resource removed from the plan', () => {
+  test('is kept and reported as an orphan (R0.6, R0.21, R1.61)', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', two);
     const run = await bench.release(7, 'two', [{ id: 'a', things: { x: '1' } }]);
@@ -23,7 +23,7 @@ describe('what no line wants any more', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('is no orphan any more when a line wants it again', async () => {
+  test('stops being an orphan when it is added back', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', two);
     await bench.release(7, 'two', [{ id: 'a', things: { x: '1' } }]);
@@ -31,7 +31,7 @@ describe('what no line wants any more', () => {
     expect(await entries(bench)).toEqual(['a x', 'a y', 'b z']);
   });
 
-  test('is forgotten, claim and all, when it was only adopted (R1.61)', async () => {
+  test('is forgotten and unclaimed if it was adopted (R1.61)', async () => {
     const bench = openWorkbench();
     bench.provider.edit('z', '1');
     await bench.release(7, 'one', two);
@@ -41,7 +41,7 @@ describe('what no line wants any more', () => {
     expect(disagreements(bench, ['z'])).toEqual([]);
   });
 
-  test('of a line that did not run is judged another time (R1.82)', async () => {
+  test('is not marked while its line is skipped (R1.82)', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', two);
     bench.provider.edit('x', 'by hand');
@@ -53,7 +53,7 @@ describe('what no line wants any more', () => {
   });
 });
 
-describe('a line with a new name takes what the old one had (P4, R1.97)', () => {
+describe('a renamed line takes over its resources (P4, R1.97)', () => {
   const renamed = (value = '1') => [{ id: 'new', things: { x: value } }];
   async function withOld(): Promise<Workbench> {
     const bench = openWorkbench();
@@ -71,7 +71,7 @@ describe('a line with a new name takes what the old one had (P4, R1.97)', () => 
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test.each(['1', '2'])('a death at any of its steps leaves one owner, and the run finishes (value %s)', async (value) => {
+  test.each(['1', '2'])('with one owner after a crash at any step (value %s)', async (value) => {
     for (const fate of ['before', 'after', 'lost', 'unsent'] as const) {
       for (let step = 0; ; step += 1) {
         const bench = await withOld();

@@ -9,7 +9,7 @@ import { breakGlassAfterMs } from '../../store/runs/host-outage.ts';
 const changes = [{ id: 'a', things: { x: '1' } }];
 const minute = 60_000;
 
-/** A deployed stack whose production ada and bob may decide on, each through AWS. */
+/** An installation with a run that ada and bob can approve through AWS. */
 async function asked(required = 1): Promise<{ bench: Workbench; run: Run }> {
   const bench = openWorkbench('deployed');
   knowPeople(bench, ['ada', 'bob'], ['ada', 'bob'], required);
@@ -17,7 +17,7 @@ async function asked(required = 1): Promise<{ bench: Workbench; run: Run }> {
   return { bench, run: await askedRun(bench, changes) };
 }
 
-/** The host answers nothing until then. Queues empty only when something goes on: it must end, or a run that waits would wait for ever. */
+/** Makes GitHub fail for a while. The outage must end, or the queues would never drain. */
 function silent(bench: Workbench, minutes: number, code: 'PROVIDER_TRANSIENT' | 'PROVIDER_AUTH' = 'PROVIDER_TRANSIENT'): void {
   const until = bench.clock.now() + minutes * minute;
   bench.code.onAsk = () => {
@@ -25,7 +25,7 @@ function silent(bench: Workbench, minutes: number, code: 'PROVIDER_TRANSIENT' | 
   };
 }
 
-/** An answer, and what comes of it once the schedule has looked a few times. */
+/** Approves, then runs the sweep several times. */
 async function answered(bench: Workbench, run: Run, person: Person = throughAws('ada')): Promise<Run> {
   await answer(bench, run, 'approve', person);
   for (let look = 0; look < 8; look += 1) await bench.sweep(15);
@@ -36,8 +36,8 @@ const stopsOf = (bench: Workbench) => bench.memory.items().filter(({ sk }) => sk
 const questionsOf = (bench: Workbench) => bench.memory.items().filter(({ sk }) => sk.startsWith('QUESTION#'));
 const broken = (bench: Workbench) => bench.logged.filter(({ message }) => message === 'the glass was broken');
 
-describe('while the host is silent', () => {
-  test('an approval through AWS goes on after five minutes, by what was stored, and receipt, comment and log say so (I7)', async () => {
+describe('while GitHub is unavailable', () => {
+  test('an AWS approval proceeds on stored data after five minutes and is recorded as break-glass (I7)', async () => {
     const { bench, run } = await asked();
     const since = bench.clock.now();
     silent(bench, 60);
@@ -49,7 +49,7 @@ describe('while the host is silent', () => {
     expect(broken(bench)).toMatchObject([{ level: 'error', fields: { run: run.id, environment: 'production' } }]);
   });
 
-  test('the alarm is told before the run goes on, so that no death keeps it quiet', async () => {
+  test('the alarm is logged before the run proceeds', async () => {
     let told = 0;
     for (let nth = 0; nth < 200; nth += 1) {
       const { bench, run } = await asked();
@@ -64,7 +64,7 @@ describe('while the host is silent', () => {
     expect(told).toBeGreaterThan(10);
   });
 
-  test('its end is shown as soon as the host answers again, once', async () => {
+  test('the result is published once when GitHub recovers', async () => {
     const { bench, run } = await asked();
     silent(bench, 25);
     await answer(bench, run, 'approve', throughAws('ada'));
@@ -79,10 +79,10 @@ describe('while the host is silent', () => {
     expect(shown()).toEqual([]);
   });
 
-  test('an approval that was judged before the silence is guarded by what was stored (I7)', async () => {
+  test('an approval evaluated before the outage is checked against stored data (I7)', async () => {
     const { bench, run } = await asked();
     await writeAnswer(bench, run, 'approve', throughAws('ada'));
-    // The host falls silent right after the answers were judged: between approval and guard.
+    // The outage starts between evaluating the decisions and the approval check.
     let judged = 0;
     bench.code.onAsk = (question) => {
       if (question === 'authorsOf') judged += 1;
@@ -93,7 +93,7 @@ describe('while the host is silent', () => {
     expect(await bench.run(run.id)).toMatchObject({ outcome: 'complete', honoured: { head: 'unverified' } });
   });
 
-  test('a host that answers within five minutes is asked, and nothing is unverified', async () => {
+  test('an outage under five minutes does not trigger break-glass', async () => {
     const { bench, run } = await asked();
     silent(bench, 4);
     const over = await answered(bench, run);
@@ -102,7 +102,7 @@ describe('while the host is silent', () => {
     expect(broken(bench)).toEqual([]);
   });
 
-  test('two hiccups with an answer between them are no silence (I7)', async () => {
+  test('a success between two failures resets the timer (I7)', async () => {
     const { bench, run } = await asked(2);
     await answer(bench, run, 'approve', throughAws('ada'));
     silent(bench, 0.5);
@@ -118,7 +118,7 @@ describe('while the host is silent', () => {
     expect((await bench.run(run.id)).away).toBeUndefined();
   });
 
-  test('two hiccups that nobody looked between are none either: the first brings a look each minute (I7)', async () => {
+  test('polling every minute separates two brief failures (I7)', async () => {
     const { bench, run } = await asked(2);
     silent(bench, 0.5);
     await answer(bench, run, 'approve', throughAws('ada'));
@@ -130,7 +130,7 @@ describe('while the host is silent', () => {
     expect((await bench.run(run.id)).outcome).toBe('complete');
   });
 
-  test('looks do not multiply, however often a run is woken, and end when the silence is long and not enough people have answered', async () => {
+  test('polls do not multiply, and stop in a long outage without enough approvals', async () => {
     const { bench, run } = await asked(2);
     await writeAnswer(bench, run, 'approve', throughAws('ada'));
     silent(bench, 24 * 60);
@@ -147,7 +147,7 @@ describe('while the host is silent', () => {
     expect((await bench.run(run.id)).phase).toBe('awaiting');
   });
 
-  test('whoever a policy that was read before the silence has taken out does not count in it (I7)', async () => {
+  test('an approver removed before the outage does not count (I7)', async () => {
     const { bench, run } = await asked(2);
     await answer(bench, run, 'approve', throughAws('ada'));
     expect((await bench.run(run.id)).approvals?.by).toEqual(['ada']);
@@ -159,12 +159,12 @@ describe('while the host is silent', () => {
     for (let look = 0; look < 3; look += 1) await bench.sweep(15);
     expect(broken(bench)).toEqual([]);
     expect(bench.provider.names()).toEqual([]);
-    // It is the policy that counts, and nothing else: whom it names by now decides.
+    // An approver added by that policy does count.
     await answer(bench, run, 'approve', throughAws('cleo'));
     expect(await bench.run(run.id)).toMatchObject({ outcome: 'complete', honoured: { head: 'unverified' } });
   });
 
-  test('a policy that was read in the very look that fell silent is what counts (I7)', async () => {
+  test('a policy read just before the failure is used (I7)', async () => {
     const { bench, run } = await asked();
     await writeAnswer(bench, run, 'approve', throughAws('ada'));
     knowPeople(bench, ['ada', 'bob'], ['bob']);
@@ -185,7 +185,7 @@ describe('while the host is silent', () => {
     ['an approval in Slack', { name: 'ada', through: 'slack' as const }],
     ['an approval of somebody whom policy does not list', throughAws('cleo')],
     ['an approval at some machine', { name: 'ada', through: 'machine' as const }],
-  ])('%s opens nothing (I7)', async (_, person) => {
+  ])('%s does not trigger break-glass (I7)', async (_, person) => {
     const { bench, run } = await asked();
     silent(bench, 60);
     await answered(bench, run, person);
@@ -193,7 +193,7 @@ describe('while the host is silent', () => {
     expect(broken(bench)).toEqual([]);
   });
 
-  test('a rejection that cannot be judged yet holds every approval back (I7)', async () => {
+  test('an unverifiable rejection blocks all approvals (I7)', async () => {
     const { bench, run } = await asked();
     silent(bench, 60);
     await writeAnswer(bench, run, 'reject', { name: 'bob', through: 'github' });
@@ -202,7 +202,7 @@ describe('while the host is silent', () => {
     expect(bench.provider.names()).toEqual([]);
   });
 
-  test('whoever wrote the commit approves nothing then either (I7)', async () => {
+  test('the commit author still cannot approve (I7)', async () => {
     const bench = openWorkbench('deployed');
     knowPeople(bench, ['ada'], ['ada']);
     const run = await askedRun(bench, changes, 'one', { triggeredBy: 'ada' });
@@ -212,7 +212,7 @@ describe('while the host is silent', () => {
     expect(bench.provider.names()).toEqual([]);
   });
 
-  test('stored files that are not what was stored open nothing (I7)', async () => {
+  test('altered stored files prevent break-glass (I7)', async () => {
     const { bench, run } = await asked();
     const object = run.seen?.object as string;
     const found = await bench.bucket.objects.get(object);
@@ -224,7 +224,7 @@ describe('while the host is silent', () => {
     expect(over.honoured?.head).toBeUndefined();
   });
 
-  test('a state that has moved lets nothing through that was not seen: the run stops, and ends failed, for who is silent cannot be asked for a plan (I7, I12, R4.20)', async () => {
+  test('a stale plan fails the run because it cannot be replanned (I7, I12, R4.20)', async () => {
     const { bench, run } = await asked();
     bench.provider.edit('x', 'theirs');
     silent(bench, 60);
@@ -236,14 +236,14 @@ describe('while the host is silent', () => {
   });
 });
 
-test('a host that refuses is not silent: nothing goes on, however long', async () => {
+test('an authorization error never counts as an outage', async () => {
   const { bench, run } = await asked();
   silent(bench, 30, 'PROVIDER_AUTH');
   await answered(bench, run);
   expect(broken(bench)).toEqual([]);
 });
 
-test('nothing new is asked while the host is silent: the glass decides what is asked already', async () => {
+test('no new approval requests are created', async () => {
   const { bench, run } = await asked();
   silent(bench, 30);
   const other = await bench.command({ commit: 'two', environment: 'production', scope: 'main' });

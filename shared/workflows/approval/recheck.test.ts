@@ -24,7 +24,7 @@ const holds = ({ change }: WriteCall): boolean => 'set' in change && (change.set
 const announced = (bench: Workbench) => bench.logged.filter(({ level, message }) => level === 'bus' && message === 'plan.stale').map(({ fields }) => fields);
 
 describe('with recheck', () => {
-  test('nothing differs: the fresh plan is thrown away, the approved one runs, and nobody is asked again (R4.5)', async () => {
+  test('an unchanged plan applies without a new approval (R4.5)', async () => {
     const bench = rechecked();
     await approvedRun(bench, 'one', one);
     const asked = await nextRun(bench, 'two', two);
@@ -36,7 +36,7 @@ describe('with recheck', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('what it would do differs: it stops before anything is applied, the record is whole at once, and the fresh plan is what is asked about (R4.4, R4.12, R4.20) [MUT-24]', async () => {
+  test('changed actions record a stop and request approval of the fresh plan before any apply (R4.4, R4.12, R4.20) [MUT-24]', async () => {
     const bench = rechecked();
     await approvedRun(bench, 'one', one);
     const asked = await nextRun(bench, 'two', two);
@@ -64,7 +64,7 @@ describe('with recheck', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('a stop that the bus does not take is told once it does: while its question waits, or at its end (R4.12)', async () => {
+  test('a failed stale-plan event is retried while waiting or at the end (R4.12)', async () => {
     for (const refuses of [1, 2]) {
       const bench = rechecked();
       await approvedRun(bench, 'one', one);
@@ -80,7 +80,7 @@ describe('with recheck', () => {
     }
   });
 
-  test('drift that only moves values is not seen by it: the line finds it, before its first write, and what moved is named (R4.10, R4.13, R4.15, I7)', async () => {
+  test('value-only drift is caught by the line before its first write (R4.10, R4.13, R4.15, I7)', async () => {
     const bench = rechecked();
     await approvedRun(bench, 'one', one);
     bench.provider.edit('x', 'by hand');
@@ -96,7 +96,7 @@ describe('with recheck', () => {
     expect((await answer(bench, again)).outcome).toBe('complete');
   });
 
-  test('a fresh plan that is refused ends the run with its error, and records no stop: it says nothing about what moved (R4.20)', async () => {
+  test('a failed fresh plan ends the run without recording a stop (R4.20)', async () => {
     const bench = rechecked();
     await approvedRun(bench, 'one', one);
     const asked = await nextRun(bench, 'two', two);
@@ -112,7 +112,7 @@ describe('with recheck', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('three lines in a chain and a deployment are asked about exactly once, and rechecked once', async () => {
+  test('a three-line chain with a deployment is approved and rechecked once', async () => {
     const bench = rechecked();
     const chain = [
       { id: 'a', things: { x: '1' } },
@@ -126,12 +126,12 @@ describe('with recheck', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('a lease that was lost under it says nothing about what it found: the guard judges everything anew', async () => {
+  test('losing the lease discards the recheck result', async () => {
     const bench = rechecked();
     const asked = await nextRun(bench, 'two', two);
     const lease = leaseKey(scopeOf('main', 'production'));
     const isFound = written(`RUN#${asked.id}`, 'META');
-    // Right after the fresh plan was found to be the same, the lease runs out, and somebody else has it for a moment.
+    // Another run briefly takes the lease right after the recheck passes.
     bench.memory.faults.before(
       (call) => call.op === 'get' && call.key.pk === lease.pk && call.key.sk === lease.sk && bench.memory.writes.some((one) => isFound(one) && holds(one)),
       () => bench.memory.table.write(lease, { set: { fence: 99, sealedAt: 99, holder: 'another', released: true } }, { is: 'always' }),
@@ -159,7 +159,7 @@ describe('recheck', () => {
 });
 
 describe('without recheck', () => {
-  test('drift that changes what would be done is not caught by the guard: the line it belongs to finds it (R4.12)', async () => {
+  test('changed actions are caught by the line instead of the approval check (R4.12)', async () => {
     const bench = openWorkbench();
     await approvedRun(bench, 'one', one);
     const asked = await nextRun(bench, 'two', [
@@ -175,7 +175,7 @@ describe('without recheck', () => {
 });
 
 describe('plan.stale', () => {
-  test('a log that does not take it keeps everything from being applied, and the run ends with the error (R4.18, I12)', async () => {
+  test('a failure to record the stop fails the run before any apply (R4.18, I12)', async () => {
     const bench = openWorkbench();
     await approvedRun(bench, 'one', one);
     const asked = await nextRun(bench, 'two', two);

@@ -18,8 +18,8 @@ function bench(): Workbench {
 const comments = (on: Workbench): string[] => [...on.code.comments.values()].map((comment) => JSON.stringify(comment));
 const digestOf = (run: Run): string => run.question?.digest ?? 'no question';
 
-describe('a run that asks', () => {
-  test('has stored what it shows: every line with its changes, the digest, and until when', async () => {
+describe('requesting approval', () => {
+  test('stores the displayed changes, digest and expiry', async () => {
     const on = bench();
     const run = await on.release(7, 'one', gated);
     expect(await on.report(run.id)).toMatchObject({
@@ -32,7 +32,7 @@ describe('a run that asks', () => {
     });
   });
 
-  test('tells its pull request, with no secret in it, nor in anything stored (I1)', async () => {
+  test('comments on the pull request without exposing or storing secrets (I1)', async () => {
     const on = bench();
     const run = await on.release(7, 'one', gated);
     expect(comments(on)).toEqual([expect.stringContaining(digestOf(run))]);
@@ -42,14 +42,14 @@ describe('a run that asks', () => {
     expect(everything).not.toContain('canary-dsn-9d1c');
   });
 
-  test('says how much the scope manages already', async () => {
+  test('reports the number of managed resources', async () => {
     const on = bench();
     await on.release(7, 'one', [{ id: 'b', things: { y: 'clear' } }]);
     const run = await on.release(7, 'two', gated);
     expect(await on.report(run.id)).toMatchObject({ status: 'awaiting', managed: 1 });
   });
 
-  test('and whose plan is refused says so, with what the scope manages, and asks nobody', async () => {
+  test('is skipped for a refused plan, which still reports managed resources', async () => {
     const on = bench();
     await on.release(7, 'one', [{ id: 'b', things: { y: 'clear' } }]);
     const run = await on.release(7, 'two', [...gated, { id: 'c', things: { z: { secret: 'env://NOWHERE' } } }]);
@@ -58,15 +58,15 @@ describe('a run that asks', () => {
   });
 });
 
-/** Calls the functions make from the pull request's event until the run is parked. */
+/** Counts the calls from the webhook until the run awaits approval. */
 async function callsUntilAsked(): Promise<number> {
   const on = bench();
   await on.release(7, 'one', gated);
   return on.fates.calls.length;
 }
 
-describe.each<Fate>(['before', 'after', 'lost', 'unsent'])('a death or a lost answer (%s) wherever it falls while it asks', (fate) => {
-  test('leaves one question that can be answered, told on the one comment', async () => {
+describe.each<Fate>(['before', 'after', 'lost', 'unsent'])('a fault (%s) at any call while requesting approval', (fate) => {
+  test('leaves one open request and one comment', async () => {
     const calls = await callsUntilAsked();
     for (let nth = 0; nth < calls; nth += 1) {
       const on = bench();
@@ -74,7 +74,7 @@ describe.each<Fate>(['before', 'after', 'lost', 'unsent'])('a death or a lost an
       on.fates.plan(nth, fate);
       const id = await on.event('opened', 7, 'one');
       await on.quiet();
-      if (/^(lost|unsent) provider/.test(on.fates.met() ?? '')) continue; // a provider that does not answer fails the plan: nobody is asked
+      if (/^(lost|unsent) provider/.test(on.fates.met() ?? '')) continue; // A provider timeout fails the plan.
       for (let sweeps = 0; sweeps < 4 && (await on.run(id).catch(() => undefined))?.phase !== 'awaiting'; sweeps += 1) await on.sweep();
       const run = await on.run(id);
       expect(run, on.fates.met()).toMatchObject({ phase: 'awaiting' });

@@ -62,7 +62,7 @@ const held = async (bench: Workbench) =>
 const does = async (bench: Workbench, run: Run) => (await bench.report(run.id)).recovery?.lines.map((one) => `${one.does} ${one.line}`);
 
 describe('a recovery', () => {
-  test('shows first what it would do, and writes nothing', async () => {
+  test('defaults to a dry run', async () => {
     const bench = await released();
     await lose(bench);
     const before = bench.memory.items().filter((item) => !item.pk.startsWith('RUN#'));
@@ -81,7 +81,7 @@ describe('a recovery', () => {
     expect(bench.bucket.bodies(latestKey(path))).toHaveLength(1);
   });
 
-  test('brings back what the table lost, above the receipt’s fence: applying again writes nothing, a destroy removes all (I3, I8)', async () => {
+  test('restores a lost ledger with a higher fence, so apply is a no-op and destroy removes everything (I3, I8)', async () => {
     const bench = await released();
     const fence = JSON.parse(bench.bucket.bodies(latestKey(path)).at(-1) as string).fence as number;
     await lose(bench);
@@ -99,7 +99,7 @@ describe('a recovery', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('of what is whole has nothing to do, and does not bring back what was cleared away', async () => {
+  test('leaves an intact ledger alone and does not restore removed lines', async () => {
     const bench = await released();
     await bench.release(7, 'two', lines.slice(0, 1));
     const id = await bench.command({ ...at, intent: 'prune', options: { busy: 'wait', confirmed: true } });
@@ -108,7 +108,7 @@ describe('a recovery', () => {
     expect(await does(bench, await recover(bench, {}))).toEqual(['keep a']);
   });
 
-  test('goes on above every fence that is left, where the lease is gone and a later run died before its receipt (I9)', async () => {
+  test('uses a fence above that of a run that crashed before its receipt (I9)', async () => {
     const bench = await released();
     await damage(bench, 'LEDGER#a', { fence: 41 });
     await lose(bench, ({ sk }) => sk === 'LEASE' || sk === 'LEDGER#b');
@@ -116,7 +116,7 @@ describe('a recovery', () => {
     expect((await readLease(bench.world(), scope))?.fence).toBe(42);
   });
 
-  test('goes back past damaged versions, says which, and mends the chain', async () => {
+  test('skips and reports corrupt receipts, and repairs the chain', async () => {
     const bench = await released();
     await bench.release(7, 'two', [...lines, { id: 'c', things: { w: '1' } }]);
     await overwriteReceipt(bench, '{"format":1');
@@ -138,7 +138,7 @@ describe('a recovery', () => {
     expect(await held(bench)).toEqual([]);
   });
 
-  test('never writes over a line that can be read, whatever the receipt says of it, nor over one of a newer format', async () => {
+  test('never overwrites a readable or newer-format line', async () => {
     const bench = await released();
     const newer = { entries: [], version: 'a newer write' };
     await damage(bench, 'LEDGER#a', newer);
@@ -150,7 +150,7 @@ describe('a recovery', () => {
     expect(await recover(bench)).toMatchObject({ outcome: 'failed', problem: { code: 'RECEIPT_VERSION' } });
   });
 
-  test('replaces what is damaged: a ledger line, and the head', async () => {
+  test('replaces a corrupt ledger line and head', async () => {
     const bench = await released();
     await damage(bench, 'LEDGER#a', { entries: 'none' });
     await damage(bench, 'HEAD', { history: 'none' });
@@ -163,14 +163,14 @@ describe('a recovery', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('names a damaged line that no receipt knows, and does not call the rest whole', async () => {
+  test('fails on a corrupt line that is in no receipt', async () => {
     const bench = await released();
     await bench.memory.table.write({ pk: `SCOPE#${scope}`, sk: 'LEDGER#q' }, { put: { line: 'q', format: 1, fence: 1 } }, { is: 'always' });
     expect(await does(bench, await recover(bench, {}))).toEqual(['keep a', 'keep b', 'lost q']);
     expect(await recover(bench)).toMatchObject({ outcome: 'failed', problem: { code: 'RECEIPT_CORRUPT', message: expect.stringContaining('LEDGER#q') } });
   });
 
-  test('claims each identity again: what somebody else owns by now is named, not taken (R1.97, I5)', async () => {
+  test('reclaims resources and reports those that have a new owner (R1.97, I5)', async () => {
     const bench = await released();
     await lose(bench);
     bench.code.tips.set('other', commitOf('other'));
@@ -196,7 +196,7 @@ describe('a recovery', () => {
     expect(await readHead(bench.memory.table, scope)).toMatchObject({ tombstone: { run: id } });
   });
 
-  test('and of two, the second remembers who took the scope over (R1.96)', async () => {
+  test('preserves an ownership transfer when repeated (R1.96)', async () => {
     const bench = openWorkbench();
     bench.code.tips.set('feat-7', commitOf('zero'));
     bench.code.commit(commitOf('zero'), 'release.plan.yaml', planOf(lines));
@@ -212,7 +212,7 @@ describe('a recovery', () => {
     expect(await readHead(bench.memory.table, scopeOf('branch-feat-7'))).toMatchObject({ supersededBy: { scope: 'pr-7', told: true } });
   });
 
-  test('brings back what a person did in each scope, and claims nothing for it: the same step elsewhere is another (R1.55)', async () => {
+  test('restores manual steps per scope without claiming them (R1.55)', async () => {
     const bench = openWorkbench('embedded', { registry: createRegistry([things as Op, step as Op]) });
     const steps = [{ id: 'invite', adapter: 'manual', op: 'step', title: 'Invite the bot', instructions: 'Press Invite.' }];
     for (const number of [7, 8]) {
@@ -234,7 +234,7 @@ describe('a recovery', () => {
     expect(bench.memory.items().filter(({ pk }) => pk.startsWith('CLAIM#'))).toEqual([]);
   });
 
-  test('is refused while another run holds the lease, and waits for nobody', async () => {
+  test('fails immediately while another run holds the lease', async () => {
     const bench = await released();
     await lose(bench, ({ sk }) => sk === 'LEDGER#b');
     await grantLease(bench.world(), scope, 'a run at work');
@@ -242,7 +242,7 @@ describe('a recovery', () => {
     expect(await held(bench)).toEqual(['a x', 'a y']);
   });
 
-  test('of a scope without a receipt, or without one that can be read, says so and does nothing', async () => {
+  test('changes nothing without a readable receipt', async () => {
     const bench = openWorkbench();
     expect(await recover(bench)).toMatchObject({ outcome: 'failed', problem: { code: 'NOT_FOUND' } });
     await bench.bucket.objects.put(latestKey(path), 'nothing of ours', { ifAbsent: true });
@@ -250,7 +250,7 @@ describe('a recovery', () => {
     expect(stored(bench, () => true)).toEqual([]);
   });
 
-  test.each(['before', 'after', 'lost', 'unsent'] as const)('that is cut off anywhere is finished (%s its calls)', async (fate) => {
+  test.each(['before', 'after', 'lost', 'unsent'] as const)('completes after a fault at any call (%s)', async (fate) => {
     let step = 0;
     for (; ; step += 1) {
       const bench = await released();

@@ -1,4 +1,4 @@
-/** A scan with one fault at each of its calls: what it costs is one interval at most, and never the next scan (R2.3, P1, I4, I10). */
+/** Injects a fault at each call of a scan. At most one interval may be lost (R2.3, P1, I4, I10). */
 import { expect } from 'vitest';
 import { mayFail, rest, sweepFaults } from '../../../test/support/ports/fault-sweep.ts';
 import { announced, fire, hour, itemsOf, quarter, released, scans } from '../../../test/support/ports/scan-bench.ts';
@@ -18,7 +18,7 @@ sweepFaults(
       const wrote = bench.provider.writes.length;
       await fire(bench);
       await rest(bench);
-      // Whatever befell the first look: the next one finds the same slot due, or seen to.
+      // After any fault, the next poll finds the slot either due or done.
       bench.clock.advance(quarter);
       await fire(bench);
       await rest(bench);

@@ -11,7 +11,7 @@ import { ledgerPrefix, scopePartition } from '../../table/keys.ts';
 const found = (bench: ReturnType<typeof openWorkbench>, run: string | undefined): Findings =>
   JSON.parse(bench.bucket.bodies(`runs/${run}/findings.json`).at(-1) as string) as Findings;
 
-test('where policy turns no scan on, nothing is kept, sent, asked or said of them (R2.1, R2.30)', async () => {
+test('disabled scans cause no items, messages, requests or output (R2.1, R2.30)', async () => {
   const bench = openWorkbench('deployed');
   const off = { version: 1, events: { push: ['preview'] }, environments: { preview: { http_hosts: [] } } };
   await released(bench, 'c1', off);
@@ -25,7 +25,7 @@ test('where policy turns no scan on, nothing is kept, sent, asked or said of the
   expect(bench.bucket.keys().filter((key) => key.startsWith('drift/') || key.endsWith('findings.json'))).toEqual([]);
 });
 
-test('turned on, the first scan is due at the next look, and each after it when its interval has passed (R2.3)', async () => {
+test('the first scan starts at the next poll, then once per interval (R2.3)', async () => {
   const bench = openWorkbench('deployed');
   await released(bench);
   await fire(bench);
@@ -37,7 +37,7 @@ test('turned on, the first scan is due at the next look, and each after it when 
   expect(scans(bench)).toHaveLength(3);
 });
 
-test('of what was missed while the schedule stood still nothing is made up for: one scan, of the newest time (R2.3)', async () => {
+test('missed intervals produce a single scan (R2.3)', async () => {
   const bench = openWorkbench('deployed');
   await released(bench);
   await fire(bench);
@@ -49,7 +49,7 @@ test('of what was missed while the schedule stood still nothing is made up for: 
   expect(second?.options.scan?.slot).toBe(new Date(Date.parse(next) + 49 * hour).toISOString());
 });
 
-test('an event that comes twice, and messages in any number, start one scan (I10, P6)', async () => {
+test('duplicate events and messages start one scan (I10, P6)', async () => {
   const bench = openWorkbench('deployed');
   await released(bench);
   const at = bench.clock.now();
@@ -68,7 +68,7 @@ test('an event that comes twice, and messages in any number, start one scan (I10
   expect([scans(bench).length, scanItem(bench)?.['next']]).toEqual([2, next]);
 });
 
-test('a message that comes later than a whole interval is worth nothing, and the schedule goes on from now', async () => {
+test('a message more than one interval late is dropped', async () => {
   const bench = openWorkbench('deployed');
   await released(bench);
   await queueDueScans(bench.world(), bench.clock.now());
@@ -81,7 +81,7 @@ test('a message that comes later than a whole interval is worth nothing, and the
   expect(scans(bench)).toHaveLength(1);
 });
 
-test('a scan that is in nobody’s way: no lease, nothing in the ledger, nothing at a provider (I4)', async () => {
+test('a scan takes no lease and changes neither ledger nor provider (I4)', async () => {
   const bench = openWorkbench('deployed');
   await released(bench);
   bench.provider.edit('a', 'by hand');
@@ -96,7 +96,7 @@ test('a scan that is in nobody’s way: no lease, nothing in the ledger, nothing
   expect(found(bench, scans(bench)[0]?.id).repair?.lines.map(({ id }) => id)).toEqual(['a']);
 });
 
-test('with credentials that can only read, a scan uses those and no others', async () => {
+test('a scan uses only read-only credentials if configured', async () => {
   const bench = openWorkbench('deployed');
   const reading = { enabled: true, schedule: '1h' };
   await released(bench, 'c1', {
@@ -112,7 +112,7 @@ test('with credentials that can only read, a scan uses those and no others', asy
   expect(bench.memory.items().filter(({ sk }) => sk === 'SEALED')).toEqual([]);
 });
 
-test('a person’s scan reads everything, and where scans are off nothing of it is kept but the run (R2.3, R2.4)', async () => {
+test('a manual scan reads everything and stores only the run when scans are off (R2.3, R2.4)', async () => {
   const bench = openWorkbench('deployed');
   await released(bench, 'c1', { version: 1, events: { push: ['preview'] } });
   bench.provider.edit('b', 'by hand');
@@ -138,7 +138,7 @@ test('a person’s scan reads everything, and where scans are off nothing of it 
   expect(announced(bench)).toEqual([]);
 });
 
-test('a bus that takes nothing leaves the drift untold, and the next scan tells it', async () => {
+test('drift that could not be published is published by the next scan', async () => {
   const bench = openWorkbench('deployed');
   await released(bench);
   bench.provider.edit('a', 'by hand');
@@ -156,7 +156,7 @@ test('a bus that takes nothing leaves the drift untold, and the next scan tells 
 test.each([
   ['repair', [], true],
   ['apply', ['thing:x'], false],
-] as const)('after a tick of the box %s a line has drifted in %j, whatever else its run left', async (box, left, isClean) => {
+] as const)('after a dashboard %s the remaining drift is %j', async (box, left, isClean) => {
   const bench = openWorkbench('deployed');
   bench.code.people.set('kim', 'write');
   const things = (y: string) => [{ id: 'a', things: { x: 'one', y } }];
@@ -182,7 +182,7 @@ test.each([
   expect(item?.['cleanAt'] !== undefined).toBe(isClean);
 });
 
-test('without a channel in Slack new drift is told below the dashboard, in one comment of names and paths, and never a value (I1)', async () => {
+test('without Slack, new drift is one dashboard comment with no values (I1)', async () => {
   const bench = openWorkbench('deployed');
   await released(bench, 'c1', { ...scanned, dashboard: { enabled: true } });
   await fire(bench);
@@ -208,7 +208,7 @@ test('without a channel in Slack new drift is told below the dashboard, in one c
   expect(body).not.toContain('by-hand');
 });
 
-test('in Slack it is one message in the channel that policy names (I1)', async () => {
+test('with Slack, new drift is one message in the configured channel (I1)', async () => {
   const bench = openWorkbench('deployed');
   const preview = { ...scanned.environments.preview, slack: { channel: bench.slack.state.channels[0]?.id } };
   await released(bench, 'c1', { ...scanned, environments: { preview } });
@@ -222,7 +222,7 @@ test('in Slack it is one message in the channel that policy names (I1)', async (
   expect(JSON.stringify(posted)).not.toContain('by-hand');
 });
 
-test('where policy wants no notice, nobody is told, and nothing is left to tell', async () => {
+test('disabled notices are neither sent nor left pending', async () => {
   const bench = openWorkbench('deployed');
   await released(bench, 'c1', { ...scanned, environments: { preview: { drift: { enabled: true, schedule: '1h', notify: false } } } });
   bench.provider.edit('a', 'by hand');
@@ -231,7 +231,7 @@ test('where policy wants no notice, nobody is told, and nothing is left to tell'
   expect(itemsOf(bench, 'DRIFT#a')).toMatchObject([{ told: [expect.any(String)] }]);
 });
 
-test('an older scan that ends after a newer one says nothing more, and takes nothing back', async () => {
+test('an older scan that finishes late has no effect', async () => {
   const bench = openWorkbench('deployed');
   await released(bench);
   const asked = (slot: string) =>
@@ -249,7 +249,7 @@ test('an older scan that ends after a newer one says nothing more, and takes not
   expect(found(bench, scans(bench)[0]?.id).lines[0]).toMatchObject({ looked: 'busy', resources: [{ key: 'thing:a', drifted: 'changed' }] });
 });
 
-test('what the plan does not have any more is forgotten, and a scan of some lines forgets nothing', async () => {
+test('only a full scan forgets drift of removed lines', async () => {
   const bench = openWorkbench('deployed');
   await released(bench);
   await fire(bench);
@@ -272,7 +272,7 @@ test('what the plan does not have any more is forgotten, and a scan of some line
   expect(itemsOf(bench, 'DRIFT#').map(({ sk }) => sk)).toEqual(['DRIFT#a']);
 });
 
-test('scans that do not end are counted for the alarm, after three intervals and not before', async () => {
+test('overdue scans count towards the alarm after three intervals', async () => {
   const bench = openWorkbench('deployed');
   await released(bench);
   await fire(bench);
@@ -288,7 +288,7 @@ test('scans that do not end are counted for the alarm, after three intervals and
   });
 });
 
-test('a mistake in the policy starts no scan and takes no schedule away (R2.9)', async () => {
+test('an invalid policy starts no scan but keeps the schedule (R2.9)', async () => {
   const bench = openWorkbench('deployed');
   await released(bench);
   bench.code.commit(commitOf('c1'), 'lockkeeper.yaml', 'version: one');
@@ -300,7 +300,7 @@ test('a mistake in the policy starts no scan and takes no schedule away (R2.9)',
   expect(scans(bench)).toHaveLength(1);
 });
 
-test('a host that does not answer costs a scan no more than a look: its slot is still due', async () => {
+test('a scan stays due while GitHub is unavailable', async () => {
   const bench = openWorkbench('deployed');
   await released(bench);
   bench.code.onAsk = () => {

@@ -1,4 +1,4 @@
-/** A scan of a stack with one fault at each of its calls: it costs one interval at most, and its tool writes nothing (R2.7, P1, P9, I4). */
+/** Injects a fault at each call of a stack scan. At most one interval may be lost, and the tool must change nothing (R2.7, P1, P9, I4). */
 import { expect } from 'vitest';
 import { rest, sweepFaults } from '../../../test/support/ports/fault-sweep.ts';
 import { announced, fire, hour, itemsOf, policyAt, quarter, scanned, scans } from '../../../test/support/ports/scan-bench.ts';

@@ -9,7 +9,7 @@ async function start(bench: Workbench, slot: string): Promise<void> {
   await startScan(bench.world(), { repository, plan, environment: 'preview', commit: commitOf('c1'), scan: { by: 'schedule', slot } });
 }
 
-/** A scan that stands still right before it stores what it found, and all that happens meanwhile. */
+/** Pauses a scan just before it stores its findings, and runs `meanwhile`. */
 async function late(meanwhile: (bench: Workbench) => Promise<void>): Promise<Workbench> {
   const bench = openWorkbench('deployed');
   await released(bench);
@@ -27,7 +27,7 @@ async function late(meanwhile: (bench: Workbench) => Promise<void>): Promise<Wor
   return bench;
 }
 
-test('of two scans that see the same drift at once one tells of it', async () => {
+test('concurrent scans report the same drift once', async () => {
   const bench = await late(async (at) => {
     await start(at, 'second');
     await at.quiet();
@@ -37,7 +37,7 @@ test('of two scans that see the same drift at once one tells of it', async () =>
   expect(itemsOf(bench, 'DRIFT#a')).toMatchObject([{ told: [expect.any(String)] }]);
 });
 
-test('drift that another look has seen to be gone is not told of by an older one', async () => {
+test('an older scan does not report drift that a newer one found resolved', async () => {
   const bench = await late(async (at) => {
     at.provider.edit('a', 'one');
     await start(at, 'second');

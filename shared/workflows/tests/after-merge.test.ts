@@ -4,7 +4,7 @@ import { commitOf, mona, openWorkbench, type Workbench } from '../../../test/sup
 
 const canary = 'c4nary-of-a-secret-that-nobody-opens';
 
-/** A stack whose policy names a credential that can only read, and whose pull requests touch nothing themselves. */
+/** An installation with read-only credentials and no preview environments. */
 function bench(production: object = { read_credentials: { EXAMPLE_TOKEN: 'READ_TOKEN' } }): { made: Workbench; asked: () => string[] } {
   const made = openWorkbench('deployed');
   putPolicy(made, JSON.stringify({ version: 1, events: { pull_request: [] }, environments: { production } }));
@@ -21,7 +21,7 @@ async function opened(made: Workbench, changes: readonly object[], more: object 
 
 const checkOf = (made: Workbench, name = 'lockkeeper / production after merge') => made.code.checks.get(`${commitOf('one')} ${name}`);
 
-test('a pull request shows what its merge would do, by what can only read: no secret source is asked, and nothing is written (I1, I4)', async () => {
+test('the after-merge preview uses read-only credentials and reads no secrets (I1, I4)', async () => {
   const { made, asked } = bench();
   await opened(made, [
     { id: 'a', things: { x: '1' } },
@@ -38,7 +38,7 @@ test('a pull request shows what its merge would do, by what can only read: no se
   expect(JSON.stringify([check, made.memory.items(), made.logged])).not.toContain(canary);
 });
 
-test('a line whose credential policy does not name is not looked at', async () => {
+test('a line without a read-only credential is not planned', async () => {
   const { made, asked } = bench({ plan_on_pull_request: true });
   await opened(made, [{ id: 'a', things: { x: '1' } }]);
   expect(asked()).toEqual([]);
@@ -46,7 +46,7 @@ test('a line whose credential policy does not name is not looked at', async () =
   expect(checkOf(made)?.text).toContain('waiting for the merge');
 });
 
-test('a pull request into another branch is told nothing of what its merge would do: it would start no run there', async () => {
+test('a pull request into another branch gets no after-merge preview', async () => {
   const { made } = bench();
   made.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
   const pull = made.code.pulls.get(7);
@@ -57,7 +57,7 @@ test('a pull request into another branch is told nothing of what its merge would
   expect(checkOf(made)).toBeUndefined();
 });
 
-test('one that is to be merged into the default branch by now is told at once what that would do, and starts no other run', async () => {
+test('retargeting to the default branch starts only the after-merge preview', async () => {
   const { made } = bench();
   made.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
   const pull = made.code.pulls.get(7) as NonNullable<ReturnType<typeof made.code.pulls.get>>;
@@ -75,7 +75,7 @@ test('one that is to be merged into the default branch by now is told at once wh
   expect(made.memory.items().filter((item) => item['item'] === 'run')).toHaveLength(1);
 });
 
-test('where policy lets nothing be looked at, its lines are named without a run, and planned once policy lets them (I1, I4)', async () => {
+test('lines are listed without a run until policy allows planning them (I1, I4)', async () => {
   const { made, asked } = bench({});
   await opened(made, [{ id: 'a', things: { x: '1' } }]);
   const later = checkOf(made);
@@ -92,13 +92,13 @@ test('where policy lets nothing be looked at, its lines are named without a run,
   expect(checkOf(made)?.text).toMatch(/`a` .*create/);
 });
 
-test('a pull request whose plan file is missing or wrong is told nothing of what its merge would do', async () => {
+test('a missing or invalid plan file gets no after-merge preview', async () => {
   const { made } = bench({});
   await opened(made, [{ id: 'a', things: { x: { from: 'nowhere.id' } } }]);
   expect([...made.code.checks.keys()]).toEqual([]);
 });
 
-test('what the pull request’s own policy says changes nothing: the default branch’s is asked', async () => {
+test('the preview uses the policy of the default branch', async () => {
   const { made, asked } = bench({});
   const policy = { version: 1, environments: { production: { read_credentials: { EXAMPLE_TOKEN: 'CANARY' } } } };
   made.code.commit(commitOf('one'), 'lockkeeper.yaml', JSON.stringify(policy));
@@ -106,7 +106,7 @@ test('what the pull request’s own policy says changes nothing: the default bra
   expect(asked()).toEqual([]);
 });
 
-test('its run asks nobody, holds no lease and keeps nothing that a person could give their word about (I4, I7)', async () => {
+test('the preview takes no lease and stores nothing that could be approved (I4, I7)', async () => {
   const { made } = bench();
   made.provider.edit('x', 'theirs');
   await opened(made, [{ id: 'a', things: { x: '1' } }]);

@@ -15,7 +15,7 @@ const diamond = [
   { id: 'bottom', things: { bottom: '2' }, depends_on: ['left', 'right'] },
 ];
 
-/** Numbers that look random and are the same in every run of the tests. */
+/** A seeded random delivery order. */
 function shuffled(seed: number): Picker {
   let state = seed;
   return (ready) => {
@@ -25,7 +25,7 @@ function shuffled(seed: number): Picker {
 }
 
 describe('a pull request', () => {
-  test('is applied line by line, each after the lines it needs (R1.21, R1.33)', async () => {
+  test('is applied in dependency order (R1.21, R1.33)', async () => {
     const bench = openWorkbench();
     const run = await bench.release(7, 'one', chain);
     expect(run).toMatchObject({ kind: 'apply', phase: 'done', outcome: 'complete' });
@@ -35,7 +35,7 @@ describe('a pull request', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('applied again in an unchanged world writes nothing to a provider (I3, R1.51)', async () => {
+  test('makes no provider writes when applied again (I3, R1.51)', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', chain);
     const writes = bench.provider.writes.length;
@@ -44,7 +44,7 @@ describe('a pull request', () => {
     expect(bench.provider.writes.length).toBe(writes);
   });
 
-  test('whose plan changed is updated where it changed', async () => {
+  test('updates only the changed resources', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', [{ id: 'a', things: { x: '1', y: '1' } }]);
     const run = await bench.release(7, 'two', [{ id: 'a', things: { x: '1', y: '2' } }]);
@@ -57,7 +57,7 @@ describe('a pull request', () => {
     ]);
   });
 
-  test('leaves its commit in the history and its run as the one that settled last (R1.63)', async () => {
+  test('records its commit and last finalized run (R1.63)', async () => {
     const bench = openWorkbench();
     const run = await bench.release(7, 'one', chain);
     const head = await readHead(bench.memory.table, scopeOf(7));
@@ -77,13 +77,13 @@ describe('a pull request', () => {
     ]);
   });
 
-  test('with no line at all ends complete', async () => {
+  test('with no lines completes', async () => {
     const bench = openWorkbench();
     expect((await bench.release(7, 'one', [])).outcome).toBe('complete');
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('with a mistake in its plan ends failed, before a lease, a secret or an item of the scope (R1.42)', async () => {
+  test('with an invalid plan fails before using a lease, secret or scope item (R1.42)', async () => {
     const bench = openWorkbench();
     const run = await bench.release(7, 'one', [{ id: 'a', op: 'thingies' }]);
     expect(run).toMatchObject({ outcome: 'failed', problem: { code: 'OP_UNKNOWN' } });
@@ -103,7 +103,7 @@ describe('lines run by dependency, in whatever order the queue delivers', () => 
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('two hundred lines that need nothing are queued at once, one message each', async () => {
+  test('200 independent lines are queued at once', async () => {
     const bench = openWorkbench();
     const lines = Array.from({ length: 200 }, (_, at) => ({ id: `l${at}`, things: { [`t${at}`]: '1' } }));
     const run = await bench.release(7, 'one', lines);
@@ -167,7 +167,7 @@ test('a plan writes nothing to a provider and nothing of the scope (I4, R1.41)',
   expect(bench.memory.items().filter((item) => item.pk.startsWith('SCOPE#') || item.pk.startsWith('CLAIM#'))).toEqual(before);
 });
 
-test('a run one of whose lines writes in production is asked about before it holds a lease, and writes nothing (I7, R1.25, R1.26)', async () => {
+test('a run with a production line requests approval before taking the lease (I7, R1.25, R1.26)', async () => {
   const bench = openWorkbench();
   const run = await bench.release(7, 'one', [...chain, { id: 'p', things: { p: '1' }, environment: 'production' }]);
   expect(run).toMatchObject({ phase: 'awaiting', gated: true });

@@ -7,14 +7,14 @@ import type { Workbench } from '../../../test/support/ports/workbench.ts';
 import { cancelRun } from '../../lifecycle/control/cancel.ts';
 import { ResponseLost } from '../../ports/table.ts';
 
-/** The second line is at it for a while: its provider says several times that it is not there yet. */
+/** The second line needs several polls to finish. */
 const changes = [
   { id: 'a', things: { a: '1' } },
   { id: 'b', things: { b: '1' }, busy: 6, depends_on: ['a'] },
   { id: 'c', things: { c: '1' }, depends_on: ['b'] },
 ];
 
-/** A person cancels; whose command dies or hears nothing types it again. */
+/** Cancels the run, retrying after a crash or lost response. */
 async function cancelled(bench: Workbench, id: string): Promise<void> {
   const run = await bench.run(id);
   const cancel = () => cancelRun(bench.world(), run, { name: 'kim' });
@@ -26,7 +26,7 @@ async function cancelled(bench: Workbench, id: string): Promise<void> {
 
 const mayBeStore = (error: unknown): boolean => (error as { problem?: { code?: string } }).problem?.code === 'STORE_UNREACHABLE';
 
-/** Delivers until the second line has been sent to its provider and is asked about again. */
+/** Delivers messages until the second line is polling its provider. */
 async function untilMaking(bench: Workbench): Promise<void> {
   const isMade = () => bench.provider.writes.some(({ method, name }) => method === 'POST' && name === 'b');
   for (let times = 0; times < 4 && !isMade(); times += 1) {
@@ -35,7 +35,7 @@ async function untilMaking(bench: Workbench): Promise<void> {
   }
 }
 
-/** What is wrong at rest, but for what a silent provider did not say of the line that was being made: the next run of the scope asks again (P4). */
+/** Inconsistencies, excluding a create left unresolved by a provider fault. The next run resolves it (P4). */
 const wrong = (bench: Workbench): string[] => disagreements(bench).filter((one) => !(mayFail(bench) && /thing:b$|^b is at the provider/.test(one)));
 
 sweepFaults('wherever one fault falls (P1, I2, I8, I9, I11)', {
@@ -58,7 +58,7 @@ sweepFaults('wherever one fault falls (P1, I2, I8, I9, I11)', {
       expect(wrong(bench)).toEqual([]);
       expect(bench.provider.names()).toEqual(['a=1', 'b=1']);
       expect(bench.provider.writes.map(({ method, name }) => `${method} ${name}`)).toEqual(['POST a', 'POST b']);
-      // A death after what it made was recorded leaves the next attempt nothing to do.
+      // After a crash following the ledger write, the retry finds the line unchanged.
       expect(await bench.statuses(id)).toMatchObject({ a: expect.stringMatching(/^(applied|unchanged)$/), c: 'skipped' });
       expect((await bench.report(id)).status).toBe('cancelled');
       return id;

@@ -4,7 +4,7 @@ import { openWorkbench, type Workbench } from '../../../test/support/ports/workb
 
 const secret = { secret: 'env://STRIPE_KEY' };
 
-/** A stack whose policy says this of preview. `asked`: the names that its secret sources were asked for. */
+/** A harness with this preview policy. `asked` records the secrets that were read. */
 function bench(preview: object): { readonly bench: Workbench; readonly asked: string[] } {
   const opened = openWorkbench();
   const asked: string[] = [];
@@ -18,7 +18,7 @@ function bench(preview: object): { readonly bench: Workbench; readonly asked: st
   return { bench: opened, asked };
 }
 
-describe('what a line may not use in its environment is refused before any secret is read (R1.31)', () => {
+describe('policy violations are refused before any secret is read (R1.31)', () => {
   test.each([
     ['a secret', { secrets: ['env://PUBLIC_*'] }],
     ['a credential', { credentials: [] }],
@@ -32,7 +32,7 @@ describe('what a line may not use in its environment is refused before any secre
     expect(opened.provider.calls).toEqual([]);
   });
 
-  test('and where all is allowed, they are asked', async () => {
+  test('secrets are read when policy allows the line', async () => {
     const { bench: opened, asked } = bench({ secrets: ['env://STRIPE_KEY'] });
     expect((await opened.release(7, 'one', [{ id: 'a', things: { x: secret } }])).outcome).toBe('complete');
     expect(asked).toContain('STRIPE_KEY');

@@ -11,7 +11,7 @@ const writing = (environment: string) => [
   { id: 'b', things: { y: '2' }, environment },
 ];
 
-/** A pull request's release to `preview`, approved where somebody is asked. */
+/** Releases a pull request to `preview`, approving it if required. */
 async function released(bench: Workbench, changes: readonly object[]): Promise<Run> {
   const run = await bench.release(7, 'one', changes);
   const ended = run.phase === 'awaiting' ? await answer(bench, run) : run;
@@ -20,8 +20,8 @@ async function released(bench: Workbench, changes: readonly object[]): Promise<R
   return run;
 }
 
-describe('a destroy asks policy what is protected (I7)', () => {
-  test('and asks about the whole of a preview with a line that writes a protected environment', async () => {
+describe('a destroy requires approval (I7)', () => {
+  test('for a whole preview if one line changes a protected environment', async () => {
     const bench = openWorkbench();
     putPolicy(bench, policy(true));
     expect((await released(bench, writing('staging'))).gated).toBe(true);
@@ -34,7 +34,7 @@ describe('a destroy asks policy what is protected (I7)', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('and asks before it removes anything of a protected environment', async () => {
+  test('in a protected environment', async () => {
     const bench = openWorkbench();
     putPolicy(bench, policy(true));
     bench.pull(7, 'one', writing('preview'), { environments: ['preview', 'staging'] });
@@ -51,7 +51,7 @@ describe('a destroy asks policy what is protected (I7)', () => {
     expect(bench.provider.names()).toEqual(['x=1', 'y=2']);
   });
 
-  test('and what was asked is asked, although policy protects it no more: a new removal is free', async () => {
+  test('once requested, even if protection is removed, while a new destroy does not', async () => {
     const bench = openWorkbench();
     putPolicy(bench, policy(true));
     await released(bench, writing('staging'));
@@ -67,7 +67,7 @@ describe('a destroy asks policy what is protected (I7)', () => {
   });
 });
 
-describe('what a line made in a protected environment is not removed unasked once the line points elsewhere (I7)', () => {
+describe('resources stay protected after their line moves to another environment (I7)', () => {
   const inProduction = [{ id: 'a', things: { x: '1' }, environment: 'production' }];
   const elsewhere = { id: 'a', things: { y: '2' } };
 
@@ -88,7 +88,7 @@ describe('what a line made in a protected environment is not removed unasked onc
   test.each([
     ['the same line', [elsewhere]],
     ['another name of the line', [{ id: 'b', things: { x: '1', y: '2' } }]],
-  ])('nor while the policy has a mistake in it: %s', async (_which, second) => {
+  ])('with an invalid policy: %s', async (_which, second) => {
     const bench = openWorkbench();
     putPolicy(bench, policy(true));
     await released(bench, [{ id: 'a', things: { x: '1' }, environment: 'staging' }]);
@@ -98,7 +98,7 @@ describe('what a line made in a protected environment is not removed unasked onc
     expect(bench.provider.names()).toEqual(['x=1', 'y=2']);
   });
 
-  test('and a ledger of the version before, which knows the newest environment alone, is read as it is', async () => {
+  test('an older ledger that records only the latest environment is readable', async () => {
     const bench = openWorkbench();
     await released(bench, inProduction);
     const held = bench.memory.items().find((item) => item.sk === 'LEDGER#a');
@@ -108,7 +108,7 @@ describe('what a line made in a protected environment is not removed unasked onc
     expect(bench.memory.items().find((item) => item.sk === 'LEDGER#a')).toMatchObject({ wrote: ['production'] });
   });
 
-  test('but what a line never came to make there keeps nothing alive (I8)', async () => {
+  test('a resource that was never created there adds no protection (I8)', async () => {
     const bench = openWorkbench();
     const begun = { line: 'a', adapter: 'example', op: 'things', needs: [], entries: [], writes: 'production', wrote: ['staging'], protected: true };
     const item = { ...begun, format: 1, version: 'of a run that died', fence: 0, lastRun: 'one' };
@@ -120,8 +120,8 @@ describe('what a line made in a protected environment is not removed unasked onc
   });
 });
 
-describe('a destroy under a policy with a mistake in it', () => {
-  test('removes what nobody protected when it was made: a closed pull request leaves nothing (I8)', async () => {
+describe('a destroy with an invalid policy', () => {
+  test('removes resources that were unprotected when created (I8)', async () => {
     const bench = openWorkbench();
     putPolicy(bench, policy(true));
     await released(bench, writing('preview'));
@@ -130,7 +130,7 @@ describe('a destroy under a policy with a mistake in it', () => {
     expect(bench.provider.names()).toEqual([]);
   });
 
-  test('leaves what was protected when it was made, and removes it once the policy is mended and says that it may (I7) [SEC-10]', async () => {
+  test('keeps protected resources until a valid policy allows removal (I7) [SEC-10]', async () => {
     const bench = openWorkbench();
     putPolicy(bench, policy(true));
     await released(bench, writing('staging'));
@@ -143,7 +143,7 @@ describe('a destroy under a policy with a mistake in it', () => {
     expect((await bench.run(run.id)).outcome).toBe('complete');
   });
 
-  test('goes by the last apply, not by the first: what a later one made free is removed', async () => {
+  test('uses the protection recorded by the last apply', async () => {
     const bench = openWorkbench();
     putPolicy(bench, policy(true));
     await released(bench, writing('staging'));
@@ -153,7 +153,7 @@ describe('a destroy under a policy with a mistake in it', () => {
     expect((await bench.close(7, 'one')).outcome).toBe('complete');
   });
 
-  test('never removes what writes production', async () => {
+  test('never removes production resources', async () => {
     const bench = openWorkbench();
     await released(bench, writing('production'));
     putPolicy(bench, broken);
@@ -161,12 +161,12 @@ describe('a destroy under a policy with a mistake in it', () => {
     expect(bench.provider.names()).toEqual(['x=1', 'y=2']);
   });
 
-  test('waits for a host that cannot be asked: not knowing the policy is no mistake in it', async () => {
+  test('does not mistake a GitHub outage for an invalid policy', async () => {
     const bench = openWorkbench();
     await released(bench, writing('preview'));
     let asked = 0;
     bench.code.onAsk = (what) => {
-      if (what === 'defaultTip' && ++asked > 1 && asked < 4) throw new Error('the host does not answer'); // the first to ask is the intake
+      if (what === 'defaultTip' && ++asked > 1 && asked < 4) throw new Error('the host does not answer'); // The first call comes from the inbound event.
     };
     expect((await bench.close(7, 'one')).outcome).toBe('complete');
     expect(asked).toBe(4);

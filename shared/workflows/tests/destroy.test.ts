@@ -13,7 +13,7 @@ const refused = new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'The pr
 const deleted = (bench: ReturnType<typeof openWorkbench>) => bench.provider.writes.filter((one) => one.method === 'DELETE').map((one) => one.name);
 
 describe('a destroy', () => {
-  test('walks the ledger: what stands on a line goes before it, the newest of a line first (R1.66, R1.67)', async () => {
+  test('deletes dependents first, and the newest resource of a line first (R1.66, R1.67)', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', [{ id: 'a', things: { a1: '1', a2: '1', a3: '1' } }, ...chain.slice(1)]);
     await bench.close(7, 'one');
@@ -32,7 +32,7 @@ describe('a destroy', () => {
     expect(bench.provider.names()).toEqual([]);
   });
 
-  test('leaves what was adopted, names it, and forgets it (R1.69)', async () => {
+  test('keeps, reports and forgets adopted resources (R1.69)', async () => {
     const bench = openWorkbench();
     bench.provider.edit('a', '1');
     await bench.release(7, 'one', chain);
@@ -42,7 +42,7 @@ describe('a destroy', () => {
     expect(disagreements(bench, ['a'])).toEqual([]);
   });
 
-  test('leaves what was deleted and made again outside, under another id (R0.20)', async () => {
+  test('keeps a resource that was replaced outside Lockkeeper (R0.20)', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', chain);
     bench.provider.remove('c');
@@ -54,7 +54,7 @@ describe('a destroy', () => {
     expect(disagreements(bench, ['c'])).toEqual([]);
   });
 
-  test('leaves what was moved to another place by hand, names it, and forgets it (I7)', async () => {
+  test('keeps, reports and forgets a resource that was moved (I7)', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', chain);
     bench.provider.rename('c', 'elsewhere');
@@ -65,7 +65,7 @@ describe('a destroy', () => {
     expect(disagreements(bench, ['elsewhere'])).toEqual([]);
   });
 
-  test('deletes what was edited outside all the same, and says which (R0.15, R0.16, R0.18)', async () => {
+  test('deletes and reports a resource changed outside Lockkeeper (R0.15, R0.16, R0.18)', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', chain);
     bench.provider.edit('b', 'edited by hand');
@@ -74,7 +74,7 @@ describe('a destroy', () => {
     expect((await bench.report(run.id)).lines.find((line) => line.id === 'b')?.notes).toMatchObject({ changedOutside: 'thing b' });
   });
 
-  test('of what is already gone is done', async () => {
+  test('succeeds if the resources are already gone', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', chain);
     bench.provider.remove('b');
@@ -82,7 +82,7 @@ describe('a destroy', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('that cannot delete one thing keeps what that stands on, fails, keeps its tombstone, and is tried again (P4)', async () => {
+  test('keeps the dependencies and tombstone when a delete fails, and is retried (P4)', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', chain);
     bench.provider.faults.fail((call) => call.method === 'DELETE' && call.name === 'b', refused, 2);
@@ -102,7 +102,7 @@ describe('a destroy', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('takes what a failed run left, orphans among it (R0.6, R0.21)', async () => {
+  test('removes orphans and leftovers of failed runs (R0.6, R0.21)', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', chain);
     await bench.release(7, 'two', chain.slice(0, 1));
@@ -112,7 +112,7 @@ describe('a destroy', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('ends although plans of different commits let lines need each other in a circle (I11)', async () => {
+  test('terminates despite a dependency cycle across commits (I11)', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', [
       { id: 'a', things: { a: '1' }, depends_on: ['b'] },
@@ -126,7 +126,7 @@ describe('a destroy', () => {
     expect(deleted(bench)).toEqual(['b', 'a']);
   });
 
-  test('of a scope that never was is complete and touches nothing', async () => {
+  test('of an unknown scope is a no-op', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', chain);
     const id = await bench.command({ commit: 'one', intent: 'destroy' });
@@ -135,7 +135,7 @@ describe('a destroy', () => {
     expect(bench.provider.calls).toEqual([]);
   });
 
-  test('started twice is one: the second finds nothing left', async () => {
+  test('is idempotent', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', chain);
     await bench.close(7, 'one');
@@ -144,8 +144,8 @@ describe('a destroy', () => {
   });
 });
 
-describe('when a plan moves to another place of the same provider', () => {
-  test('what lies in the old place is not forgotten: a destroy removes both (I8, R1.74)', async () => {
+describe('when a plan switches provider projects', () => {
+  test('a destroy removes the resources in both (I8, R1.74)', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', [{ id: 'a', things: { x: '1' } }]);
     await bench.release(7, 'two', [{ id: 'a', things: { x: '1' } }], { providers: { example: { place: 'there' } } });

@@ -13,7 +13,7 @@ const posting = (name: string) => (call: { method: string; name?: string }) => c
 const deleting = (name: string) => (call: { method: string; name?: string }) => call.method === 'DELETE' && call.name === name;
 
 describe('a line that fails', () => {
-  test('takes back what its run created, newest first, and leaves nothing (I2, R1.57, R1.59)', async () => {
+  test('rolls back the creates of its run, newest first (I2, R1.57, R1.59)', async () => {
     const bench = openWorkbench();
     bench.provider.faults.fail(posting('c'), refused);
     const run = await bench.release(7, 'one', chain);
@@ -23,14 +23,14 @@ describe('a line that fails', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('stops its run: what has not begun is skipped, what runs finishes (R1.57)', async () => {
+  test('skips unstarted lines and lets running ones finish (R1.57)', async () => {
     const bench = openWorkbench();
     bench.provider.faults.fail(posting('a'), refused);
     const run = await bench.release(7, 'one', [...chain, { id: 'z', things: { z: '1' }, depends_on: ['a'] }]);
     expect(await bench.statuses(run.id)).toEqual({ a: 'failed', b: 'skipped', c: 'skipped', z: 'skipped' });
   });
 
-  test('leaves alone what earlier runs made, and names every update it does not undo (I2)', async () => {
+  test('keeps resources from earlier runs and reports updates that remain (I2)', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', [{ id: 'a', things: { old: '1' } }]);
     bench.provider.faults.fail(posting('c'), refused);
@@ -45,7 +45,7 @@ describe('a line that fails', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('after the provider did its work all the same: what it made is found and taken back (R1.58)', async () => {
+  test('after the provider created the resource still rolls it back (R1.58)', async () => {
     const bench = openWorkbench();
     bench.provider.faults.loseAnswer(posting('c'));
     const run = await bench.release(7, 'one', chain);
@@ -54,7 +54,7 @@ describe('a line that fails', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('because the thing exists: it is not ours, and stays (I5)', async () => {
+  test('on a conflict keeps the existing resource (I5)', async () => {
     const bench = openWorkbench();
     bench.provider.faults.before(posting('c'), () => bench.provider.edit('c', 'theirs'));
     const run = await bench.release(7, 'one', chain);
@@ -83,7 +83,7 @@ test('a refusal stops the run and rolls back exactly as a failure (R1.50)', asyn
 });
 
 describe('a rollback that fails', () => {
-  test('names what is still there, and keeps what that stands on (R1.60)', async () => {
+  test('reports remaining resources and keeps their dependencies (R1.60)', async () => {
     const bench = openWorkbench();
     bench.provider.faults.fail(posting('c'), refused);
     bench.provider.faults.fail(deleting('b'), refused);
@@ -96,7 +96,7 @@ describe('a rollback that fails', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('is made good by the destroy', async () => {
+  test('is cleaned up by destroy', async () => {
     const bench = openWorkbench();
     bench.provider.faults.fail(posting('c'), refused);
     bench.provider.faults.fail(deleting('b'), refused);
@@ -105,7 +105,7 @@ describe('a rollback that fails', () => {
     expect(bench.provider.names()).toEqual([]);
   });
 
-  test('does not look whether the run is stopping: a second failure does not cut it off', async () => {
+  test('is not interrupted by a second failure', async () => {
     const bench = openWorkbench();
     bench.provider.faults.fail(posting('c'), refused);
     bench.provider.faults.fail(posting('e'), refused);
@@ -115,11 +115,11 @@ describe('a rollback that fails', () => {
   });
 });
 
-describe('a provider that asks for a pause while a run undoes', () => {
+describe('a provider retry delay during rollback', () => {
   const pauseOf = (bench: ReturnType<typeof openWorkbench>, seconds: number) =>
     new LockkeeperError({ code: 'PROVIDER_AGAIN', message: 'later', details: { at: bench.clock.now() + seconds * 1000 } });
 
-  test('gets a short one', async () => {
+  test('is respected if it is short', async () => {
     const bench = openWorkbench();
     bench.provider.faults.fail(posting('c'), refused);
     bench.provider.faults.fail(deleting('b'), pauseOf(bench, 4));
@@ -128,7 +128,7 @@ describe('a provider that asks for a pause while a run undoes', () => {
     expect(bench.provider.names()).toEqual([]);
   });
 
-  test('one beyond the deadline ends the rollback of that line, which says so and is not called rolled back', async () => {
+  test('fails the rollback of the line if it passes the deadline', async () => {
     const bench = openWorkbench();
     bench.provider.faults.fail(posting('c'), refused);
     bench.provider.faults.fail(deleting('b'), pauseOf(bench, 7_200));

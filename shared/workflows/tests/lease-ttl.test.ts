@@ -4,7 +4,7 @@ import { openWorkbench, type Workbench } from '../../../test/support/ports/workb
 
 const changes = [{ id: 'a', things: { x: '1' } }];
 
-/** A stack of short times, whose policy gives a lease of so long to one environment. */
+/** A harness with short timeouts and a lease TTL for one environment. */
 function bench(environment: string, ttl: string): Workbench {
   const opened = openWorkbench();
   putPolicy(opened, JSON.stringify({ version: 1, environments: { [environment]: { lease_ttl: ttl } } }));
@@ -17,26 +17,26 @@ function stood({ memory }: Workbench): number {
   return Number(lease?.['expiresAt']) - Number(lease?.['grantedAt']);
 }
 
-describe('a run’s lease stands as long as policy says of its environment', () => {
-  test('where nobody is asked', async () => {
+describe('the lease TTL', () => {
+  test('follows policy in an unprotected environment', async () => {
     const opened = bench('preview', '40s');
     expect((await opened.release(7, 'one', changes)).outcome).toBe('complete');
     expect(stood(opened)).toBe(40_000);
   });
 
-  test('where people are asked, and the guard takes it', async () => {
+  test('follows policy when the approval check takes the lease', async () => {
     const opened = bench('production', '50s');
     expect((await answer(opened, await askedRun(opened, changes))).outcome).toBe('complete');
     expect(stood(opened)).toBe(50_000);
   });
 
-  test('and otherwise as the stack was deployed', async () => {
+  test('defaults to the installation setting', async () => {
     const opened = bench('production', '50s');
     expect((await opened.release(7, 'one', changes)).outcome).toBe('complete');
     expect(stood(opened)).toBe(18_000);
   });
 
-  test('a time that is too short for this stack stops the run, whatever another stack could do with it [MUT-36]', async () => {
+  test('fails the run if it is too short for this installation [MUT-36]', async () => {
     const opened = bench('preview', '17s');
     opened.pull(7, 'one', changes);
     const id = await opened.command({ commit: 'one' });

@@ -15,7 +15,7 @@ const all = [
 const left = [{ id: 'a', things: { x: '1' } }];
 const at = { commit: 'two', pullRequest: 7, scope: 'pr-7', branch: 'feat-7' };
 
-/** A scope that manages x and holds y, z and w, which no line wants. */
+/** A scope that manages x and has the orphans y, z and w. */
 async function withOrphans(): Promise<Workbench> {
   const bench = openWorkbench();
   await bench.release(7, 'one', all);
@@ -33,7 +33,7 @@ const there = (bench: Workbench) => bench.provider.names().map((name) => name[0]
 const deleted = (bench: Workbench) => bench.provider.writes.filter(({ method }) => method === 'DELETE').map(({ name }) => name);
 
 describe('a prune', () => {
-  test('removes every orphan, what stands on another first, and nothing a line wants (R0.6, R1.67)', async () => {
+  test('removes only orphans, dependents first (R0.6, R1.67)', async () => {
     const bench = await withOrphans();
     const run = await prune(bench);
     expect(run).toMatchObject({ outcome: 'complete', kind: 'prune', format: 2 });
@@ -44,7 +44,7 @@ describe('a prune', () => {
     expect(await readHead(bench.memory.table, scopeOf(7))).not.toHaveProperty('tombstone');
   });
 
-  test('that is not told what to remove shows what there is, and takes nothing', async () => {
+  test('without a target only lists the orphans', async () => {
     const bench = await withOrphans();
     const before = bench.memory.items().filter((item) => item.pk.startsWith('SCOPE#'));
     const id = await bench.command({ ...at, intent: 'prune', options: { busy: 'wait' } });
@@ -59,7 +59,7 @@ describe('a prune', () => {
     ['/lockkeeper prune', ['w', 'x', 'y', 'z']],
     ['/lockkeeper prune b', ['w', 'x', 'y']],
     ['/lockkeeper prune --all', ['x']],
-  ])('as a comment of somebody who may push: %s', async (text, expected) => {
+  ])('works as a comment from a user with write access: %s', async (text, expected) => {
     const bench = await withOrphans();
     bench.code.people.set('mona', 'write');
     const [, word] = /prune ?(.*)$/.exec(text) ?? [];
@@ -76,14 +76,14 @@ describe('a prune', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('of a line that holds none is refused, and says which do', async () => {
+  test('of a line without orphans is refused and lists the lines that have some', async () => {
     const bench = await withOrphans();
     const run = await prune(bench, { only: 'nope' });
     expect(run).toMatchObject({ outcome: 'failed', problem: { code: 'USAGE', message: expect.stringContaining('`a`, `b` and `c`') } });
     expect(there(bench)).toEqual(['w', 'x', 'y', 'z']);
   });
 
-  test('is no commit of the scope, and no tombstone: the same commit is applied afterwards without a write (I3)', async () => {
+  test('records no commit or tombstone, so the next apply is a no-op (I3)', async () => {
     const bench = await withOrphans();
     const before = (await readHead(bench.memory.table, scopeOf(7)))?.history;
     await prune(bench);
@@ -93,7 +93,7 @@ describe('a prune', () => {
     expect(bench.provider.writes).toHaveLength(writes);
   });
 
-  test('re-reads each orphan: one made again outside is left and named (R0.16, R0.20)', async () => {
+  test('keeps and reports an orphan that was replaced outside Lockkeeper (R0.16, R0.20)', async () => {
     const bench = await withOrphans();
     bench.provider.remove('z');
     bench.provider.edit('z', 'by hand');
@@ -102,7 +102,7 @@ describe('a prune', () => {
     expect(there(bench)).toContain('z');
   });
 
-  test('that cannot delete one keeps it as an orphan, fails, and is not tried again by itself', async () => {
+  test('fails without retrying if a delete fails, and keeps the orphan', async () => {
     const bench = await withOrphans();
     bench.provider.faults.fail(({ method, name }) => method === 'DELETE' && name === 'y', new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'no' }), 1);
     const run = await prune(bench);
@@ -116,7 +116,7 @@ describe('a prune', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('in a protected environment is asked about: exactly the orphans go, once somebody has approved it (I7)', async () => {
+  test('requires approval in a protected environment (I7)', async () => {
     const bench = await withOrphans();
     bench.code.tips.set('main', '9'.repeat(40));
     bench.code.commit('9'.repeat(40), 'lockkeeper.yaml', 'version: 1\nenvironments: { preview: { protected: true } }\n');
@@ -127,7 +127,7 @@ describe('a prune', () => {
     expect(there(bench)).toEqual(['x']);
   });
 
-  test('tells on the pull request what it removed, and leaves the scope’s own comment and check alone', async () => {
+  test('reports in its own comment and check', async () => {
     const bench = await withOrphans();
     const [comments, checks] = [new Map(bench.code.comments), new Map(bench.code.checks)];
     await prune(bench);
@@ -137,7 +137,7 @@ describe('a prune', () => {
   });
 });
 
-test('a plan says what no line wants any more, and takes nothing (R0.6, R1.39, I4)', async () => {
+test('a plan reports orphans without removing them (R0.6, R1.39, I4)', async () => {
   const bench = openWorkbench();
   await bench.release(7, 'one', all);
   bench.pull(7, 'two', left);

@@ -10,14 +10,14 @@ const changes = [{ id: 'a', things: { x: '1' } }];
 
 const isRun = (item: object): boolean => 'item' in item && item.item === 'run';
 const onlyRun = (bench: Workbench): Run => bench.memory.items().find(isRun) as unknown as Run;
-/** What was said below the only card. */
+/** The replies to the only card. */
 const below = (bench: Workbench): string[] => {
   const cards = bench.slack.cards();
   expect(cards).toHaveLength(1);
   return bench.slack.below(cards[0]?.ts as string).map(({ text }) => text ?? '');
 };
 
-/** So many hours pass, and the schedule looks often enough for what a fault has cost. */
+/** Advances time, sweeping often enough to recover from a fault. */
 async function hoursPass(bench: Workbench, hours: number): Promise<void> {
   await bench.sweep(hours * 60);
   for (let times = 0; times < 3; times += 1) await bench.sweep(2);

@@ -16,7 +16,7 @@ function bench(): Workbench {
   return made;
 }
 
-/** Everything that is stored, sent or shown, but for what the provider itself holds. */
+/** Everything stored, sent or shown outside the provider. */
 function everywhere(made: Workbench): string {
   const items = made.memory.writes.map((one) => JSON.stringify(one, (_key, field: unknown) => (field instanceof Set ? [...field] : field)));
   const objects = made.bucket.keys().flatMap((key) => made.bucket.bodies(key));
@@ -34,7 +34,7 @@ describe('a secret of the plan', () => {
     expect(everywhere(made)).not.toContain('token-of-');
   });
 
-  test('is not told by a provider that answers with it (I1, R1.72) [SEC-52]', async () => {
+  test('is masked when a provider echoes it (I1, R1.72) [SEC-52]', async () => {
     const made = bench();
     const echo = new LockkeeperError({ code: 'PROVIDER_INVALID', message: `bad value ${value}`, details: { sent: value } });
     made.provider.faults.fail((call) => call.method === 'POST', echo);
@@ -43,7 +43,7 @@ describe('a secret of the plan', () => {
     expect(everywhere(made)).not.toContain(value);
   });
 
-  test('that is too short to be masked is told as a warning, by name (R1.108)', async () => {
+  test('that is too short to mask produces a warning (R1.108)', async () => {
     const made = openWorkbench();
     made.secrets.set('DATABASE_URL', 'abc');
     const run = await made.release(7, 'one', lines);
@@ -77,8 +77,8 @@ describe('a secret of the plan', () => {
   });
 });
 
-describe('a secret that comes back where nothing marks it', () => {
-  test('in an output is sealed like a sensitive one, reaches who needs it, and a note says so (R1.102, I1)', async () => {
+describe('a secret in an unmarked provider field', () => {
+  test('in an output is encrypted, passed to dependents and noted (R1.102, I1)', async () => {
     const made = bench();
     const run = await made.release(7, 'one', [lines[0] as object, { id: 'b', things: { b: { from: 'a.value' } } }]);
     const [a, b] = (await made.report(run.id)).lines;
@@ -88,7 +88,7 @@ describe('a secret that comes back where nothing marks it', () => {
     expect(everywhere(made)).not.toContain(value);
   });
 
-  test('in the id of what was created is not stored: the resource is found by its key, kept, changed and destroyed (I1, I8)', async () => {
+  test('in an id is not stored, and the resource is managed by its key (I1, I8)', async () => {
     const made = bench();
     made.secrets.set('DATABASE_URL', 'id-1');
     const [a] = lines as object[];
@@ -103,15 +103,15 @@ describe('a secret that comes back where nothing marks it', () => {
   });
 });
 
-test('a secret that is asked for again has its fingerprint in the entry, and its value nowhere (I1)', async () => {
+test('a secret that is resolved again is stored only as a fingerprint (I1)', async () => {
   const made = bench();
   await made.release(7, 'one', lines);
   const [entry] = made.memory.items().flatMap((item) => (item.sk === 'LEDGER#a' ? (item['entries'] as { secretFingerprints?: object }[]) : []));
   expect(entry?.secretFingerprints).toEqual({ 'env://DATABASE_URL': { key: expect.any(String), mac: expect.stringMatching(/^[0-9a-f]{64}$/) } });
 });
 
-describe('what is sealed beside a run', () => {
-  test('is gone when the run is final: the set, and the outputs of its lines', async () => {
+describe('the encrypted data of a run', () => {
+  test('is deleted when the run finishes', async () => {
     const made = bench();
     await made.release(7, 'one', lines);
     expect(made.memory.writes.some((one) => one.key.sk === 'SEALED')).toBe(true);
@@ -121,14 +121,14 @@ describe('what is sealed beside a run', () => {
   test.each([
     ['fails', { id: 'x', things: { x: '1' } }],
     ['is refused', { id: 'p', things: { p: '1' }, environment: 'production' }],
-  ])('is gone when the run %s', async (_how, line) => {
+  ])('is deleted when the run %s', async (_how, line) => {
     const made = bench();
     made.provider.edit('x', 'in the way');
     await made.release(7, 'one', [...lines, line]);
     expect(stillSealed(made.memory.items())).toEqual([]);
   });
 
-  test('is resolved once a run, and anew for a round that a deployment starts', async () => {
+  test('is resolved once, and again when a deployment resumes the run', async () => {
     const made = bench();
     const run = await made.release(7, 'one', [...lines, { id: 'c', things: { c: { from: 'a.url' } } }]);
     expect(run.phase).toBe('waiting');

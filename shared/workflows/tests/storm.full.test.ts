@@ -3,7 +3,7 @@ import { disagreements } from '../../../test/support/ports/agreement.ts';
 import type { Fate } from '../../../test/support/ports/mortal.ts';
 import { openWorkbench, type Workbench } from '../../../test/support/ports/workbench.ts';
 
-/** Numbers that look random and follow from the seed. */
+/** A seeded random number generator. */
 function dice(seed: number): (sides: number) => number {
   let state = seed * 2_654_435_761 + 1;
   return (sides) => {
@@ -35,7 +35,7 @@ const plans: readonly (readonly object[])[] = [
 ];
 const fated: readonly Fate[] = ['before', 'after', 'lost', 'unsent'];
 
-/** Delivers a few messages in any order, some twice, each perhaps to a function that dies or hears nothing. */
+/** Delivers messages in random order, with duplicates, crashes and lost responses. */
 async function deliverSome(bench: Workbench, roll: (sides: number) => number): Promise<void> {
   for (let left = roll(25); left > 0; left -= 1) {
     const next = bench.queues.nextAt();
@@ -81,7 +81,7 @@ const seeds = Number(process.env['STORM_SEEDS'] ?? 60);
 const first = Number(process.env['STORM_FIRST'] ?? 0);
 
 test.each(Array.from({ length: seeds }, (_, at) => first + at))(
-  'whatever befalls a pull request (%i), every run ends, ledger and provider agree, and closing leaves nothing (I2, I6, I8, I9, I11)',
+  'under random faults (seed %i), runs end, the ledger matches the provider and closing removes everything (I2, I6, I8, I9, I11)',
   async (seed) => {
     const bench = await storm(seed);
     const half = disagreements(bench, ['taken']).filter((one) => !one.endsWith('in the ledger and not at the provider'));

@@ -56,7 +56,7 @@ const damages: readonly [string, (bench: Workbench) => Promise<unknown>, Code, r
   ['a receipt of a newer format', receipt('{"format":2,"run":"r","ledger":[]}'), 'RECEIPT_VERSION', every],
 ];
 
-describe.each(damages)('%s stops a run with its code, and is never "nothing managed" (R1.83)', (_what, damage, code, kinds) => {
+describe.each(damages)('%s fails the run instead of being read as an empty ledger (R1.83)', (_what, damage, code, kinds) => {
   test.each(kinds)('%s', async (intent) => {
     const bench = await prepared();
     await damage(bench);
@@ -80,7 +80,7 @@ const held = (bench: Workbench) =>
     .filter(({ pk, sk }) => pk === `SCOPE#${scope}` && sk.startsWith('LEDGER#'))
     .map(({ sk, entries }) => [sk, JSON.stringify((Array.isArray(entries) ? entries : [entries]).map((entry) => (entry as { key?: string }).key ?? entry))]);
 
-test('a store that does not answer is asked again: nothing is written meanwhile, and nothing is taken for unmanaged', async () => {
+test('an unreachable store is retried without changes', async () => {
   const bench = await prepared();
   const { get } = bench.bucket.objects;
   let refusals = 5;
@@ -94,7 +94,7 @@ test('a store that does not answer is asked again: nothing is written meanwhile,
   expect(bench.provider.names()).toEqual([]);
 });
 
-test('a pull request that is closed while its ledger cannot be read keeps everything, and says why', async () => {
+test('closing a pull request with an unreadable ledger deletes nothing and reports why', async () => {
   const bench = await prepared();
   await set('LEDGER#a', { entries: 'none' })(bench);
   const run = await bench.close(7, 'three');

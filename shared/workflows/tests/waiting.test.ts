@@ -17,8 +17,8 @@ async function again(bench: Workbench, run: string): Promise<void> {
   await bench.quiet();
 }
 
-describe('a line that needs what a deployment gives', () => {
-  test('waits, its dependants with it; the run ends partial and gives its lease back (R1.48, R1.49, R1.62)', async () => {
+describe('a line that needs a deployment output', () => {
+  test('waits with its dependents while the run pauses and releases the lease (R1.48, R1.49, R1.62)', async () => {
     const bench = openWorkbench();
     const run = await bench.release(7, 'one', site);
     expect(run).toMatchObject({ phase: 'waiting', outcome: 'partial' });
@@ -31,7 +31,7 @@ describe('a line that needs what a deployment gives', () => {
     expect((await readHead(bench.memory.table, scopeOf(7)))?.openRuns).toEqual([run.id]);
   });
 
-  test('goes on when the deployment ends, in a round of its own (P2, P5)', async () => {
+  test('resumes in a new round when the deployment ends (P2, P5)', async () => {
     const bench = openWorkbench();
     const run = await bench.release(7, 'one', site);
     await bench.deployed('one', 'success');
@@ -43,7 +43,7 @@ describe('a line that needs what a deployment gives', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('goes on also where a prune takes the lease at that very moment, and uses up the notes that it finds (P5, I11)', async () => {
+  test('resumes even if a prune takes the lease at that moment (P5, I11)', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'zero', [...site, { id: 'd', things: { d: '1' } }]);
     bench.memory.faults.before(isRunWrite('waiting'), async () => {
@@ -64,7 +64,7 @@ describe('a line that needs what a deployment gives', () => {
     expect(run).toMatchObject({ phase: 'done', outcome: 'complete', round: 2 });
   });
 
-  test('asks again by itself when the provider did not answer: the event may have come and gone (I11)', async () => {
+  test('polls again after a provider timeout (I11)', async () => {
     const bench = openWorkbench();
     const run = await bench.release(7, 'one', site);
     bench.provider.faults.fail((call) => call.path.startsWith('deployments/'), new LockkeeperError({ code: 'PROVIDER_TIMEOUT', message: 'no answer' }));
@@ -76,7 +76,7 @@ describe('a line that needs what a deployment gives', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('does not wait for what has happened before the run began', async () => {
+  test('does not wait for a deployment that already finished', async () => {
     const bench = openWorkbench();
     await bench.deployed('one', 'success');
     await bench.quiet();
@@ -95,7 +95,7 @@ describe('a line that needs what a deployment gives', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('is undone with all its run made when the round after the event fails, whatever round made it (P4)', async () => {
+  test('rolls back the creates of all rounds if the resumed round fails (P4)', async () => {
     const bench = openWorkbench();
     const run = await bench.release(7, 'one', site);
     bench.provider.edit('c', 'in the way');
@@ -106,7 +106,7 @@ describe('a line that needs what a deployment gives', () => {
     expect(disagreements(bench, ['c'])).toEqual([]);
   });
 
-  test('is superseded by the next commit, which takes its place', async () => {
+  test('is superseded by the next commit', async () => {
     const bench = openWorkbench();
     const first = await bench.release(7, 'one', site);
     const second = await bench.release(7, 'two', site);
@@ -121,7 +121,7 @@ describe('a line that needs what a deployment gives', () => {
   });
 });
 
-describe('an event that comes while the run settles is not lost (P5)', () => {
+describe('an event during finalization is not lost (P5)', () => {
   test.each([
     ['before the run is noted as open', (call: { op: string; change?: object }) => call.op === 'write' && 'add' in (call.change ?? {})],
     ['between that and its rest', isRunWrite('waiting')],
@@ -138,7 +138,7 @@ describe('an event that comes while the run settles is not lost (P5)', () => {
     expect(await bench.run(id)).toMatchObject({ phase: 'done', outcome: 'complete' });
   });
 
-  test('not even when the step dies right after it stored that the run waits', async () => {
+  test('after a crash just after the run pauses', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', site);
     const id = await bench.event('opened', 7, 'one');
@@ -171,7 +171,7 @@ describe('an event that comes while the run settles is not lost (P5)', () => {
     expect(await bench.run(run.id)).toMatchObject({ outcome: 'complete', round: 2 });
   });
 
-  test('a message that comes late finds a run that waits and leaves it so', async () => {
+  test('a late message does not resume a waiting run', async () => {
     const bench = openWorkbench();
     const run = await bench.release(7, 'one', site);
     await again(bench, run.id);
@@ -179,8 +179,8 @@ describe('an event that comes while the run settles is not lost (P5)', () => {
   });
 });
 
-describe('a provider at work', () => {
-  test('is asked again until the thing is there; nothing is made twice', async () => {
+describe('an asynchronous create', () => {
+  test('is polled until ready without creating a duplicate', async () => {
     const bench = openWorkbench();
     const run = await bench.release(7, 'one', [
       { id: 'a', things: { a: '1' }, busy: 3 },
@@ -191,7 +191,7 @@ describe('a provider at work', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('for longer than ten minutes fails its line, which is taken back', async () => {
+  test('fails and rolls back after ten minutes', async () => {
     const bench = openWorkbench();
     const run = await bench.release(7, 'one', [{ id: 'a', things: { a: '1' }, busy: 1_000 }]);
     expect(run.outcome).toBe('failed');
@@ -201,14 +201,14 @@ describe('a provider at work', () => {
   });
 });
 
-describe('a provider that asks for a pause', () => {
+describe('a provider retry delay', () => {
   const pause = (bench: Workbench, seconds: number) =>
     bench.provider.faults.fail(
       (call) => call.method === 'POST' && call.name === 'a',
       new LockkeeperError({ code: 'PROVIDER_AGAIN', message: 'later', details: { at: bench.clock.now() + seconds * 1000 } }),
     );
 
-  test('of a few seconds gets it from every line of that account', async () => {
+  test('of seconds applies to every line on the account', async () => {
     const bench = openWorkbench();
     pause(bench, 5);
     bench.pull(7, 'one', [
@@ -222,7 +222,7 @@ describe('a provider that asks for a pause', () => {
     expect(bench.clock.now() - start).toBeGreaterThanOrEqual(5_000);
   });
 
-  test('of an hour gets the lease back meanwhile, and the run goes on by the sweep', async () => {
+  test('of an hour releases the lease until the sweep resumes the run', async () => {
     const bench = openWorkbench();
     pause(bench, 3_600);
     const run = await bench.release(7, 'one', [

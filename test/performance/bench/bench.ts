@@ -33,7 +33,7 @@ if (typeof options === 'string') {
   await measure(options);
 }
 
-/** What was asked for, or what to say instead. */
+/** Returns the parsed options or a usage error. */
 function readOptions(args: readonly string[]): Options | string {
   const flag = { type: 'boolean', default: false } as const;
   try {
@@ -61,7 +61,7 @@ async function measure({ check, json, write, only }: Options): Promise<void> {
     process.stderr.write(`${name}: ${((performance.now() - began) / 1000).toFixed(1)} s\n`);
   }
   const missed = rows.filter((row) => !row.ok);
-  // What is recorded now is not held against what was recorded before.
+  // When recording, skip the comparison with the previous record.
   if (write) await writeRecord(rows.filter(({ what }) => !what.endsWith(againstRecord)));
   print(json ? `${JSON.stringify({ ok: missed.length === 0, rows }, null, 2)}\n` : tableOf(rows));
   if (missed.length > 0) process.stderr.write(`${missed.length} of ${rows.length} budgets missed:\n${missed.map(asLine).join('\n')}\n`);
@@ -72,7 +72,7 @@ function asLine({ what, measured, budget }: Row): string {
   return `  ${what}: ${measured}, budget ${budget}`;
 }
 
-/** The functions of the embedded stack log to the standard output, which is for the figures here. */
+/** Keeps the emulator's logs out of stdout, which is for results. */
 function outputOfItsOwn(): (text: string) => void {
   const write = process.stdout.write.bind(process.stdout);
   process.stdout.write = () => true;

@@ -9,7 +9,7 @@ import { atMost, type Row } from './row.ts';
 const lines = 1000;
 const slowest = 5;
 const samples = 15;
-/** Before it is measured, so that both sides run compiled. */
+/** Warm-up iterations for the JIT compiler. */
 const warmings = 5;
 
 const context: ReleaseContext = {
@@ -20,7 +20,7 @@ const context: ReleaseContext = {
   pullRequest: 7,
 };
 
-/** A long plan file of the four ops that exist, with values, references and secrets, parsed, checked and ordered, against `yaml` alone. */
+/** Times parsing, validating and ordering a large plan file, relative to YAML parsing alone. */
 export function planFile(): Row[] {
   const text = longPlan();
   const times: { ours: number[]; yaml: number[] } = { ours: [], yaml: [] };

@@ -6,14 +6,14 @@ import { atMost, type Row } from './row.ts';
 const MiB = 1024 * 1024;
 const secrets = 200;
 
-/** What a text is made of: nothing to undo, lines to join, and every way of escaping at once. */
+/** Sample texts: plain, multiline and heavily escaped. */
 const texts = {
   'of words': 'the quick brown fox jumps over the lazy dog 1234, and runs home ',
   'of lines': 'step 12: the branch was looked at and nothing is to be done\n',
   'full of escapes': 'a &amp; b \\u0061 %41, and the rest of a sentence that says something more\n',
 } as const;
 
-/** Masking a text of 1 MiB with 200 secrets, against four times that of a quarter: what grows faster than the text is nothing to mask with. */
+/** Checks that masking 200 secrets scales linearly from 256 KiB to 1 MiB. */
 export function redaction(): Row[] {
   const redactor = createRedactor();
   for (let index = 0; index < secrets; index++) redactor.register(createHash('sha256').update(String(index)).digest('base64'));

@@ -16,7 +16,7 @@ describe('a figure against its budget', () => {
     expect(row.ok).toBe(ok);
   });
 
-  it('is a row: what, measured, budget, ok', () => {
+  it('is formatted as a table row', () => {
     const rows = [atMost('writes', 4, { value: 4, details: ['reads 6'] }), atLeast('gain', 8, { value: 7, unit: ' ×' }), told('k', { value: 3 })];
     expect(tableOf(rows).split('\n')).toEqual([
       'what   | measured | budget | ok',

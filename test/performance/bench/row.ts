@@ -1,21 +1,21 @@
-/** One thing that was measured, against its budget. */
+/** A measurement and its budget. */
 export interface Row {
   readonly what: string;
   readonly measured: string;
-  /** `none`: it is told and not judged. */
+  /** `none` for an informational row. */
   readonly budget: string;
   readonly ok: boolean;
-  /** What the figure is made of, a sentence each. */
+  /** Notes printed below the row. */
   readonly details: readonly string[];
 }
 
 interface Figure {
   readonly value: number;
-  /** Digits behind the point, in print and in the judgement: 0 where a figure is a count. */
+  /** Decimal places, for both display and comparison. */
   readonly digits?: number;
   readonly unit?: string;
   readonly details?: readonly string[];
-  /** False: what was measured did not end as it should, whatever the figure says. */
+  /** False if the measured run failed, which fails the row. */
   readonly sound?: boolean;
 }
 
@@ -26,7 +26,7 @@ export const atMost = (what: string, limit: number, figure: Figure): Row => judg
 
 export const atLeast = (what: string, limit: number, figure: Figure): Row => judged(what, `≥ ${limit}${figure.unit ?? ''}`, rounded(figure) >= limit, figure);
 
-/** A figure nobody set a budget for. */
+/** A measurement without a budget. */
 export const told = (what: string, figure: Figure): Row => judged(what, 'none', true, figure);
 
 function judged(what: string, budget: string, holds: boolean, figure: Figure): Row {

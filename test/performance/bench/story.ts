@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { StoryResult } from '../../e2e/demo/result.ts';
 import { type Row, told } from './row.ts';
 
-/** What the whole story asks of AWS, by kind: the same counts as its closing table. */
+/** Counts the demo's AWS requests by operation. */
 export async function storyRequests(): Promise<Row[]> {
   const { ok, total } = await storyAsJson();
   const kinds = Object.entries(total.aws.byKind);

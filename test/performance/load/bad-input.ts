@@ -2,19 +2,19 @@ import { atLeast, atMost, type Row, told } from '../bench/row.ts';
 import { doors, type Judged, sendAll } from './bad/bad.ts';
 import type { Part } from './part.ts';
 
-/** How much more the heap may hold after the second time than after the first, MB: what the first time is compiled and kept for good is no growth. */
+/** Allowed heap growth after the first (warm-up) pass, MB. */
 const mostGrowth = 20;
 
-/** MB that are held on to; undefined where garbage cannot be collected on demand. */
+/** Retained heap in MB. Undefined without `--expose-gc`. */
 function held(): number | undefined {
   if (!globalThis.gc) return undefined;
   globalThis.gc();
   return process.memoryUsage().heapUsed / 2 ** 20;
 }
 
-/** Every bad input has a clear answer: a status, a code with words, a dead letter. */
+/** Every bad input must produce an HTTP status, a coded error or a dead letter. */
 export const badInput: Part = {
-  about: 'thousands of bad webhooks, clicks, files, command lines, messages and stored things; odd webhooks followed to their end',
+  about: 'thousands of malformed webhooks, clicks, files, command lines, messages and stored items',
   async measure(tell) {
     const unhandled: unknown[] = [];
     const note = (error: unknown): void => void unhandled.push(error);
@@ -34,15 +34,15 @@ export const badInput: Part = {
     process.off('unhandledRejection', note);
     const wrong = [...new Map(judged.filter((one) => one.wrong).map((one) => [one.id, one])).values()];
     return [
-      atLeast('bad inputs, each another one', 5_000, {
+      atLeast('distinct bad inputs', 5_000, {
         value: all,
         details: doors.map((door) => `${door.name}: ${answersOf(door.name, judged.slice(0, all))}`),
       }),
-      atMost('answers that are not clear, or leave something half done', 0, {
+      atMost('unclear errors or inconsistent states', 0, {
         value: wrong.length,
         details: wrong.slice(0, 20).map(({ id, wrong: why }) => `${id}: ${why}`),
       }),
-      atMost('rejections that nobody handles', 0, { value: unhandled.length, details: unhandled.slice(0, 5).map(String) }),
+      atMost('unhandled rejections', 0, { value: unhandled.length, details: unhandled.slice(0, 5).map(String) }),
       growthOf(
         ends.filter((one) => one !== undefined),
         heap.filter((one) => one !== undefined),

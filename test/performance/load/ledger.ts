@@ -5,7 +5,7 @@ import type { Part } from './part.ts';
 const scopes = 500;
 const linesEach = 20;
 
-/** A ledger of ten thousand entries: one scope's run, and the schedule, read no more than in an empty table. */
+/** Checks that 10,000 ledger entries do not increase the reads of a run or the schedule. */
 export const largeLedger: Part = {
   about: `a ledger of ${scopes * linesEach} entries over ${scopes} scopes`,
   async measure(tell) {

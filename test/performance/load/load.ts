@@ -1,7 +1,4 @@
-/**
- * `npm run test:load`: what the stack does under more than it is used to. Exits 1 when something that is demanded does not hold, 2 when it is
- * asked for what there is not.
- */
+/** `npm run test:load`. Exits 1 if a limit is exceeded and 2 for invalid arguments. */
 import { parseArgs } from 'node:util';
 import { atMost, type Row, tableOf } from '../bench/row.ts';
 import { sendOne } from './bad/bad.ts';
@@ -47,13 +44,13 @@ else if (options.bad !== undefined) {
   process.exitCode = judged.wrong ? 1 : 0;
 } else await measure();
 
-/** A part that throws does not hold, and takes nothing of what was measured with it. */
+/** A part that throws becomes a failed row, so other results are kept. */
 function broke(name: string, error: unknown): Row {
-  return atMost(`${name}: broken off`, 0, { value: 1, details: [error instanceof Error ? error.message : String(error)] });
+  return atMost(`${name}: aborted`, 0, { value: 1, details: [error instanceof Error ? error.message : String(error)] });
 }
 
 async function measure(): Promise<void> {
-  // The functions of the embedded stack log to the standard output, which is for the figures here.
+  // Keep the emulator's logs out of stdout, which is for results.
   process.stdout.write = () => true;
   const rows: Row[] = [];
   for (const [name, part] of Object.entries(parts)) {

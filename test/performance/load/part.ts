@@ -1,6 +1,6 @@
 import type { Row } from '../bench/row.ts';
 
-/** One thing that is loaded: what it demands, as rows, and what is told while it goes on. */
+/** A load test that reports progress and returns result rows. */
 export interface Part {
   readonly about: string;
   readonly measure: (tell: (line: string) => void) => Promise<Row[]>;

@@ -1,4 +1,4 @@
-/** The repositories of the flood, in a fake cloud. */
+/** Simulated repositories for the webhook load test. */
 import type { Repository } from '../../../infra/simulator/github/state.ts';
 import { demo, demoSeed } from '../../../infra/simulator/seed.ts';
 import type { World } from '../../../infra/simulator/world/world.ts';
@@ -10,12 +10,12 @@ export interface Place {
 
 export const repositories: readonly Place[] = ['storefront', 'basket', 'billing', 'search', 'admin'].map((name, at) => ({ name, id: demo.repositoryId + at }));
 
-/** Of ten pull requests in a row six are the first one's, and one is each other one's. */
+/** The first repository gets six of every ten pull requests, and the others one each. */
 export const placeOf = (at: number): Place => repositories[Math.max(0, (at % 10) - 5)] as Place;
 
 export const fullName = ({ name }: Place): string => `${demo.owner}/${name}`;
 
-/** The demo's cloud, in which four more repositories are as its only one. */
+/** The demo's simulator state with four copies of its repository. */
 export function cloudOfAll(): World {
   const seed = demoSeed();
   const [first] = seed.github.repositories;

@@ -1,4 +1,4 @@
-/** The embedded stack under a flood: hundreds of pull requests in a minute, each with a run of its own. */
+/** Sends hundreds of pull request webhooks to the local emulator in one minute. */
 import { setTimeout } from 'node:timers/promises';
 import { GetQueueAttributesCommand } from '@aws-sdk/client-sqs';
 import type { SQSEvent } from 'aws-lambda';
@@ -19,7 +19,7 @@ import { cloudOfAll, fullName, type Place, placeOf, repositories } from './repos
 const pulls = 500;
 
 const minute = 60_000;
-/** From the last webhook until everything has to be at rest, ms. */
+/** Time allowed to finish after the last webhook, ms. */
 const patience = 900_000;
 
 const planOf = (name: string): string => `version: 1
@@ -28,19 +28,19 @@ changes:
   - { id: db, adapter: neon, op: branch, name: ${name} }
 `;
 
-/** What goes through the functions' doors. */
+/** Observations of handler invocations. */
 interface Seen {
   readonly most: Record<'run-controller' | 'line-worker', number>;
-  /** The groups that messages of a run or intake named, by its id. SQS is given the group that the message names; the emulator drops it. */
+  /** Message groups by run or event id. They are read from the body because the emulator drops the SQS group. */
   readonly groups: Map<string, Set<string>>;
   /** When the last message of a run or intake was handled, epoch ms, by its id. */
   readonly last: Map<string, number>;
   messages: number;
-  /** How long the message that waited longest had waited, ms. */
+  /** The longest queue wait, ms. */
   oldest: number;
 }
 
-/** The product's handlers, watched. */
+/** Wraps the real handlers to observe them. */
 function watched(seen: Seen): typeof handlers {
   const watch = (name: keyof Seen['most']) => {
     let now = 0;
@@ -86,7 +86,7 @@ export const webhooks: Part = {
     });
     try {
       const flood = await flooded(house, tell, seen);
-      // Behind a flood that is not over nothing can be told of whoever comes next.
+      // The next measurement is meaningless while a backlog remains.
       const throttled = flood.every(({ ok }) => ok) ? await throttle(house, tell) : [];
       return [
         ...flood,
@@ -136,7 +136,7 @@ async function flooded(house: EmulatorHarness, tell: (line: string) => void, see
   let runs: Run[] = [];
   while ((runs.length < pulls || !runs.every(isPausedOrDone)) && Date.now() - begun < minute + patience) {
     await setTimeout(5_000);
-    // Reading five hundred runs is work for the stack, too: not before there is nothing else.
+    // Listing 500 runs adds load, so wait until the queues are empty.
     if ((await look()) === 0) runs = await allRuns(house);
   }
   const complete = runs.filter(({ outcome }) => outcome === 'complete').length;
@@ -157,7 +157,7 @@ async function flooded(house: EmulatorHarness, tell: (line: string) => void, see
     }),
     atMost('databases more or fewer than pull requests', 0, { value: Math.abs(pulls - branches) }),
     atMost('dead letters', 0, { value: await deadLetters(house) }),
-    atLeast('repositories that runs are of', repositories.length, { value: new Set(runs.map(({ repository }) => repository.id)).size }),
+    atLeast('repositories with runs', repositories.length, { value: new Set(runs.map(({ repository }) => repository.id)).size }),
     atMost('runs with a message whose group is not their repository', 0, { value: strangers.length, details: [`${seen.messages} messages`] }),
     told(`from webhook to end, ${fullName(flooding)} with six tenths of them, median`, { value: took([flooding]), digits: 1, unit: ' s' }),
     told('from webhook to end, four others with a tenth each, median', { value: took(others), digits: 1, unit: ' s' }),
@@ -166,14 +166,14 @@ async function flooded(house: EmulatorHarness, tell: (line: string) => void, see
   ];
 }
 
-/** Of every repository. */
+/** Covers all repositories. */
 async function allRuns(house: EmulatorHarness): Promise<Run[]> {
   const runs: Run[] = [];
   for (const { id } of repositories) runs.push(...(await house.runs({ repository: id })));
   return runs;
 }
 
-/** A provider asks for a long pause: its lines wait, and nobody else's do. */
+/** A long retry delay from one provider must not delay other providers' lines. */
 async function throttle(house: EmulatorHarness, tell: (line: string) => void): Promise<Row[]> {
   const { sim } = house;
   const seconds = 900;
@@ -219,5 +219,5 @@ async function depthOf(house: EmulatorHarness): Promise<number> {
   return (await attributesOf(house, control)) + (await attributesOf(house, lines));
 }
 
-/** What lies in the dead-letter queues. The stack’s own reader of them would have told in a run: each run’s outcome is looked at as well. */
+/** Counts the runs stopped by a dead letter. */
 const deadLetters = async (house: EmulatorHarness): Promise<number> => (await allRuns(house)).filter(({ stopping }) => stopping?.cause === 'died').length;

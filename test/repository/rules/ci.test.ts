@@ -11,7 +11,7 @@ afterEach(() => {
   for (const folder of folders.splice(0)) rmSync(folder, { recursive: true });
 });
 
-/** Runs `.ci/run` in a folder of its own with an npm that notes what it is asked, says `summary` for the tests, and fails `failing`. */
+/** Runs `.ci/run` with a fake npm that records its calls, prints `summary` for tests and fails the step `failing`. */
 function ci({ failing = 'nothing', summary = ' Tests  56 passed (56)', text = readme } = {}): { status: number | null; asked: string[]; last: string } {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-ci-'));
   folders.push(folder);
@@ -49,7 +49,7 @@ describe('.ci/run', () => {
     expect({ status, last }).toEqual({ status: 1, last: '167 passed, 1 failed' });
   });
 
-  it('counts failing tests beside the step they fail', () => {
+  it('counts failing tests and their step', () => {
     const { status, last } = ci({ failing: 'test', summary: ' Tests  2 failed | 54 passed (56)' });
     expect({ status, last }).toEqual({ status: 1, last: '165 passed, 3 failed' });
   });

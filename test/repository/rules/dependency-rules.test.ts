@@ -39,7 +39,7 @@ afterEach(() => {
   for (const tree of trees.splice(0)) rmSync(tree, { recursive: true, force: true });
 });
 
-/** A small tree in which each file imports what is named for it. The SDK is a stub in its node_modules. */
+/** Creates a tree with the given imports and stub SDK packages. */
 function plant(imports: Readonly<Record<string, string>>): string {
   const tree = mkdtempSync(join(tmpdir(), 'lockkeeper-rules-'));
   trees.push(tree);
@@ -66,13 +66,13 @@ const judgePlanted = (imports: Readonly<Record<string, string>>): Promise<Verdic
 };
 
 describe('the dependency rules', () => {
-  it('hold for the whole project, and see all of it', async () => {
+  it('hold for the whole project', async () => {
     const verdict = await judge(root, ['functions', 'infra', 'shared', 'events', 'test']);
     expect(verdict.violations).toEqual([]);
     expect(verdict.modules).toBeGreaterThan(100);
   });
 
-  it('catch one planted offender for each rule: the core knows no provider (R1.4) and no command line (R1.5), a fake shares nothing with an adapter (R1.8)', async () => {
+  it('catch a planted violation of each rule (R1.4, R1.5, R1.8)', async () => {
     const offenders = [
       ['not-resolved', 'shared/plan/unresolved.ts', 'shared/plan/nowhere.ts', '../../shared/plan/nowhere.ts'],
       ['no-sdk-in-domain', 'shared/store/lease/lease.ts', '@aws-sdk/client-sqs', 'node_modules/@aws-sdk/client-sqs/index.js'],
@@ -101,7 +101,7 @@ describe('the dependency rules', () => {
     expect(verdict.violations).toEqual(offenders.map(([rule, from, to, reported]) => `${rule}: ${from} → ${reported ?? to}`).sort());
   });
 
-  it('leave alone what the layout allows', async () => {
+  it('accept allowed imports', async () => {
     const verdict = await judgePlanted({
       'shared/platform/queues.ts': '@aws-sdk/client-sqs',
       'shared/platform/github.ts': '@octokit/core',
@@ -122,7 +122,7 @@ describe('the dependency rules', () => {
 });
 
 describe('the lint rule against circular imports', () => {
-  it('finds a circle, and none where only types refer back', async () => {
+  it('finds a cycle but ignores type-only imports', async () => {
     const tree = plant({ 'shared/a.ts': 'shared/b.ts', 'shared/b.ts': 'shared/a.ts', 'shared/c.ts': 'shared/d.ts' });
     writeFileSync(join(tree, 'shared/d.ts'), "import type { y } from './c.ts';\nexport const x: typeof y | 1 = 1;\n");
     copyFileSync(join(root, 'biome.json'), join(tree, 'biome.json'));
@@ -134,7 +134,7 @@ const findings = z.object({
   diagnostics: z.array(z.object({ category: z.string(), location: z.object({ path: z.union([z.string(), z.object({ file: z.string() })]) }) })),
 });
 
-/** Files that Biome, under the project's configuration, finds on a circle. */
+/** Files that Biome reports in an import cycle. */
 function circles(tree: string): Promise<string[]> {
   return new Promise((resolve, reject) => {
     const args = [

@@ -10,7 +10,7 @@ import { recordStale } from '../../../store/approvals/stale-plans.ts';
 const one = [{ id: 'a', things: { x: '1' } }];
 const two = [...one, { id: 'b', things: { y: '2' }, depends_on: ['a'] }];
 
-/** Delivers until `stop` holds. Returns whether it came to hold. */
+/** Delivers messages until `stop` is true. Returns false if the queues drain first. */
 async function deliverUntil(bench: Workbench, stop: () => Promise<boolean>): Promise<boolean> {
   for (;;) {
     if (await stop()) return true;
@@ -26,7 +26,7 @@ const isGuard = (one: Queued): boolean => one.queue === 'control' && one.message
 /** Delivers until the run is in a phase. */
 const until = (bench: Workbench, run: Run, phase: Run['phase']) => deliverUntil(bench, async () => (await bench.run(run.id)).phase === phase);
 
-/** A run that has come to its guard, which waits for the lease: another run holds it. */
+/** A run whose approval check is waiting for the lease. */
 async function atTheGuard(bench: Workbench): Promise<Run> {
   const run = await askedRun(bench, one, 'one', { options: { busy: 'wait' } });
   await holdLease(bench, true);
@@ -42,8 +42,8 @@ async function holdLease(bench: Workbench, held: boolean): Promise<void> {
   await bench.memory.table.write({ pk, sk: 'LEASE' }, { put: { ...lease, ...(held ? {} : { released: true }) } }, { is: 'always' });
 }
 
-describe('between the machine’s Guard and the guard’s judgement', () => {
-  test('a rejection ends the run rejected, and no state of the machine goes on waiting', async () => {
+describe('between the Guard state and the approval check', () => {
+  test('a rejection ends the run and releases the state machine', async () => {
     const bench = openWorkbench();
     const run = await atTheGuard(bench);
     await writeAnswer(bench, run, 'reject', { ...atMachine, name: 'mona' });
@@ -55,7 +55,7 @@ describe('between the machine’s Guard and the guard’s judgement', () => {
     expect([bench.provider.writes, bench.states.open.size]).toEqual([[], 0]);
   });
 
-  test('an approval that its giver takes back ends it too [MUT-13]', async () => {
+  test('changing an approval to a rejection ends the run [MUT-13]', async () => {
     const bench = openWorkbench();
     const run = await atTheGuard(bench);
     await writeAnswer(bench, run, 'reject');
@@ -65,7 +65,7 @@ describe('between the machine’s Guard and the guard’s judgement', () => {
     expect((await bench.run(run.id)).outcome).toBe('rejected');
   });
 
-  test('a question that runs out meanwhile is expired', async () => {
+  test('the request can expire', async () => {
     const bench = openWorkbench();
     const run = await atTheGuard(bench);
     await holdLease(bench, false);
@@ -75,7 +75,7 @@ describe('between the machine’s Guard and the guard’s judgement', () => {
     expect([bench.provider.writes, bench.states.open.size]).toEqual([[], 0]);
   });
 
-  test('a run that the guard finds overtaken ends, and its scope keeps no trace of its question', async () => {
+  test('a superseded run ends and clears its request from the scope', async () => {
     const bench = openWorkbench();
     const run = await askedRun(bench, one);
     const head = bench.memory.items().find((item) => item.sk === 'HEAD') as { pk: string };
@@ -87,7 +87,7 @@ describe('between the machine’s Guard and the guard’s judgement', () => {
     expect(bench.states.open.size).toBe(0);
   });
 
-  test('a token that came again, older, takes no newer one’s place', async () => {
+  test('an old task token does not replace a newer one', async () => {
     const bench = openWorkbench();
     const run = await atTheGuard(bench);
     const { guard } = await bench.run(run.id);
@@ -100,14 +100,14 @@ describe('between the machine’s Guard and the guard’s judgement', () => {
     expect(bench.states.open.size).toBe(0);
   });
 
-  test('a Guard that comes late, of an execution that the run has left behind, waits for nothing any more (I11, P7)', async () => {
+  test('a late Guard message from an abandoned execution is released (I11, P7)', async () => {
     const bench = openWorkbench();
     const run = await askedRun(bench, one, 'one', { options: { busy: 'wait' } });
     await writeAnswer(bench, run, 'approve');
     await wake(bench, run);
     expect(await deliverUntil(bench, async () => bench.queues.waiting().some(isGuard))).toBe(true);
     const late = bench.queues.takeAt(bench.queues.waiting().findIndex(isGuard)) as Queued;
-    // The first execution has been told to go to its guard: nobody hears that it has, and the guard begins without it.
+    // The first execution's Guard message is delayed, so the check starts without it.
     await wake(bench, run);
     expect(await until(bench, run, 'guarding')).toBe(true);
     await recordStale(bench.world(), await bench.run(run.id), 'guard', 'state');
@@ -120,7 +120,7 @@ describe('between the machine’s Guard and the guard’s judgement', () => {
     expect(bench.states.open.size).toBe(0);
   });
 
-  test('a guard that dies right after it raised the round leaves its token to the next step: the machine plans again, and goes with the run', async () => {
+  test('after a crash on starting a new round, the next step uses the task token to replan', async () => {
     const bench = openWorkbench();
     await answer(bench, await askedRun(bench, one));
     bench.clock.advance(1000);
@@ -142,7 +142,7 @@ describe('between the machine’s Guard and the guard’s judgement', () => {
     expect(bench.states.open.size).toBe(0);
   });
 
-  test('the run is woken when the lease it waits for is given back', async () => {
+  test('releasing the lease wakes the run', async () => {
     const bench = openWorkbench();
     const run = await atTheGuard(bench);
     await deliverUntil(bench, async () => (await bench.run(run.id)).waitsUntil !== undefined);
@@ -154,8 +154,8 @@ describe('between the machine’s Guard and the guard’s judgement', () => {
   });
 });
 
-describe('what was honoured', () => {
-  test('holds although the question runs out before the lines are queued: later expiry does not stop a running apply', async () => {
+describe('a consumed approval', () => {
+  test('stays valid if the request expires before the lines are queued', async () => {
     const bench = openWorkbench();
     const run = await askedRun(bench, one);
     await writeAnswer(bench, run, 'approve');
@@ -170,7 +170,7 @@ describe('what was honoured', () => {
     expect(bench.states.open.size).toBe(0);
   });
 
-  test('holds for a run that resumes, whatever has become of the approver’s role, until it runs out', async () => {
+  test('stays valid for a resumed run until expiry, even if the approver loses access', async () => {
     for (const late of [false, true]) {
       const bench = openWorkbench('deployed');
       knowPeople(bench, ['ada']);
@@ -194,7 +194,7 @@ describe('what was honoured', () => {
 });
 
 describe('a round after the first', () => {
-  /** Round one applied `a`; somebody removed `y` meanwhile, so that the run asks again. */
+  /** Round one applies `a`, then stops because `y` was deleted. */
   async function secondRound(bench: Workbench): Promise<Run> {
     await answer(bench, await askedRun(bench, two));
     bench.clock.advance(1000);
@@ -228,7 +228,7 @@ describe('a round after the first', () => {
         return answer(bench, run);
       },
     ],
-  ] as const)('that ends %s leaves a receipt of what the first one applied (I6), and nothing open', async (outcome, end) => {
+  ] as const)('that ends %s leaves a receipt for round one and nothing open (I6)', async (outcome, end) => {
     const bench = openWorkbench();
     const run = await secondRound(bench);
     await end(bench, run);
@@ -244,7 +244,7 @@ describe('a round after the first', () => {
     expect(bench.states.open.size).toBe(0);
   });
 
-  test('every message of the machine comes again after every later step, and changes nothing (I10)', async () => {
+  test('is unaffected by replayed state machine messages (I10)', async () => {
     const bench = openWorkbench();
     const seen: Queued[] = [];
     const run = await secondRound(bench);
@@ -258,7 +258,7 @@ describe('a round after the first', () => {
   });
 });
 
-/** Delivers until nothing is left; every message of the machine once more after each. */
+/** Drains the queues, replaying all state machine messages after each delivery. */
 async function deliverAll(bench: Workbench, seen: Queued[]): Promise<void> {
   for (let at = bench.queues.nextAt(); at !== undefined; at = bench.queues.nextAt()) {
     if (at > bench.clock.now()) bench.clock.set(at);
@@ -270,43 +270,40 @@ async function deliverAll(bench: Workbench, seen: Queued[]): Promise<void> {
   }
 }
 
-test.each([1, 2, 3])(
-  'every message of the machine comes again after every later step of a run that is asked, approved, and asked again (I10): %i',
-  async (times) => {
-    const bench = openWorkbench();
-    await answer(bench, await askedRun(bench, two));
-    bench.clock.advance(1000);
-    bench.pull(7, 'two', [{ id: 'a', things: { x: '2' } }, two[1] as object]);
-    const id = await bench.command({ commit: 'two', environment: 'production', scope: 'main' });
-    const seen: Queued[] = [];
-    await deliverAll(bench, seen);
-    for (let time = 1; time < times; time += 1) {
-      const line = bench.memory.items().find((item) => item.sk === 'LEDGER#b') as { pk: string };
-      await bench.memory.table.write({ pk: line.pk, sk: 'LEDGER#b' }, { set: { version: `another ${time}`, lastRun: 'another' } }, { is: 'always' });
-      await writeAnswer(bench, await bench.run(id), 'approve');
-      await wake(bench, await bench.run(id));
-      await deliverAll(bench, seen);
-      expect(await bench.run(id)).toMatchObject({ phase: 'awaiting', question: { q: time + 1 } });
-      expect([...bench.states.open.values()]).toEqual(['ask']);
-    }
+test.each([1, 2, 3])('replaying state machine messages across two approvals changes nothing: %i (I10)', async (times) => {
+  const bench = openWorkbench();
+  await answer(bench, await askedRun(bench, two));
+  bench.clock.advance(1000);
+  bench.pull(7, 'two', [{ id: 'a', things: { x: '2' } }, two[1] as object]);
+  const id = await bench.command({ commit: 'two', environment: 'production', scope: 'main' });
+  const seen: Queued[] = [];
+  await deliverAll(bench, seen);
+  for (let time = 1; time < times; time += 1) {
+    const line = bench.memory.items().find((item) => item.sk === 'LEDGER#b') as { pk: string };
+    await bench.memory.table.write({ pk: line.pk, sk: 'LEDGER#b' }, { set: { version: `another ${time}`, lastRun: 'another' } }, { is: 'always' });
     await writeAnswer(bench, await bench.run(id), 'approve');
     await wake(bench, await bench.run(id));
     await deliverAll(bench, seen);
-    expect((await bench.run(id)).outcome).toBe('complete');
-    expect(bench.states.open.size).toBe(0);
-    expect(disagreements(bench)).toEqual([]);
-  },
-);
+    expect(await bench.run(id)).toMatchObject({ phase: 'awaiting', question: { q: time + 1 } });
+    expect([...bench.states.open.values()]).toEqual(['ask']);
+  }
+  await writeAnswer(bench, await bench.run(id), 'approve');
+  await wake(bench, await bench.run(id));
+  await deliverAll(bench, seen);
+  expect((await bench.run(id)).outcome).toBe('complete');
+  expect(bench.states.open.size).toBe(0);
+  expect(disagreements(bench)).toEqual([]);
+});
 
-describe('a machine that has lost its execution', () => {
-  test('does not keep an approved run: it is guarded and applied without it', async () => {
+describe('a lost state machine execution', () => {
+  test('does not block an approved run', async () => {
     const bench = openWorkbench();
     const run = await askedRun(bench, one);
     bench.states.forget();
     expect((await answer(bench, run)).outcome).toBe('complete');
   });
 
-  test('nor a run whose answer was told to nobody: the schedule finds it', async () => {
+  test('does not block a decision that only the sweep finds', async () => {
     const bench = openWorkbench();
     const run = await askedRun(bench, one);
     await writeAnswer(bench, run, 'approve');
@@ -315,7 +312,7 @@ describe('a machine that has lost its execution', () => {
   });
 });
 
-test('a round that was stopped once is over, although the state is again what was approved (I12)', async () => {
+test('a stopped round stays stopped even if the state reverts (I12)', async () => {
   const bench = openWorkbench();
   const run = await askedRun(bench, one);
   await recordStale(bench.world(), run, 'guard', 'state');
@@ -323,37 +320,34 @@ test('a round that was stopped once is over, although the state is again what wa
   expect(bench.provider.writes).toEqual([]);
 });
 
-test.each(Array.from({ length: 14 }, (_, at) => at))(
-  'a process that ends after %i deliveries, and is started again, asks once and applies once (I11, I12)',
-  async (count) => {
-    const bench = openWorkbench();
-    bench.pull(7, 'one', two);
-    const id = await bench.command({ commit: 'one', environment: 'production', scope: 'main' });
-    let answered = false;
-    const approve = async () => {
-      const run = await bench.run(id);
-      if (answered || run.phase !== 'awaiting') return;
-      answered = true;
-      await writeAnswer(bench, run, 'approve'); // and dies before it tells anybody
-    };
-    for (let at = 0; at < count; at += 1) {
-      await approve();
-      const next = bench.queues.take();
-      if (next) await bench.deliver(next);
-    }
-    bench.states.restart();
-    for (let times = 0; times < 4; times += 1) {
-      await bench.sweep();
-      await approve();
-    }
-    expect(await bench.run(id)).toMatchObject({ phase: 'done', outcome: 'complete', question: { q: 1 } });
-    expect(bench.provider.names()).toEqual(['x=1', 'y=2']);
-    expect(bench.provider.writes).toHaveLength(2);
-    expect([disagreements(bench), bench.states.open.size]).toEqual([[], 0]);
-  },
-);
+test.each(Array.from({ length: 14 }, (_, at) => at))('a restart after %i deliveries requests approval once and applies once (I11, I12)', async (count) => {
+  const bench = openWorkbench();
+  bench.pull(7, 'one', two);
+  const id = await bench.command({ commit: 'one', environment: 'production', scope: 'main' });
+  let answered = false;
+  const approve = async () => {
+    const run = await bench.run(id);
+    if (answered || run.phase !== 'awaiting') return;
+    answered = true;
+    await writeAnswer(bench, run, 'approve'); // Crash before waking the run.
+  };
+  for (let at = 0; at < count; at += 1) {
+    await approve();
+    const next = bench.queues.take();
+    if (next) await bench.deliver(next);
+  }
+  bench.states.restart();
+  for (let times = 0; times < 4; times += 1) {
+    await bench.sweep();
+    await approve();
+  }
+  expect(await bench.run(id)).toMatchObject({ phase: 'done', outcome: 'complete', question: { q: 1 } });
+  expect(bench.provider.names()).toEqual(['x=1', 'y=2']);
+  expect(bench.provider.writes).toHaveLength(2);
+  expect([disagreements(bench), bench.states.open.size]).toEqual([[], 0]);
+});
 
-test('a Guard step that dies again and again ends its run failed, and lets the machine go', async () => {
+test('a dead-lettered Guard step fails the run and releases the state machine', async () => {
   const bench = openWorkbench();
   const run = await askedRun(bench, one);
   bench.code.onAsk = (question) => {
@@ -369,7 +363,7 @@ test('a Guard step that dies again and again ends its run failed, and lets the m
   expect(disagreements(bench)).toEqual([]);
 });
 
-test('a step at the question that dies again and again ends its run failed, not as if another had taken its place', async () => {
+test('a dead-lettered waiting step ends the run as failed, not superseded', async () => {
   const bench = openWorkbench('deployed');
   knowPeople(bench, ['ada']);
   const run = await askedRun(bench, one);

@@ -15,20 +15,20 @@ async function started(bench: Workbench, commit: string, changes: readonly objec
   return bench.command({ commit, environment: 'production', scope: 'main', options: { busy: 'wait' } });
 }
 
-/** Comes to rest at a question: exactly one is open, and it is the one the run puts (I12). Undefined: a provider's lost answer failed it. */
+/** Waits until the run has the only open approval request. Undefined if a provider fault failed the run (I12). */
 async function parked(bench: Workbench, id: string, q: number): Promise<Run | undefined> {
   await bench.quiet();
   for (let times = 0; times < 4 && (await bench.run(id)).phase !== 'awaiting'; times += 1) await bench.sweep();
   const run = await bench.run(id);
   if (run.outcome === 'failed' && mayFail(bench)) return undefined;
   expect(run).toMatchObject({ phase: 'awaiting', question: { q } });
-  if (open(bench).length === 0) await bench.sweep(); // a death right after the swap: the schedule finds a run that nobody can answer
+  if (open(bench).length === 0) await bench.sweep(); // After a crash, the sweep creates the missing request.
   expect(open(bench).map((item) => [item['run'], item['q'], item['digest']])).toEqual([[id, q, run.question?.digest]]);
   expect(bench.states.open.size).toBeLessThanOrEqual(1);
   return run;
 }
 
-/** Somebody answers; `told`: and the run is woken, else the schedule has to find it. */
+/** Records a decision. If `told` is false, the run is not woken and the sweep must find it. */
 async function answered(bench: Workbench, run: Run, verdict: 'approve' | 'reject', told = true): Promise<void> {
   await writeAnswer(bench, run, verdict);
   if (told) await wake(bench, run);
@@ -45,7 +45,7 @@ async function atRest(bench: Workbench, id: string): Promise<Run> {
   return bench.run(id);
 }
 
-/** A run whose second round ends without applying: the thing that was removed outside stays in the ledger. */
+/** A run whose second round ends without applying, so the deleted resource stays in the ledger. */
 async function ended(bench: Workbench, id: string): Promise<Run> {
   await bench.quiet();
   for (let times = 0; times < 3 && (await bench.run(id)).phase !== 'done'; times += 1) await bench.sweep();
@@ -72,7 +72,7 @@ const next = [
   { id: 'b', things: { b: '3' }, depends_on: ['a'] },
 ];
 
-/** A run with a question of its own, from its start until it is parked. */
+/** Starts a run and waits for its approval request. */
 const asks =
   (commit: string, changes: readonly object[]): Part =>
   async (bench) => {
@@ -80,13 +80,13 @@ const asks =
     return (await parked(bench, id, 1)) && id;
   };
 
-/** Its question is approved, and it is applied. */
+/** Approves and applies the run. */
 const approved: Part = async (bench, id) => {
   await answered(bench, await bench.run(id), 'approve');
   return (await ends(bench, id, 'complete')) ? id : undefined;
 };
 
-/** A first release, asked and approved. */
+/** An approved first release. */
 const applied: readonly Part[] = [
   asks('one', chain),
   async (bench, id) => {
@@ -96,10 +96,10 @@ const applied: readonly Part[] = [
   },
 ];
 
-/** The next one is asked about over what the first one applied. */
+/** A second release awaiting approval. */
 const nextAsks: readonly Part[] = [...applied, asks('two', next)];
 
-/** What the second line is about is removed outside; the decision then covers the first line alone. */
+/** Deletes the second line's resource, so the approval covers only the first line. */
 const moved: Part = async (bench, id) => {
   bench.provider.remove('b');
   await answered(bench, await bench.run(id), 'approve');
@@ -180,7 +180,7 @@ sweepFaults('wherever one fault falls (I7, I11, I12)', {
       bench.clock.advance(1000);
       const id = await started(bench, 'two', next);
       await bench.quiet();
-      if ((await bench.run(id)).outcome === 'failed' && mayFail(bench)) return undefined; // planned in vain: the older question stays
+      if ((await bench.run(id)).outcome === 'failed' && mayFail(bench)) return undefined; // Planning failed, so the older request stays open.
       for (let times = 0; times < 3 && (await bench.run(older)).phase !== 'done'; times += 1) await bench.sweep();
       expect((await bench.run(older)).outcome).toBe('superseded');
       return (await parked(bench, id, 1)) && id;
@@ -208,7 +208,7 @@ sweepFaults('wherever one fault falls (I7, I11, I12)', {
       await bench.quiet();
       for (let times = 0; times < 3 && (await bench.run(id)).phase !== 'done'; times += 1) await bench.sweep();
       const { outcome, question } = await bench.run(id);
-      // An answer that was lost when the line asked for the deployment leaves it waiting, or fails it.
+      // A lost response while polling the deployment leaves the line waiting or failed.
       if (outcome !== 'complete' && mayFail(bench)) return;
       await ends(bench, id, 'complete');
       expect(question?.q).toBe(1);

@@ -21,7 +21,7 @@ const next = [
 const scope = scopeOf('main', 'production');
 const digestOf = (run: Run): string => run.question?.digest ?? '';
 
-/** A run whose first round applied line `a`, approved, and whose line `b` found that somebody had removed `y`. */
+/** A run that applied line `a`, then stopped at line `b` because `y` was deleted. */
 async function stoppedRun(bench: Workbench, stop: (run: Run) => boolean = () => false): Promise<Run> {
   await answer(bench, await askedRun(bench, lines, 'zero'));
   bench.clock.advance(1000);
@@ -45,7 +45,7 @@ function receipt(bench: Workbench): Record<string, unknown> {
   return JSON.parse(bench.bucket.bodies(key).at(-1) as string);
 }
 
-/** Nothing waits for the run any more: no question, no execution, no message, no dead letter but those of this test. */
+/** Asserts that the run left no open request, execution, message or unexpected dead letter. */
 function expectNothingLeft(bench: Workbench, run: Run): void {
   expect(bench.memory.items().filter((item) => item.sk.startsWith(`QUESTION#${run.id}`) && item['state'] === 'open')).toEqual([]);
   expect([...bench.states.open.keys()].filter((name) => name.startsWith(run.id))).toEqual([]);
@@ -53,7 +53,7 @@ function expectNothingLeft(bench: Workbench, run: Run): void {
   expect(disagreements(bench).filter((one) => !one.startsWith('y is in the ledger'))).toEqual([]);
 }
 
-describe('a stored plan that is not what its digest says', () => {
+describe('a corrupt stored plan', () => {
   test('ends its run at once, and writes nothing', async () => {
     const bench = openWorkbench();
     const run = await askedRun(bench, lines);
@@ -75,8 +75,8 @@ describe('a stored plan that is not what its digest says', () => {
   });
 });
 
-describe('a run that ends at its second question', () => {
-  test('while another run has the lease waits for it, and keeps receipt, answers and stops', async () => {
+describe('a run that ends at its second approval request', () => {
+  test('waits for the lease and keeps its receipt, decisions and stops', async () => {
     const bench = openWorkbench();
     const run = await atSecondQuestion(bench);
     await grantLease(bench.world({ leaseTtl: 900_000 }), scope, 'another');
@@ -93,7 +93,7 @@ describe('a run that ends at its second question', () => {
     expectNothingLeft(bench, run);
   });
 
-  test('after another run has settled leaves that one’s commit as the last applied', async () => {
+  test('does not replace the last applied commit of a later run', async () => {
     const bench = openWorkbench();
     const run = await atSecondQuestion(bench);
     const head = bench.memory.items().find((item) => item.sk === 'HEAD') as { pk: string; sk: string };
@@ -103,14 +103,14 @@ describe('a run that ends at its second question', () => {
     expect(bench.memory.items().find((item) => item.sk === 'HEAD')?.['history']).toEqual(history);
   });
 
-  test('after its own first round names its commit as the last applied', async () => {
+  test('otherwise records its own commit as last applied', async () => {
     const bench = openWorkbench();
     const run = await atSecondQuestion(bench);
     await answer(bench, run, 'reject');
     expect(bench.memory.items().find((item) => item.sk === 'HEAD')?.['history']).toMatchObject([{}, { sha: run.commit }]);
   });
 
-  test('and dies on the way to its receipt lets the machine go all the same', async () => {
+  test('releases the state machine despite a crash before the receipt', async () => {
     const bench = openWorkbench();
     const run = await atSecondQuestion(bench);
     bench.bucket.faults.fail(({ op, key }) => op === 'put' && key.startsWith('receipts/'), new Error('died'), 1);
@@ -118,7 +118,7 @@ describe('a run that ends at its second question', () => {
     expectNothingLeft(bench, run);
   });
 
-  test('keeps what was adopted, although the plan that nobody let go on does not name it', async () => {
+  test('keeps adopted resources that the unapproved plan omits', async () => {
     const bench = openWorkbench();
     const run = await atSecondQuestion(bench);
     const item = bench.memory.items().find((one) => one.sk === 'LEDGER#b') as unknown as { pk: string; sk: string; entries: object[] };
@@ -129,11 +129,11 @@ describe('a run that ends at its second question', () => {
   });
 });
 
-describe('a death after people approved a first round and it was applied', () => {
+describe('a dead letter after an approved first round', () => {
   const die = (bench: Workbench, run: Run) => handleDeadStep(bench.world(), { format: 1, run: run.id, group: run.repository.id });
 
   test.each(['preparing', 'planning', 'awaiting', 'guarding'] as const)(
-    'in %s leaves it, and ends failed with a receipt; dying twice, too [MUT-16]',
+    'in %s keeps the changes and fails with a receipt, even when repeated [MUT-16]',
     async (phase) => {
       for (const times of [1, 2]) {
         const bench = openWorkbench();
@@ -142,7 +142,7 @@ describe('a death after people approved a first round and it was applied', () =>
         expect(await bench.run(run.id)).toMatchObject({ round: 2, phase });
         for (let time = 0; time < times; time += 1) {
           await die(bench, run);
-          // A death counts once it is another attempt's.
+          // A second dead letter counts only if it is from a new attempt.
           const { step } = await bench.run(run.id);
           await bench.memory.table.write(
             { pk: `RUN#${run.id}`, sk: 'META' },
@@ -171,7 +171,7 @@ describe('a death after people approved a first round and it was applied', () =>
     await releaseLease(bench.world(), scope, 'another');
   }
 
-  test('while it applies again undoes what it made in all its rounds, like every failure of a line (P1, P4)', async () => {
+  test('during the second apply rolls back the creates of all rounds (P1, P4)', async () => {
     const bench = openWorkbench();
     const run = await atSecondQuestion(bench);
     await writeAnswer(bench, run, 'approve');
@@ -180,13 +180,13 @@ describe('a death after people approved a first round and it was applied', () =>
     await die(bench, run);
     await bench.quiet();
     expect(await bench.run(run.id)).toMatchObject({ phase: 'done', outcome: 'failed' });
-    expect(bench.provider.names()).toEqual(['x=2']); // an update is not undone, and named
+    expect(bench.provider.names()).toEqual(['x=2']); // Updates are reported, not undone.
     expect((await bench.report(run.id)).notUndone).toEqual(['thing x']);
     expectNothingLeft(bench, run);
   });
 });
 
-test('many lines take the guard several steps: the machine is told only when they are entered', async () => {
+test('the state machine is notified only after a multi-step approval check has stored all lines', async () => {
   const bench = openWorkbench();
   const many = Array.from({ length: 60 }, (_, at) => ({ id: `n${at}`, things: { [`n${at}`]: '1' } }));
   const run = await askedRun(bench, many);
@@ -216,7 +216,7 @@ test('many lines take the guard several steps: the machine is told only when the
   expectNothingLeft(bench, run);
 });
 
-test('whoever was asked once is asked again, although policy protects less by then', async () => {
+test('a run keeps requiring approval after policy removes the protection', async () => {
   const bench = openWorkbench();
   putPolicy(bench, JSON.stringify({ version: 1, environments: { staging: { protected: true } } }));
   const staging = { environment: 'preview' };
@@ -231,7 +231,7 @@ test('whoever was asked once is asked again, although policy protects less by th
   expect((await answer(bench, again)).outcome).toBe('complete');
 });
 
-test('one question about several environments stays open as long as each of them lets it, not as the run’s own does', async () => {
+test('a request for several environments uses their shortest expiry', async () => {
   const bench = openWorkbench();
   const environments = { preview: { expires: '14d' }, staging: { protected: true, expires: '2h' }, production: { expires: '6h' } };
   putPolicy(bench, JSON.stringify({ version: 1, environments }));
@@ -247,7 +247,7 @@ test('one question about several environments stays open as long as each of them
   expect((await bench.run(run.id)).outcome).toBe('expired');
 });
 
-test('a step that dies right after it has ended the run leaves no open question: its message comes again (I12)', async () => {
+test('a crash right after the run ends leaves no open request (I12)', async () => {
   const bench = openWorkbench();
   const id = await bench.push('one', lines);
   await bench.quiet();

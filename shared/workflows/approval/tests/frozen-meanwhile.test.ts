@@ -28,7 +28,7 @@ async function thaws(bench: Workbench): Promise<void> {
 
 const openQuestions = (bench: Workbench) => bench.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['state'] === 'open');
 
-/** The nth write of the guard is its last, and production is frozen before anybody comes to go on. Undefined: it has fewer writes. */
+/** Crashes the approval check at its nth write, then freezes production. Undefined if it has fewer writes. */
 async function frozenAt(nth: number, policy?: string): Promise<{ bench: Workbench; id: string; began: boolean } | undefined> {
   const bench = openWorkbench();
   if (policy) putPolicy(bench, policy);
@@ -50,8 +50,8 @@ async function frozenAt(nth: number, policy?: string): Promise<{ bench: Workbenc
 describe.each([
   ['', undefined],
   [', before a recheck or in it', rechecked],
-])('a guard dies%s, and its environment is frozen', (_more, policy) => {
-  test('nothing is written before the freeze is over, the same question is open, and the approval that stands lets it go on (P7, I7) [MUT-9]', async () => {
+])('the approval check crashes%s, and the environment is frozen', (_more, policy) => {
+  test('the request stays open and its approval applies after the freeze (P7, I7) [MUT-9]', async () => {
     const parked: number[] = [];
     for (let nth = 0; ; nth += 1) {
       const stood = await frozenAt(nth, policy);
@@ -67,11 +67,11 @@ describe.each([
       expect([nth, (await bench.run(id)).outcome, (await bench.report(id)).decisions?.length]).toEqual([nth, 'complete', 1]);
       expect([nth, openQuestions(bench), disagreements(bench), [...bench.states.open]]).toEqual([nth, [], [], []]);
     }
-    // The claim, the honoured answer, the end of the question: each of them.
+    // Covers the claim, consuming the decision and closing the request.
     expect(parked.length).toBeGreaterThan(5);
   });
 
-  test('and whoever approved may take it back meanwhile', async () => {
+  test('the approver can withdraw during the freeze', async () => {
     for (let nth = 0; ; nth += 1) {
       const stood = await frozenAt(nth, policy);
       if (stood === undefined) break;
@@ -86,7 +86,7 @@ describe.each([
   });
 });
 
-test('a release that has begun goes on though its environment is frozen while it waits, wherever its guard dies then (P7)', async () => {
+test('a started release resumes during a freeze, despite a crash at any write (P7)', async () => {
   for (let nth = 0; ; nth += 1) {
     const bench = openWorkbench();
     const asked = await askedRun(bench, [
@@ -103,7 +103,7 @@ test('a release that has begun goes on though its environment is frozen while it
     const met = bench.fates.met();
     for (let times = 0; times < 4 && (await bench.run(asked.id)).phase !== 'done'; times += 1) {
       await bench.sweep();
-      // The event is told again: a run that has gone on takes no notice.
+      // A resumed run ignores the duplicate event.
       await deployedTo(bench, asked, 'one');
     }
     expect([nth, met, (await bench.run(asked.id)).outcome]).toEqual([nth, met, 'complete']);
@@ -111,7 +111,7 @@ test('a release that has begun goes on though its environment is frozen while it
   }
 });
 
-test('an approval that a freeze kept until its end has expired by that, and says so', async () => {
+test('a request that expires during a freeze reports the freeze as the cause', async () => {
   const bench = openWorkbench();
   putPolicy(bench, JSON.stringify({ version: 1, environments: { production: { expires: '1h' } } }));
   const asked = await askedRun(bench, one);

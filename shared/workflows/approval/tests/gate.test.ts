@@ -8,7 +8,7 @@ const changes = [
   { id: 'b', things: { y: '2' }, depends_on: ['a'] },
 ];
 
-/** A person's run in production, planned and parked. */
+/** A production run awaiting approval. */
 async function asked(bench: Workbench, more: object = {}): Promise<Run> {
   bench.pull(7, 'one', changes);
   const id = await bench.command({ commit: 'one', environment: 'production', scope: 'main', ...more });
@@ -24,14 +24,14 @@ async function answer(bench: Workbench, run: Run, verdict: 'approve' | 'reject' 
   return bench.run(run.id);
 }
 
-test('a run that writes in production is planned, parks, and writes nothing', async () => {
+test('a production run plans and waits for approval without changes', async () => {
   const bench = openWorkbench();
   const run = await asked(bench);
   expect(run).toMatchObject({ phase: 'awaiting', question: { q: 1 } });
   expect(bench.provider.names()).toEqual([]);
 });
 
-test('approved, it applies exactly what was planned', async () => {
+test('an approved run applies exactly its plan', async () => {
   const bench = openWorkbench();
   const run = await answer(bench, await asked(bench));
   expect(run).toMatchObject({ phase: 'done', outcome: 'complete' });
@@ -42,7 +42,7 @@ test('approved, it applies exactly what was planned', async () => {
   ]);
 });
 
-test('rejected, it ends and writes nothing', async () => {
+test('a rejected run ends without changes', async () => {
   const bench = openWorkbench();
   const run = await answer(bench, await asked(bench), 'reject');
   expect(run).toMatchObject({ phase: 'done', outcome: 'rejected' });
@@ -50,14 +50,14 @@ test('rejected, it ends and writes nothing', async () => {
   expect(bench.states.open.size).toBe(0);
 });
 
-test('nobody answers: it expires', async () => {
+test('a run expires without a decision', async () => {
   const bench = openWorkbench();
   const run = await asked(bench);
   await bench.sweep(25 * 60);
   expect(await bench.run(run.id)).toMatchObject({ phase: 'done', outcome: 'expired' });
 });
 
-test('a newer run’s question takes an older one’s place in the scope', async () => {
+test('a newer approval request supersedes an older one', async () => {
   const bench = openWorkbench();
   const first = await asked(bench);
   bench.clock.advance(1000);
@@ -68,7 +68,7 @@ test('a newer run’s question takes an older one’s place in the scope', async
   expect(bench.states.open.size).toBe(0);
 });
 
-test('the ledger moved between plan and guard: plan.stale, planned again, asked again under a new digest (I12) [MUT-1]', async () => {
+test('a ledger change after planning emits plan.stale and requires approval of a new digest (I12) [MUT-1]', async () => {
   const bench = openWorkbench();
   await answer(bench, await asked(bench));
   bench.clock.advance(1000);
@@ -95,7 +95,7 @@ test('the ledger moved between plan and guard: plan.stale, planned again, asked 
   expect(bench.states.started.at(-1)).toBe(`${id}-1`);
 });
 
-test('an edit between approval and the line’s write stops that line; what was applied stays, and a plan that is refused asks nobody (I7) [SEC-7]', async () => {
+test('drift after approval stops the line, keeps applied changes and requests no approval for a refused plan (I7) [SEC-7]', async () => {
   const bench = openWorkbench();
   await answer(bench, await asked(bench));
   bench.clock.advance(1000);
@@ -112,7 +112,7 @@ test('an edit between approval and the line’s write stops that line; what was 
   expect((await bench.report(id)).stops).toMatchObject([{ step: 'b', cause: 'drift', replanned: null, differs: null }]);
 });
 
-test('what somebody makes between approval and the line’s write is not taken over without a question of its own (I7)', async () => {
+test('a resource created after approval is not adopted without a new approval (I7)', async () => {
   const bench = openWorkbench();
   const run = await asked(bench);
   bench.provider.edit('y', 'by hand');
@@ -124,7 +124,7 @@ test('what somebody makes between approval and the line’s write is not taken o
   expect(bench.provider.names()).toEqual(['x=1', 'y=2']);
 });
 
-test('an edit that leaves the line something else to do asks again, and shows what is left [MUT-2]', async () => {
+test('drift that changes an action requests approval for the remaining changes [MUT-2]', async () => {
   const bench = openWorkbench();
   await answer(bench, await asked(bench));
   bench.clock.advance(1000);
@@ -142,7 +142,7 @@ test('an edit that leaves the line something else to do asks again, and shows wh
   expect(bench.provider.names()).toEqual(['x=2', 'y=3']);
 });
 
-test('a process that ends while its run is parked loses nothing: the execution is started again', async () => {
+test('a waiting run survives a process restart', async () => {
   const bench = openWorkbench();
   const run = await asked(bench);
   bench.states.restart();
@@ -151,7 +151,7 @@ test('a process that ends while its run is parked loses nothing: the execution i
   expect((await answer(bench, await bench.run(run.id))).outcome).toBe('complete');
 });
 
-test('an approval of an old question approves nothing of the new one [SEC-18]', async () => {
+test('approving an old request does not approve the new one [SEC-18]', async () => {
   const bench = openWorkbench();
   const first = await asked(bench);
   bench.clock.advance(1000);

@@ -20,7 +20,7 @@ async function looked(bench: Workbench): Promise<void> {
   for (let times = 0; times < 3; times += 1) await bench.sweep();
 }
 
-test('a guard that dies when it has closed the question, and the next one that finds nobody’s word, leave it open to others (P7, I11)', async () => {
+test('a request closed by a crashed approval check reopens if no valid approval remains (P7, I11)', async () => {
   const bench = openWorkbench('deployed');
   knowPeople(bench, ['ada', 'bob'], ['ada', 'bob']);
   const run = await askedRun(bench, changes);
@@ -38,7 +38,7 @@ test('a guard that dies when it has closed the question, and the next one that f
   expect((await answer(bench, run, 'approve', throughAws('bob'))).outcome).toBe('complete');
 });
 
-test('of two whose approvals were made sure of, one took theirs back in time: the other may still do so (P7)', async () => {
+test('when one of two approvals is withdrawn in time, the other can be withdrawn too (P7)', async () => {
   const bench = openWorkbench('deployed');
   const approvers = ['ada', 'bob', 'kim'].map((github) => ({ github, aws: principalOf(github) }));
   putPolicy(bench, JSON.stringify({ version: 1, environments: { production: { required: 2, approvers } } }));

@@ -20,20 +20,20 @@ const openQuestions = (bench: Workbench): unknown[] =>
     .filter((item) => item.sk.startsWith('QUESTION#') && item['state'] === 'open')
     .map((item) => item['run']);
 
-/** A run in production of this commit, not delivered yet. */
+/** Creates a production run without delivering its messages. */
 async function started(bench: Workbench, commit: string, changes: readonly object[], more: object = {}): Promise<string> {
   bench.pull(7, commit, changes);
   return bench.command({ commit, environment: 'production', scope: 'main', ...more });
 }
 
-/** A run of another process holds the scope until the returned function gives it back. */
+/** Holds the lease until the returned function is called. */
 async function holdScope(bench: Workbench): Promise<() => Promise<unknown>> {
   await grantLease(bench.world({ leaseTtl: 900_000 }), scope, 'another');
   return () => releaseLease(bench.world(), scope, 'another');
 }
 
-describe('one question is open in a scope, the newest run’s', () => {
-  test('an older run that has planned only after a newer one asked is superseded without asking', async () => {
+describe('only the newest run in a scope has an open approval request', () => {
+  test('an older run that finishes planning late is superseded', async () => {
     const bench = openWorkbench();
     const older = await started(bench, 'one', lines);
     await deliverUntil(bench, async () => (await bench.run(older)).phase === 'planning');
@@ -53,14 +53,14 @@ describe('one question is open in a scope, the newest run’s', () => {
     expect(bench.provider.names()).toEqual(['x=9']);
   });
 
-  test('two that ask at once see each other: one of them stays, whichever is slower', async () => {
+  test('one of two simultaneous requests survives, in either order', async () => {
     for (const slow of [0, 1]) {
       const bench = openWorkbench();
       const ids = [await started(bench, 'one', newer)];
       bench.clock.advance(1000);
       ids.push(await started(bench, 'two', newer));
       const [late, other] = [ids[slow], ids[1 - slow]] as [string, string];
-      // The slow one is held right where it takes its place.
+      // Pause the slow run just as it registers its request.
       let done = false;
       const { write } = bench.memory.table;
       Object.assign(bench.memory.table, {
@@ -77,12 +77,12 @@ describe('one question is open in a scope, the newest run’s', () => {
       expect(done).toBe(true);
       expect((await bench.run(ids[0] as string)).outcome).toBe('superseded');
       expect(openQuestions(bench)).toEqual([ids[1]]);
-      // Where the older one is the slower, nobody was ever asked about it.
+      // A slow older run never creates a request.
       expect(bench.memory.items().filter((item) => item.sk.startsWith(`QUESTION#${ids[0]}`)).length).toBe(slow);
     }
   });
 
-  test('a run whose guard waits for the lease leaves the newer question, and what it applies is a moved state for that one', async () => {
+  test('an approved run waiting for the lease keeps the newer request open and makes its plan stale', async () => {
     const bench = openWorkbench();
     const older = await askedRun(bench, lines, 'one', { options: { busy: 'wait' } });
     const giveBack = await holdScope(bench);
@@ -102,7 +102,7 @@ describe('one question is open in a scope, the newest run’s', () => {
     expect((await answer(bench, again)).outcome).toBe('complete');
   });
 
-  test('a run sent back to its question by the guard gives way to a newer one that asked meanwhile', async () => {
+  test('a run that returns to waiting yields to a newer request', async () => {
     const bench = openWorkbench();
     const older = await askedRun(bench, lines, 'one', { options: { busy: 'wait' } });
     const giveBack = await holdScope(bench);
@@ -121,7 +121,7 @@ describe('one question is open in a scope, the newest run’s', () => {
     expect(bench.states.open.size).toBe(1);
   });
 
-  test('nobody is asked about a commit that has stopped being the tip while it was planned (P6)', async () => {
+  test('no approval is requested if the branch moved during planning (P6)', async () => {
     const bench = openWorkbench();
     const id = await bench.push('one', lines);
     await deliverUntil(bench, async () => (await bench.memory.table.get({ pk: `RUN#${id}`, sk: 'META' }))?.['phase'] === 'planning');
@@ -131,7 +131,7 @@ describe('one question is open in a scope, the newest run’s', () => {
     expect([openQuestions(bench), bench.states.started]).toEqual([[], []]);
   });
 
-  test('nor about a pull request that was closed while it was planned', async () => {
+  test('no approval is requested if the pull request closed during planning', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', [{ id: 'a', things: { x: '1' }, environment: 'production' }]);
     const id = await bench.event('opened', 7, 'one');
@@ -144,8 +144,8 @@ describe('one question is open in a scope, the newest run’s', () => {
   });
 });
 
-describe('a run that is to stop', () => {
-  /** Approved, its guard's message taken out of the queue, and a newer run's stop written. */
+describe('a run marked to stop', () => {
+  /** An approved run with its Guard message held back and a stop marker from a newer run. */
   async function stopped(bench: Workbench): Promise<{ run: Run; guard: Queued }> {
     await answer(bench, await askedRun(bench, lines, 'zero'));
     bench.clock.advance(1000);
@@ -161,7 +161,7 @@ describe('a run that is to stop', () => {
     return { run, guard };
   }
 
-  test('ends superseded although its guard is on the way, and is not planned again: no swap clears the stop (P1, I12)', async () => {
+  test('ends superseded without replanning despite a queued approval check (P1, I12)', async () => {
     for (const moves of [false, true]) {
       const bench = openWorkbench();
       const { run, guard } = await stopped(bench);
@@ -179,7 +179,7 @@ describe('a run that is to stop', () => {
     ['guarding', 'as it was'],
     ['applying', 'as it was'],
     ['applying', 'moved'],
-  ] as const)('ends superseded where the stop stands when it is %s and the world is %s', async (phase, world) => {
+  ] as const)('ends superseded when it is %s and the live state is %s', async (phase, world) => {
     const bench = openWorkbench();
     await answer(bench, await askedRun(bench, lines, 'zero'));
     bench.clock.advance(1000);
@@ -204,7 +204,7 @@ describe('a run that is to stop', () => {
     expect(openQuestions(bench)).toEqual([]);
   });
 
-  test('is not taken past a stop that is written while the step at its question is at work', async () => {
+  test('sees a marker written during its waiting step', async () => {
     const bench = openWorkbench();
     const older = await askedRun(bench, lines);
     await writeAnswer(bench, older, 'approve');
@@ -229,12 +229,12 @@ describe('a run that is to stop', () => {
     await bench.quiet();
     expect(done).toBe(true);
     expect((await bench.run(older.id)).outcome).toBe('superseded');
-    expect(await bench.statuses(older.id)).toEqual({ a: 'create', b: 'create' }); // its lines were never begun, to be skipped
+    expect(await bench.statuses(older.id)).toEqual({ a: 'create', b: 'create' }); // The lines never started, so they are not marked as skipped.
     expect(bench.provider.names()).toEqual([]);
     expect((await bench.run(id)).phase).toBe('awaiting');
   });
 
-  test('that has begun to apply when the stop comes goes first', async () => {
+  test('finishes first if it has already started applying', async () => {
     const bench = openWorkbench();
     const older = await askedRun(bench, lines);
     await writeAnswer(bench, older, 'approve');
@@ -245,7 +245,7 @@ describe('a run that is to stop', () => {
     const id = await started(bench, 'two', newer);
     const { write } = bench.memory.table;
     let done = false;
-    // The newer run has read the older as parked, and writes its stop when that one applies.
+    // The newer run reads the older as waiting, but marks it only after it starts applying.
     Object.assign(bench.memory.table, {
       write: async (...given: Parameters<typeof write>) => {
         const [key, change] = given;

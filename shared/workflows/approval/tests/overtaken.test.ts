@@ -14,7 +14,7 @@ const openQuestions = (bench: Workbench): unknown[] =>
 
 const one = [{ id: 'a', things: { a: '1' } }];
 
-/** A push that is applied, and a later one that is asked about. */
+/** One applied push and a later one awaiting approval. */
 async function tipAsked(bench: Workbench): Promise<string> {
   const first = await bench.push('one', one);
   await bench.quiet();
@@ -26,8 +26,8 @@ async function tipAsked(bench: Workbench): Promise<string> {
   return tip;
 }
 
-describe('a run of an older commit takes nobody’s place', () => {
-  test('it ends stale without asking, and a release that waits for its deployment goes on (I11, I12)', async () => {
+describe('a run of an older commit supersedes nothing', () => {
+  test('it ends stale and a waiting release continues (I11, I12)', async () => {
     const bench = openWorkbench();
     await approvedRun(bench, 'one', one);
     const waits = await approvedRun(bench, 'two', [
@@ -39,7 +39,7 @@ describe('a run of an older commit takes nobody’s place', () => {
     expect((await deployedTo(bench, waits, 'two')).outcome).toBe('complete');
   });
 
-  test('nor does one that has nothing to write: the tip’s question stays', async () => {
+  test('a no-op run leaves the newest request open', async () => {
     const bench = openWorkbench();
     const tip = await tipAsked(bench);
     const id = await bench.command({ commit: 'one', environment: 'production', scope: 'main', branch: 'main', options: { busy: 'wait' } });
@@ -51,8 +51,8 @@ describe('a run of an older commit takes nobody’s place', () => {
   });
 });
 
-describe('a question that the world has gone past ends (P6)', () => {
-  test('with its pull request, whose removal is asked about in its place', async () => {
+describe('an obsolete approval request (P6)', () => {
+  test('is replaced by a destroy request when its pull request closes', async () => {
     const bench = openWorkbench();
     const production = (value: string) => [{ id: 'a', things: { prod: value }, environment: 'production' }];
     await answer(bench, await bench.release(7, 'one', production('1')));
@@ -65,7 +65,7 @@ describe('a question that the world has gone past ends (P6)', () => {
     expect(openQuestions(bench)).toEqual([removal.id]);
   });
 
-  test('with its pull request, although a mistake in the policy lets nobody be asked about the removal', async () => {
+  test('ends with its pull request even if the policy is invalid', async () => {
     const bench = openWorkbench();
     const production = (value: string) => [{ id: 'a', things: { prod: value }, environment: 'production' }];
     await answer(bench, await bench.release(7, 'one', production('1')));
@@ -78,7 +78,7 @@ describe('a question that the world has gone past ends (P6)', () => {
     expect(openQuestions(bench)).toEqual([]);
   });
 
-  test('not for a later push alone: that one’s own plan takes its place, and one that cannot be planned takes none; what it asked for is not applied any more', async () => {
+  test('stays open if a later push cannot be planned, but is not applied', async () => {
     const bench = openWorkbench();
     const asked = await bench.push('one', one);
     await bench.quiet();
@@ -92,7 +92,7 @@ describe('a question that the world has gone past ends (P6)', () => {
     expect([openQuestions(bench), bench.provider.names()]).toEqual([[], []]);
   });
 
-  test('not while the host does not answer', async () => {
+  test('stays open while GitHub is unavailable', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', one);
     const production = [{ id: 'a', things: { prod: '1' }, environment: 'production' }];
@@ -109,7 +109,7 @@ function hostIsAway(bench: Workbench): void {
   };
 }
 
-describe('a host that is away after an approval', () => {
+describe('a GitHub outage after an approval', () => {
   async function approvedMeanwhile(): Promise<{ bench: Workbench; id: string }> {
     const bench = openWorkbench('deployed');
     knowPeople(bench, ['kim']);
@@ -122,7 +122,7 @@ describe('a host that is away after an approval', () => {
     return { bench, id: run.id };
   }
 
-  test('leaves the question, and the sweep finds the approval when it is back', async () => {
+  test('keeps the request open until the sweep can verify it', async () => {
     const { bench, id } = await approvedMeanwhile();
     expect((await bench.run(id)).phase).toBe('awaiting');
     bench.code.onAsk = undefined;
@@ -130,24 +130,24 @@ describe('a host that is away after an approval', () => {
     expect((await bench.run(id)).outcome).toBe('complete');
   });
 
-  test('for good lets the question run out', async () => {
+  test('lets the request expire if it never ends', async () => {
     const { bench, id } = await approvedMeanwhile();
     await bench.sweep(25 * 60);
     expect((await bench.run(id)).outcome).toBe('expired');
   });
 });
 
-test('a rejection that comes after the approval was honoured is too late: what waits past its expiry ends expired (P7)', async () => {
+test('a rejection after the approval was consumed has no effect, and the run can still expire (P7)', async () => {
   const bench = openWorkbench();
   const waits = await answer(bench, await askedRun(bench, [...one, { id: 'b', things: { b: { from: 'a.url' } } }]));
   await writeAnswer(bench, waits, 'reject');
   bench.clock.advance(25 * 3_600_000);
   expect(await deployedTo(bench, waits, 'one')).toMatchObject({ outcome: 'expired', problem: { code: 'EXPIRED' } });
-  // Enough people had approved it: nobody is told otherwise.
+  // The title must not claim that approval was missing.
   expect(outcomeOf(await bench.report(waits.id)).title).toBe('Expired before finishing, 1 resource already applied');
 });
 
-test('a destroy that goes on after it was refused ends as it ends then, not as the run’s question did (I11)', async () => {
+test('a destroy that resumes after a refusal reports its own outcome (I11)', async () => {
   const bench = openWorkbench();
   const policy = (is: boolean) => putPolicy(bench, JSON.stringify({ version: 1, environments: { preview: { protected: is } } }));
   const lines = (value: string, more: object = {}) => [
@@ -180,7 +180,7 @@ test('a destroy that goes on after it was refused ends as it ends then, not as t
   expect(bench.provider.names()).toEqual([]);
 });
 
-test('what a run applied as approved is in a receipt, although a newer run has written over it before the older one’s end (I6)', async () => {
+test('approved changes get a receipt even if a newer run has overwritten them (I6)', async () => {
   const bench = openWorkbench();
   const lines = (value: string, more: object) => [
     { id: 'a', things: { a: value, ...more } },

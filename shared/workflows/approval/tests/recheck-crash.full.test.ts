@@ -6,7 +6,7 @@ import type { Run } from '../../../model/run/run.ts';
 
 const open = (bench: Workbench) => bench.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['state'] === 'open');
 
-/** Comes to rest at its question. Undefined: a provider's lost answer failed it on the way. */
+/** Waits for the approval request. Undefined if a provider fault failed the run. */
 async function parked(bench: Workbench, id: string, q: number): Promise<Run | undefined> {
   await bench.quiet();
   for (let times = 0; times < 4 && (await bench.run(id)).phase !== 'awaiting'; times += 1) await bench.sweep();
@@ -23,7 +23,7 @@ async function answered(bench: Workbench, run: Run): Promise<void> {
   await wake(bench, run);
 }
 
-/** One line, so that every fault is tried in little time: what is rechecked is the same for one and for many. */
+/** One line keeps the test fast. Rechecking works the same for many. */
 sweepFaults('wherever one fault falls (I7, I11, I12)', {
   'a recheck that finds another plan asks about that one, and one that finds the same lets it go on': [
     async (bench) => {

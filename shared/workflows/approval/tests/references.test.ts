@@ -8,13 +8,13 @@ import { hashOfValue } from '../../../model/op/value.ts';
 
 const effectsOf = ({ lines }: PlanDocument, id: string) => lines.find((line) => line.id === id)?.effects;
 
-describe('a line whose names wait for an output', () => {
+describe('a resource name with an unresolved output', () => {
   const named = (secret: string) => [
     { id: 'a', things: { x: '1' } },
     { id: 'b', prefix: { from: 'a.id' }, things: { k: { secret }, l: '2', m: { from: 'a.token' } } },
   ];
 
-  test('is asked about by what is known of it, and applied as that: one question', async () => {
+  test('needs only one approval', async () => {
     const bench = openWorkbench();
     bench.secrets.set('S', 'first-secret-value');
     const run = await nextRun(bench, 'one', named('env://S'));
@@ -35,7 +35,7 @@ describe('a line whose names wait for an output', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('whose secret is rotated while the question is open is not written under the old decision (I7) [SEC-8]', async () => {
+  test('is not applied under the old approval after a secret rotates (I7) [SEC-8]', async () => {
     const bench = openWorkbench();
     bench.secrets.set('S', 'first-secret-value');
     const run = await nextRun(bench, 'one', named('env://S'));
@@ -47,7 +47,7 @@ describe('a line whose names wait for an output', () => {
     expect(bench.provider.find('id-1-k')?.value).toBe('rotated-secret-value');
   });
 
-  test('is asked about again when something is there under the name it comes to (I7)', async () => {
+  test('needs a new approval if the resolved name already exists (I7)', async () => {
     const bench = openWorkbench();
     await approvedRun(bench, 'zero', [{ id: 'b', things: { 'id-2-k': '1' } }]);
     const run = await nextRun(bench, 'one', [
@@ -61,7 +61,7 @@ describe('a line whose names wait for an output', () => {
     expect(bench.provider.names()).toEqual(['id-2-k=2', 'x=1']);
   });
 
-  test('asks nobody when a name would carry a secret', async () => {
+  test('fails before approval if it would contain a secret', async () => {
     const bench = openWorkbench();
     bench.secrets.set('S', 'first-secret-value');
     const run = await nextRun(bench, 'one', [
@@ -73,7 +73,7 @@ describe('a line whose names wait for an output', () => {
     expect(bench.bucket.keys().filter((key) => key.startsWith('plans/'))).toEqual([]);
   });
 
-  test('stores no name that carries a secret, nor what was refused with it (I1)', async () => {
+  test('is not stored, even in errors, if it contains a secret (I1)', async () => {
     const bench = openWorkbench();
     bench.secrets.set('S', 'first-secret-value');
     const run = await nextRun(bench, 'one', [{ id: 'a', prefix: { secret: 'env://S' }, things: { x: '1' } }]);
@@ -84,8 +84,8 @@ describe('a line whose names wait for an output', () => {
   });
 });
 
-describe('a value that waits for an output', () => {
-  test('is approved as that reference: a chain over a deployment asks once', async () => {
+describe('a value with an unresolved output', () => {
+  test('is approved as a reference, so a chain needs one approval', async () => {
     const bench = openWorkbench();
     const chain = [
       { id: 'a', things: { x: '1' } },
@@ -99,7 +99,7 @@ describe('a value that waits for an output', () => {
     expect(bench.provider.find('z')?.value).toBe(bench.provider.find('y')?.id);
   });
 
-  test('does not let the value beside it move: a secret rotated while the question is open is asked about (I7)', async () => {
+  test('does not hide the rotation of a secret next to it (I7)', async () => {
     const bench = openWorkbench();
     bench.secrets.set('S', 'first-secret-value');
     const run = await nextRun(bench, 'one', [
@@ -111,7 +111,7 @@ describe('a value that waits for an output', () => {
     expect(bench.provider.names()).toEqual(['x=1']);
   });
 
-  test('is not approved for a resource that was edited meanwhile (I7)', async () => {
+  test('is not applied to a resource that changed after planning (I7)', async () => {
     const bench = openWorkbench();
     await approvedRun(bench, 'zero', [{ id: 'b', things: { y: '1' } }]);
     const run = await nextRun(bench, 'one', [
@@ -124,14 +124,14 @@ describe('a value that waits for an output', () => {
   });
 });
 
-describe('a text with outputs in it', () => {
+describe('a template with outputs', () => {
   const chain = (literal: string) => [
     { id: 'a', things: { x: '1' } },
     { id: 'b', things: { y: literal } },
     { id: 'c', prefix: 'of-${lines.a.id}', things: { z: 'https://${lines.b.id}/${lines.a.value}' } },
   ];
 
-  test('is approved as that text, with the names of what it waits for, and applied as what comes of it: one question', async () => {
+  test('is approved once as a template and applied with resolved values', async () => {
     const bench = openWorkbench();
     const run = await nextRun(bench, 'one', chain('2'));
     expect(effectsOf(plannedIn(bench, run), 'c')).toMatchObject([
@@ -147,7 +147,7 @@ describe('a text with outputs in it', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('does not let a part move that was known when it was asked about (I7)', async () => {
+  test('pins the parts that were known when planned (I7)', async () => {
     const bench = openWorkbench();
     const lines = [
       { id: 'a', things: { x: { keep: true } } },
@@ -167,7 +167,7 @@ describe('a text with outputs in it', () => {
     expect(bench.provider.find('z')?.value).toBe(`${bench.provider.find('y')?.id} of by hand`);
   });
 
-  test('whose sensitive part is known is bound by its fingerprint, and stored nowhere (I1, I7)', async () => {
+  test('pins a sensitive part by fingerprint without storing it (I1, I7)', async () => {
     const bench = openWorkbench();
     await approvedRun(bench, 'zero', [{ id: 'a', things: { x: '1' } }]);
     const run = await nextRun(bench, 'one', [
@@ -181,7 +181,7 @@ describe('a text with outputs in it', () => {
     expect(stored).not.toContain('token-of-id-1');
   });
 
-  test('waits for the event that gives a part of it, and goes on with it (R1.49)', async () => {
+  test('waits for the event that supplies an output (R1.49)', async () => {
     const bench = openWorkbench();
     const waiting = await bench.release(7, 'one', [
       { id: 'a', things: { x: '1' } },
@@ -196,7 +196,7 @@ describe('a text with outputs in it', () => {
   });
 });
 
-test.each(['create', 'value', 'example', 'a.id'])('a secret that reads `%s` does not make approved effects look moved', async (secret) => {
+test.each(['create', 'value', 'example', 'a.id'])('a secret with the value `%s` does not make the plan stale', async (secret) => {
   const bench = openWorkbench();
   bench.secrets.set('S', secret);
   const lines = [
@@ -206,7 +206,7 @@ test.each(['create', 'value', 'example', 'a.id'])('a secret that reads `%s` does
   expect(await approvedRun(bench, 'one', lines)).toMatchObject({ outcome: 'complete', question: { q: 1 } });
 });
 
-test('no plain hash of a value is stored, from which a short one could be guessed (I1)', async () => {
+test('no unkeyed hash of a value is stored (I1)', async () => {
   const bench = openWorkbench();
   bench.secrets.set('S', 'first-secret-value');
   await approvedRun(bench, 'zero', [{ id: 'a', things: { x: '1' } }]);
@@ -220,7 +220,7 @@ test('no plain hash of a value is stored, from which a short one could be guesse
   for (const value of ['first-secret-value', '1', '2']) expect(stored).not.toContain(hashOfValue(value));
 });
 
-test('two runs over the same world ask about the same bytes', async () => {
+test('two runs over the same state have the same digest', async () => {
   const bench = openWorkbench();
   const lines = [
     { id: 'a', things: { x: '1', w: '2' } },

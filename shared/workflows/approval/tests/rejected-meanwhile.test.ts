@@ -6,7 +6,7 @@ import { openWorkbench } from '../../../../test/support/ports/workbench.ts';
 const changes = [{ id: 'a', things: { x: '1' } }];
 const isWrite = (name: string): boolean => name === 'table.write';
 
-/** The guard stands still before its nth write while somebody else rejects. Undefined: it has fewer. */
+/** Pauses the approval check before its nth write while another user rejects. Undefined if it has fewer writes. */
 async function rejectedAt(nth: number, policy?: object): Promise<{ outcome: string; written: number; honoured: boolean } | undefined> {
   const bench = openWorkbench();
   if (policy) bench.code.commit('tip', 'lockkeeper.yaml', JSON.stringify(policy));
@@ -32,17 +32,14 @@ async function rejectedAt(nth: number, policy?: object): Promise<{ outcome: stri
 test.each([
   ['', undefined],
   [', and lines are looked at again', { version: 1, environments: { production: { recheck: true } } }],
-])(
-  'somebody else rejects while the guard judges an approval: nothing is written, unless the run said before that it is honoured%s (I7)',
-  async (_more, policy) => {
-    const ends: string[] = [];
-    for (let nth = 0; ; nth += 1) {
-      const end = await rejectedAt(nth, policy);
-      if (end === undefined) break;
-      if (!end.honoured) expect([nth, end.outcome, end.written]).toEqual([nth, 'rejected', 0]);
-      ends.push(`${end.outcome} ${end.honoured}`);
-    }
-    expect(ends).toContain('rejected false');
-    expect(ends).toContain(policy ? 'rejected true' : 'complete true');
-  },
-);
+])('a rejection during the approval check wins unless the approval is already consumed%s (I7)', async (_more, policy) => {
+  const ends: string[] = [];
+  for (let nth = 0; ; nth += 1) {
+    const end = await rejectedAt(nth, policy);
+    if (end === undefined) break;
+    if (!end.honoured) expect([nth, end.outcome, end.written]).toEqual([nth, 'rejected', 0]);
+    ends.push(`${end.outcome} ${end.honoured}`);
+  }
+  expect(ends).toContain('rejected false');
+  expect(ends).toContain(policy ? 'rejected true' : 'complete true');
+});

@@ -6,7 +6,7 @@ import type { Run } from '../../../model/run/run.ts';
 
 const open = (bench: Workbench) => bench.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['state'] === 'open');
 
-/** A removal at rest at its question: exactly one is open, and it is the one the run puts (I12). */
+/** Waits until the removal has the only open approval request (I12). */
 async function parked(bench: Workbench, id: string): Promise<Run> {
   await bench.quiet();
   for (let times = 0; times < 4 && (await bench.run(id)).phase !== 'awaiting'; times += 1) await bench.sweep();
@@ -23,7 +23,7 @@ async function approved(bench: Workbench, run: Run): Promise<void> {
   await bench.quiet();
 }
 
-/** The removal of a pull request's preview, asked about; one of its two resources has been edited since. */
+/** A destroy awaiting approval, after which one of its two resources changes. */
 async function askedThenMoved(bench: Workbench): Promise<void> {
   await bench.release(7, 'one', [
     { id: 'a', things: { a: '1' } },
@@ -52,7 +52,7 @@ sweepFaults(
         await approved(bench, await bench.run(id));
         for (let times = 0; times < 4 && (await bench.run(id)).outcome !== 'complete'; times += 1) {
           await bench.sweep();
-          // A removal that failed is tried again by the schedule, and asks again about what is left.
+          // The schedule retries a failed removal, which requests approval for the rest.
           if (mayFail(bench) && (await bench.run(id)).phase === 'awaiting') await approved(bench, await parked(bench, id));
         }
         await rest(bench);

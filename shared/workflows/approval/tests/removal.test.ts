@@ -13,7 +13,7 @@ const lines = [
 ];
 const inProduction = { commit: 'one', environment: 'production', scope: 'main', options: { busy: 'wait' as const } };
 
-/** Production with x, y and z, released as somebody approved. */
+/** An approved production release of x, y and z. */
 async function released(stack: 'embedded' | 'deployed' = 'embedded'): Promise<Workbench> {
   const bench = openWorkbench(stack);
   if (stack === 'deployed') knowPeople(bench, ['kim', 'ada'], ['kim', 'ada']);
@@ -31,8 +31,8 @@ async function destroyed(bench: Workbench, more: object = {}): Promise<Run> {
 
 const documentOf = async (bench: Workbench, { question }: Run) => (await findPlanDocument(bench.world().objects, question?.digest ?? '')).document;
 
-describe('a removal that is asked about (P7)', () => {
-  test('says in its document that it is one, and what would be deleted; an apply says nothing of the kind', async () => {
+describe('a removal that requires approval (P7)', () => {
+  test('records its kind and deletions in the plan document', async () => {
     const bench = await released();
     const asked = await destroyed(bench);
     const document = await documentOf(bench, asked);
@@ -51,7 +51,7 @@ describe('a removal that is asked about (P7)', () => {
     expect(await documentOf(bench, release)).not.toHaveProperty('kind');
   });
 
-  test('gives the lease back while people think, leaves no tombstone, and writes to no provider and no ledger line (I4)', async () => {
+  test('releases the lease and changes nothing while waiting (I4)', async () => {
     const bench = await released();
     const before = bench.memory
       .items()
@@ -70,7 +70,7 @@ describe('a removal that is asked about (P7)', () => {
     expect(bench.memory.items().find(({ sk }) => sk === 'LEASE')).toMatchObject({ released: true });
   });
 
-  test('approved, it deletes dependents first and leaves its tombstone', async () => {
+  test('deletes dependents first and leaves a tombstone once approved', async () => {
     const bench = await released();
     const run = await answer(bench, await destroyed(bench));
     expect(run).toMatchObject({ outcome: 'complete', kind: 'destroy' });
@@ -80,7 +80,7 @@ describe('a removal that is asked about (P7)', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('is judged by who may decide, never by who asked: their own approval counts for nothing', async () => {
+  test('cannot be approved by its requester', async () => {
     const bench = await released('deployed');
     const asked = await destroyed(bench, { triggeredBy: 'kim' });
     expect(await answer(bench, asked, 'approve', throughAws('kim'))).toMatchObject({ phase: 'awaiting' });
@@ -89,7 +89,7 @@ describe('a removal that is asked about (P7)', () => {
     expect(bench.provider.names()).toEqual([]);
   });
 
-  test('an approval of an apply approves no removal, whatever else is alike (P7)', async () => {
+  test('is not covered by the approval of an apply (P7)', async () => {
     const bench = await released();
     const asked = await destroyed(bench);
     const release = await askedRun(bench, [{ id: 'a', things: { x: '2', y: '1' } }, lines[1] as object], 'two', { options: { busy: 'wait' } });
@@ -101,8 +101,8 @@ describe('a removal that is asked about (P7)', () => {
   });
 });
 
-describe('what moves between the question and the delete (I7, I12)', () => {
-  test('the ledger: nothing is deleted, and people are asked about what is there now', async () => {
+describe('changes between approval and deletion (I7, I12)', () => {
+  test('a ledger change deletes nothing and requires a new approval', async () => {
     const bench = await released();
     const asked = await destroyed(bench);
     const line = bench.memory.items().find((item) => item.sk === 'LEDGER#b') as { pk: string };
@@ -114,7 +114,7 @@ describe('what moves between the question and the delete (I7, I12)', () => {
     expect(await answer(bench, again)).toMatchObject({ outcome: 'complete' });
   });
 
-  test('one resource of a line: nothing of the line goes, what went before stays gone, and rejected, the rest stays managed [SEC-9] [MUT-27]', async () => {
+  test('a changed resource stops its whole line, and a rejection leaves the rest managed [SEC-9] [MUT-27]', async () => {
     const bench = await released();
     const asked = await destroyed(bench);
     bench.provider.edit('x', 'by hand');
@@ -127,7 +127,7 @@ describe('what moves between the question and the delete (I7, I12)', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('a resource between the look at its line and its own delete: it stays [MUT-28]', async () => {
+  test('a resource changed just before its deletion is kept [MUT-28]', async () => {
     const bench = await released();
     const asked = await destroyed(bench);
     let looks = 0;
@@ -140,7 +140,7 @@ describe('what moves between the question and the delete (I7, I12)', () => {
     expect(bench.provider.names()).toEqual(['x=1', 'y=1', 'z=by hand']);
   });
 
-  test('a resource that is gone by then is no drift: the rest goes as approved', async () => {
+  test('an already deleted resource does not stop the rest', async () => {
     const bench = await released();
     const asked = await destroyed(bench);
     bench.provider.remove('y');
@@ -148,7 +148,7 @@ describe('what moves between the question and the delete (I7, I12)', () => {
     expect(bench.provider.names()).toEqual([]);
   });
 
-  test('everything is gone by then: after a stop there is nothing left to ask, and the run is complete', async () => {
+  test('the run completes without a new approval if everything is already deleted', async () => {
     const bench = await released();
     const asked = await destroyed(bench);
     for (const name of ['x', 'y', 'z']) bench.provider.remove(name);
@@ -159,7 +159,7 @@ describe('what moves between the question and the delete (I7, I12)', () => {
     expect((await bench.report(ended.id)).stops).toMatchObject([{ cause: 'state', replanned: expect.any(String) }]);
   });
 
-  test('a delete that fails while another line moved fails the run: nobody is asked (P7)', async () => {
+  test('a failed delete takes precedence over a stale line (P7)', async () => {
     const bench = openWorkbench();
     const apart = [
       { id: 'a', things: { x: '1' } },
@@ -175,14 +175,14 @@ describe('what moves between the question and the delete (I7, I12)', () => {
   });
 });
 
-describe('questions beside each other', () => {
+describe('concurrent approval requests', () => {
   const prune = async (bench: Workbench) => {
     const id = await bench.command({ ...inProduction, commit: 'two', intent: 'prune', options: { busy: 'wait', confirmed: true } });
     await bench.quiet();
     return bench.run(id);
   };
 
-  test('a removal that somebody asked for ends no release that asks, and a later one of the same kind takes its place [MUT-31]', async () => {
+  test('a manual removal supersedes only a removal of the same kind [MUT-31]', async () => {
     const bench = await released();
     const release = await askedRun(bench, [{ id: 'a', things: { x: '2' } }], 'two', { options: { busy: 'wait' } });
     bench.clock.advance(1000);
@@ -199,7 +199,7 @@ describe('questions beside each other', () => {
     expect(bench.provider.names()).toEqual([]);
   });
 
-  test('a release that is approved first moves the state under a prune, which asks again about what is still an orphan', async () => {
+  test('a release approved first makes a waiting prune replan', async () => {
     const bench = await released();
     expect((await answer(bench, await askedRun(bench, [{ id: 'a', things: { x: '2', y: '1' } }], 'two', { options: { busy: 'wait' } }))).outcome).toBe(
       'complete',
@@ -217,7 +217,7 @@ describe('questions beside each other', () => {
   });
 });
 
-test('a policy with a mistake in it lets nobody approve a removal: the guard ends it, and nothing is deleted', async () => {
+test('an invalid policy ends a removal without deleting anything', async () => {
   const bench = await released();
   const asked = await destroyed(bench);
   await writeAnswer(bench, asked, 'approve');

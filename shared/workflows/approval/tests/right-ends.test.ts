@@ -27,7 +27,7 @@ const open = (stack?: 'deployed'): Workbench => {
   return bench;
 };
 
-/** Everything is at rest and agrees; a question that is over is open for nobody, and no state of the machine waits for it (I7, I12). */
+/** After each test, the state is consistent and no closed request has a waiting task (I7, I12). */
 afterEach(() => {
   const runs = bench.memory.items().filter((item) => item['item'] === 'run');
   const parked = runs.filter(({ phase }) => phase === 'awaiting').map(({ id }) => id);
@@ -37,7 +37,7 @@ afterEach(() => {
   if (parked.length === 0 && !outside) expect(disagreements(bench)).toEqual([]);
 });
 
-/** Somebody took a thing away at the provider, and no run has looked since. */
+/** A resource was deleted outside Lockkeeper and no run has seen that yet. */
 let outside = false;
 function taken(name: string): void {
   outside = true;
@@ -73,7 +73,7 @@ describe('an approval', () => {
     expect((await bench.report(run.id)).decisions).toHaveLength(1);
   });
 
-  test('of two people at once applies once, and the receipt names both', async () => {
+  test('from two users at once applies once and the receipt names both', async () => {
     open('deployed');
     knowPeople(bench, ['ada', 'mona'], ['ada', 'mona']);
     const run = await askedRun(bench, one);
@@ -85,7 +85,7 @@ describe('an approval', () => {
     expect((await bench.report(run.id)).decisions?.map(({ person }) => person).sort()).toEqual(['ada', 'mona']);
   });
 
-  test('after the question has run out approves nothing, then or later', async () => {
+  test('after expiry has no effect', async () => {
     open();
     const run = await askedRun(bench, one);
     bench.clock.advance(25 * 3_600_000);
@@ -95,7 +95,7 @@ describe('an approval', () => {
     expect(bench.provider.writes).toEqual([]);
   });
 
-  test('of the plan that was asked about before a re-plan approves nothing of the new one (R4.8)', async () => {
+  test('of an earlier plan does not cover the new plan (R4.8)', async () => {
     open();
     await approvedRun(bench, 'one', one);
     const first = await nextRun(bench, 'two', two);
@@ -103,7 +103,7 @@ describe('an approval', () => {
     const second = await answer(bench, first);
     expect(second).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
     const writes = bench.provider.writes.length;
-    // Whoever has the old card still on their screen.
+    // A user with the old card still open.
     await writeAnswer(bench, first, 'approve', { name: 'another', through: 'machine' });
     await wake(bench, second);
     await bench.quiet();
@@ -111,7 +111,7 @@ describe('an approval', () => {
     expect(bench.provider.writes).toHaveLength(writes);
   });
 
-  test('after a rejection and a second run of the same commit is of that run alone', async () => {
+  test('of a retried run covers only that run', async () => {
     open();
     const run = await askedRun(bench, one);
     expect((await answer(bench, run, 'reject')).outcome).toBe('rejected');
@@ -122,7 +122,7 @@ describe('an approval', () => {
     expect(bench.provider.writes).toHaveLength(1);
   });
 
-  test('of a run that was cancelled approves nothing later: the next run of the same plan asks again', async () => {
+  test('of a cancelled run cannot be reused', async () => {
     open();
     const run = await askedRun(bench, one);
     await writeAnswer(bench, run, 'approve');
@@ -133,7 +133,7 @@ describe('an approval', () => {
     expect(bench.provider.writes).toEqual([]);
   });
 
-  test('that comes when the machine has let its time run out finds the question closed, and says so once', async () => {
+  test('after the state machine times out finds the request closed, reported once', async () => {
     open();
     const run = await askedRun(bench, one);
     await bench.sweep(25 * 60);
@@ -142,23 +142,23 @@ describe('an approval', () => {
     expect(bench.provider.writes).toEqual([]);
   });
 
-  test('is not lost where the process dies between the decision and the token', async () => {
+  test('survives a crash before the task token is used', async () => {
     open();
     const run = await askedRun(bench, one);
-    await writeAnswer(bench, run, 'approve'); // and nobody is told
+    await writeAnswer(bench, run, 'approve'); // The run is not woken.
     await bench.sweep();
     expect((await bench.run(run.id)).outcome).toBe('complete');
     expect(bench.provider.writes).toHaveLength(1);
   });
 });
 
-describe('an approved plan that no longer holds', () => {
+describe('a stale approved plan', () => {
   const apart = [
     { id: 'a', things: { x: '2' } },
     { id: 'b', things: { y: '2' } },
   ];
 
-  test('found by two lines at once makes one stop, one event and one question (R4.17)', async () => {
+  test('found by two lines produces one stop, one event and one request (R4.17)', async () => {
     open();
     await approvedRun(bench, 'one', [
       { id: 'a', things: { x: '1' } },
@@ -175,7 +175,7 @@ describe('an approved plan that no longer holds', () => {
     expect(bench.logged.filter(({ level, message }) => level === 'bus' && message === 'plan.stale')).toHaveLength(1);
   });
 
-  test('where another line fails in the same round ends as a failure: what it made is undone, and nobody is asked', async () => {
+  test('fails and rolls back if another line fails in the same round', async () => {
     open();
     await approvedRun(bench, 'one', [{ id: 'b', things: { x: '1' } }]);
     const run = await nextRun(bench, 'two', [
@@ -184,7 +184,7 @@ describe('an approved plan that no longer holds', () => {
     ]);
     taken('x');
     const posting = ({ method, name }: { method: string; name?: string }) => method === 'POST' && name === 'y';
-    // The other line is at work at the same time, and finds its effects moved right before this one fails.
+    // The other line finds its plan stale just before this one fails.
     bench.provider.faults.before(posting, async () => bench.deliver(bench.queues.take('lines') as Queued));
     bench.provider.faults.fail(posting, refused);
     const ended = await answer(bench, run);
@@ -192,7 +192,7 @@ describe('an approved plan that no longer holds', () => {
     expect((await bench.report(run.id)).stops).toMatchObject([{ step: 'b', cause: 'drift', replanned: null }]);
   });
 
-  test('whose re-plan fails ends the run with that error; the stop says null, and not nothing (R4.7, R4.20, R4.21)', async () => {
+  test('ends with the replanning error and records replanned as null (R4.7, R4.20, R4.21)', async () => {
     open();
     await approvedRun(bench, 'one', one);
     const run = await nextRun(bench, 'two', two);
@@ -208,7 +208,7 @@ describe('an approved plan that no longer holds', () => {
     expect(bench.logged.filter(({ level, message }) => level === 'bus' && message === 'plan.stale')).toEqual([]);
   });
 
-  test('has its record written before anything else happens (R4.6)', async () => {
+  test('is recorded before any other action (R4.6)', async () => {
     open();
     await approvedRun(bench, 'one', one);
     const run = await nextRun(bench, 'two', two);
@@ -225,7 +225,7 @@ describe('an approved plan that no longer holds', () => {
 });
 
 describe('a withdrawal', () => {
-  test('before the guard has honoured the answer leaves the question open, and the same person may answer again', async () => {
+  test('before the approval check keeps the request open for a new decision', async () => {
     open();
     const run = await askedRun(bench, one);
     await writeAnswer(bench, run, 'approve');
@@ -237,7 +237,7 @@ describe('a withdrawal', () => {
     expect((await bench.report(run.id)).decisions).toHaveLength(1);
   });
 
-  test('of a rejection that nobody has heard yet lets the run go on', async () => {
+  test('of an unprocessed rejection lets the run continue', async () => {
     open();
     const run = await askedRun(bench, one);
     await writeAnswer(bench, run, 'reject');
@@ -245,7 +245,7 @@ describe('a withdrawal', () => {
     expect((await answer(bench, run)).outcome).toBe('complete');
   });
 
-  test('right before the guard honours the answer is in time: the run goes back to its question [MUT-25]', async () => {
+  test('just before the approval is consumed returns the run to waiting [MUT-25]', async () => {
     open();
     const run = await askedRun(bench, one);
     let once = true;
@@ -263,7 +263,7 @@ describe('a withdrawal', () => {
     expect(bench.provider.writes).toEqual([]);
   });
 
-  test('of one of two answers while the guard makes sure of both leaves the other as it was: theirs to take back, or to change [MUT-10]', async () => {
+  test('of one approval during the check leaves the other changeable [MUT-10]', async () => {
     for (const then of ['withdraws', 'rejects'] as const) {
       open('deployed');
       const people = ['ada', 'bob'].map((github) => ({ github, aws: throughAws(github).principal }));
@@ -293,7 +293,7 @@ describe('a withdrawal', () => {
     }
   });
 
-  test('after the guard has honoured it is too late, and says what stops the run [MUT-26]', async () => {
+  test('after the approval is consumed fails and suggests cancel [MUT-26]', async () => {
     open();
     await approvedRun(bench, 'one', one);
     const run = await nextRun(bench, 'two', two);
@@ -311,7 +311,7 @@ describe('a withdrawal', () => {
     expect(bench.provider.writes.length).toBeGreaterThan(writes);
   });
 
-  test('is of one’s own answer alone', async () => {
+  test('affects only the decision of the same user', async () => {
     open();
     const run = await askedRun(bench, one);
     await writeAnswer(bench, run, 'approve', atMachine);
@@ -333,7 +333,7 @@ describe('a run that is cancelled', () => {
     expect(bench.provider.writes).toEqual([]);
   });
 
-  test('between two of its lines starts no further one: what was approved and applied stays, and the receipt says so (I6)', async () => {
+  test('between lines starts no more and records the applied changes (I6)', async () => {
     open();
     const run = await askedRun(bench, two);
     stopAfter(run, 'x');
@@ -344,7 +344,7 @@ describe('a run that is cancelled', () => {
     expect((await bench.report(run.id)).stays).toEqual(['thing x']);
   });
 
-  test('where nobody had to approve it stays where it is, too: a deletion is a write', async () => {
+  test('is not rolled back in unprotected environments either', async () => {
     open();
     bench.pull(7, 'one', two);
     const id = await bench.event('opened', 7, 'one');
@@ -354,7 +354,7 @@ describe('a run that is cancelled', () => {
     expect(bench.provider.names()).toEqual(['x=2']);
   });
 
-  test('while it waits for an event ends there, and the event finds nobody', async () => {
+  test('while waiting for an event ignores that event', async () => {
     open();
     const waiting = await approvedRun(bench, 'one', [
       { id: 'a', things: { x: '1' } },
@@ -366,7 +366,7 @@ describe('a run that is cancelled', () => {
     expect(bench.provider.names()).toEqual(['x=1']);
   });
 
-  test('stays so in every later step, whatever message comes again (I10)', async () => {
+  test('stays cancelled when messages are replayed (I10)', async () => {
     open();
     const run = await askedRun(bench, one);
     await cancel(run);
@@ -376,14 +376,14 @@ describe('a run that is cancelled', () => {
     expect(bench.provider.writes).toEqual([]);
   });
 
-  test('and was over before is told so', async () => {
+  test('after finishing returns an error', async () => {
     open();
     const run = await approvedRun(bench, 'one', one);
     await expect(cancelRun(bench.world(), run, { name: 'kim' })).rejects.toMatchObject({ code: 'RUN_OVER' });
   });
 });
 
-/** A run in production that has come so far, and no further yet. */
+/** A production run paused in the given phase. */
 async function begun(phase: 'preparing' | 'planning'): Promise<Run> {
   bench.pull(7, 'one', one);
   const id = await bench.command({ commit: 'one', environment: 'production', scope: 'main' });
@@ -395,7 +395,7 @@ async function begun(phase: 'preparing' | 'planning'): Promise<Run> {
   return bench.run(id);
 }
 
-/** Somebody stops the run right after the provider has made that thing. */
+/** Cancels the run right after the provider creates the resource. */
 function stopAfter(run: Run, thing: string): void {
   let stopped = false;
   bench.memory.faults.before(

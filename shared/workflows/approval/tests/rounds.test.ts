@@ -11,8 +11,8 @@ const site = [
   { id: 'b', things: { y: { from: 'a.url' } } },
 ];
 
-describe('a run that goes on after a wait', () => {
-  test('is not stale for the line it renamed: what it emptied itself is its own write (I12, P7)', async () => {
+describe('a resumed run', () => {
+  test('is not made stale by its own line rename (I12, P7)', async () => {
     const bench = openWorkbench();
     await approvedRun(bench, 'zero', [{ id: 'old', things: { x: '1' } }]);
     const waiting = await approvedRun(bench, 'one', site);
@@ -24,8 +24,8 @@ describe('a run that goes on after a wait', () => {
   });
 });
 
-describe('a line that finds its effects moved', () => {
-  test('leaves one alone whose provider is at work on what was approved: it is finished and recorded (P7)', async () => {
+describe('a line whose plan is stale', () => {
+  test('lets an in-progress line finish and be recorded (P7)', async () => {
     const bench = openWorkbench();
     await approvedRun(bench, 'zero', [{ id: 'b', things: { y: '1' } }]);
     const run = await nextRun(bench, 'one', [
@@ -44,7 +44,7 @@ describe('a line that finds its effects moved', () => {
     expect(bench.provider.writes.filter(({ name }) => name === 'x')).toHaveLength(1);
   });
 
-  test('does not make its run forget what an earlier round of it wrote: the last report names it', async () => {
+  test('keeps changes from earlier rounds in the final report', async () => {
     const bench = openWorkbench();
     await approvedRun(bench, 'zero', [{ id: 'b', things: { y: '1' } }]);
     const run = await nextRun(bench, 'one', [
@@ -64,7 +64,7 @@ describe('a line that finds its effects moved', () => {
     expect(outcomeOf(report).title).toBe('2 lines applied');
   });
 
-  test('keeps every line from starting that has not begun (I12)', async () => {
+  test('prevents further lines from starting (I12)', async () => {
     const bench = openWorkbench();
     await approvedRun(bench, 'zero', [{ id: 'b', things: { y: '1' } }]);
     const run = await nextRun(bench, 'one', [
@@ -76,7 +76,7 @@ describe('a line that finds its effects moved', () => {
     expect(bench.provider.find('z')).toBeUndefined();
   });
 
-  test('beside a deployment that failed asks nobody: the failure wins (I12)', async () => {
+  test('requests no approval if a deployment also failed (I12)', async () => {
     const bench = openWorkbench();
     await approvedRun(bench, 'zero', [{ id: 'z', things: { z: '1' } }]);
     const run = await nextRun(bench, 'one', [...site, { id: 'z', things: { z: '2' } }]);
@@ -88,14 +88,14 @@ describe('a line that finds its effects moved', () => {
   });
 });
 
-/** Puts other bytes where a plan is stored. */
+/** Overwrites a stored plan. */
 async function spoil(bench: Workbench, key: string): Promise<void> {
   const { body, etag } = (await bench.bucket.objects.get(key)) as StoredObject;
   await bench.bucket.objects.put(key, `${body} `, { ifMatch: etag });
 }
 
-describe('a stored plan that is not what its digest says', () => {
-  test('ends its run at once: nothing is applied, the question is closed, the machine told, the lease given back (I7)', async () => {
+describe('a corrupt stored plan', () => {
+  test('ends the run without changes and releases the request, state machine and lease (I7)', async () => {
     const bench = openWorkbench();
     const run = await nextRun(bench, 'one', site);
     const key = `plans/${run.question?.digest}.json`;
@@ -110,7 +110,7 @@ describe('a stored plan that is not what its digest says', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('ends a run too whose plan made anew is to be compared with it; what was applied stays', async () => {
+  test('ends a run during replanning and keeps applied changes', async () => {
     const bench = openWorkbench();
     await approvedRun(bench, 'zero', [{ id: 'b', things: { y: '1' } }]);
     const run = await nextRun(bench, 'one', [

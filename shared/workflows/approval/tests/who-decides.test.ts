@@ -6,7 +6,7 @@ import { readLog } from '../../../store/runs/run-log.ts';
 
 const changes = [{ id: 'a', things: { x: '1' } }];
 
-/** A deployed stack whose policy knows some people, and GitHub their roles. */
+/** An installation with mapped users and their GitHub roles. */
 function deployed(production?: readonly string[]): Workbench {
   const bench = openWorkbench('deployed');
   knowPeople(bench, ['ada', 'bob', 'mona', 'kim'], production);
@@ -17,8 +17,8 @@ function deployed(production?: readonly string[]): Workbench {
 const ignored = async (bench: Workbench, run: string) =>
   (await readLog(bench.memory, run)).filter(({ event }) => event === 'decision ignored').map(({ detail }) => detail);
 
-describe('on a deployed stack', () => {
-  test.each(['ada', 'mona'])('whoever may maintain the repository approves: %s', async (login) => {
+describe('on an installation', () => {
+  test.each(['ada', 'mona'])('a maintainer or admin can approve: %s', async (login) => {
     const bench = deployed();
     const run = await answer(bench, await askedRun(bench, changes), 'approve', throughAws(login));
     expect(run.outcome).toBe('complete');
@@ -31,7 +31,7 @@ describe('on a deployed stack', () => {
     ['a principal that policy maps to somebody else', throughAws('ada', principalOf('bob'))],
     ['a name at a machine', atMachine],
     ['an admin’s name at a machine', { name: 'ada', through: 'machine' } as const],
-  ])('%s approves nothing, and the run says why once [SEC-12] [SEC-108] [MUT-3]', async (_, person) => {
+  ])('%s cannot approve, and the reason is logged once [SEC-12] [SEC-108] [MUT-3]', async (_, person) => {
     const bench = deployed();
     const run = await answer(bench, await askedRun(bench, changes), 'approve', person);
     expect(run.phase).toBe('awaiting');
@@ -42,13 +42,13 @@ describe('on a deployed stack', () => {
     expect((await answer(bench, run, 'approve', throughAws('mona'))).outcome).toBe('complete');
   });
 
-  test('nor do they reject: the question stays', async () => {
+  test('an unauthorized rejection leaves the request open', async () => {
     const bench = deployed();
     const run = await askedRun(bench, changes);
     for (const person of [throughAws('bob'), atMachine]) expect((await answer(bench, run, 'reject', person)).phase).toBe('awaiting');
   });
 
-  test('with a list, exactly those decide', async () => {
+  test('an approver list excludes all other users', async () => {
     const bench = deployed(['Bob']);
     bench.code.people.set('bob', 'read');
     const run = await askedRun(bench, changes);
@@ -56,7 +56,7 @@ describe('on a deployed stack', () => {
     expect((await answer(bench, run, 'approve', throughAws('bob', principalOf('Bob')))).outcome).toBe('complete');
   });
 
-  test('nobody approves what they wrote or started, whatever their role; they may withdraw it [SEC-11] [MUT-5]', async () => {
+  test('authors and initiators can reject but not approve [SEC-11] [MUT-5]', async () => {
     for (const own of ['author', 'trigger']) {
       const bench = deployed(['kim', 'ada']);
       if (own === 'author') bench.code.authors.set(commitOf('one'), ['web', 'Kim']);
@@ -66,7 +66,7 @@ describe('on a deployed stack', () => {
     }
   });
 
-  test('a preview run whose line writes production asks production’s approvers [SEC-17] [MUT-11]', async () => {
+  test('a preview line that changes production needs production approvers [SEC-17] [MUT-11]', async () => {
     const bench = deployed(['bob']);
     const run = await askedRun(bench, [{ id: 'a', things: { x: '1' }, environment: 'production' }], 'one', { environment: 'preview', scope: 'branch-x' });
     expect(run).toMatchObject({ phase: 'awaiting', protects: ['production'] });
@@ -74,7 +74,7 @@ describe('on a deployed stack', () => {
     expect((await answer(bench, run, 'approve', throughAws('bob'))).outcome).toBe('complete');
   });
 
-  test('while the policy is wrong nobody decides, and the question stays until it is mended', async () => {
+  test('the request stays open until an invalid policy is fixed', async () => {
     const bench = deployed();
     const run = await askedRun(bench, changes);
     putPolicy(bench, '{ version: 1, environments: [');
@@ -84,7 +84,7 @@ describe('on a deployed stack', () => {
     expect((await bench.run(run.id)).outcome).toBe('complete');
   });
 
-  test('while the host does not answer nobody decides; afterwards the answer counts', async () => {
+  test('a decision made during a GitHub outage counts afterwards', async () => {
     const bench = deployed();
     const run = await askedRun(bench, changes);
     const silentUntil = bench.clock.now() + 20 * 60_000;
@@ -96,12 +96,12 @@ describe('on a deployed stack', () => {
     expect((await bench.run(run.id)).outcome).toBe('complete');
   });
 
-  test('one who loses the role before the guard judges has approved nothing: the same question stays open, and nothing goes round [MUT-12]', async () => {
+  test('losing the role before the approval check voids the approval without looping [MUT-12]', async () => {
     const bench = deployed();
     const run = await askedRun(bench, changes);
     let asked = 0;
     bench.code.onAsk = (question) => {
-      if (question === 'permission' && ++asked === 2) bench.code.people.set('ada', 'write'); // the guard asks the second time
+      if (question === 'permission' && ++asked === 2) bench.code.people.set('ada', 'write'); // The second lookup is the approval check.
     };
     const back = await answer(bench, run, 'approve', throughAws('ada'));
     expect(back).toMatchObject({ phase: 'awaiting', round: 1, question: { q: 1, digest: run.question?.digest } });
@@ -114,7 +114,7 @@ describe('on a deployed stack', () => {
     expect(bench.states.open.size).toBe(0);
   });
 
-  test('an environment that is protected since the plan was asked about needs its approvers too, and nothing goes round', async () => {
+  test('a newly protected environment also needs its approvers, without looping', async () => {
     const bench = deployed();
     const run = await askedRun(bench, [
       { id: 'a', things: { x: '1' }, environment: 'staging' },
@@ -134,7 +134,7 @@ describe('on a deployed stack', () => {
   });
 });
 
-/** A deployed stack whose policy says more of production than who decides. */
+/** An installation with extra production settings. */
 function governed(production: object): Workbench {
   const bench = deployed();
   const people = ['ada', 'bob', 'mona', 'kim'].map((github) => ({ github, aws: principalOf(github) }));
@@ -145,8 +145,8 @@ function governed(production: object): Workbench {
 const onGithub = (name: string) => ({ name, through: 'github' }) as const;
 const check = (bench: Workbench) => [...bench.code.checks.values()].map(({ text = '', summary }) => `${summary} ${text}`).join(' ');
 
-describe('where several people must approve', () => {
-  test('one of two is shown and the run stays parked; the second lets it go on, and the receipt names both [MUT-6]', async () => {
+describe('with several required approvals', () => {
+  test('the run waits for the second and the receipt names both [MUT-6]', async () => {
     const bench = governed({ required: 2 });
     const run = await askedRun(bench, changes);
     const half = await answer(bench, run, 'approve', throughAws('ada'));
@@ -160,7 +160,7 @@ describe('where several people must approve', () => {
     expect((await bench.report(run.id)).decisions?.map(({ person }) => person).sort()).toEqual(['ada', 'mona']);
   });
 
-  test('one person behind two surfaces is one [SEC-13]', async () => {
+  test('one user in two channels counts once [SEC-13]', async () => {
     const bench = governed({ required: 2 });
     const run = await askedRun(bench, changes);
     await answer(bench, run, 'approve', throughAws('ada'));
@@ -168,7 +168,7 @@ describe('where several people must approve', () => {
     expect((await answer(bench, run, 'approve', onGithub('mona'))).outcome).toBe('complete');
   });
 
-  test('one rejection ends it, whoever has approved', async () => {
+  test('one rejection overrides any approvals', async () => {
     const bench = governed({ required: 2 });
     const run = await askedRun(bench, changes);
     await answer(bench, run, 'approve', throughAws('ada'));
@@ -176,7 +176,7 @@ describe('where several people must approve', () => {
     expect(bench.provider.writes).toEqual([]);
   });
 
-  test('an approval that stops counting is not counted on: the one who lost the role is one less', async () => {
+  test('an approver who loses the role stops counting', async () => {
     const bench = governed({ required: 2 });
     const run = await askedRun(bench, changes);
     await answer(bench, run, 'approve', throughAws('ada'));
@@ -186,7 +186,7 @@ describe('where several people must approve', () => {
     expect((await answer(bench, run, 'approve', throughAws('kim'))).outcome).toBe('complete');
   });
 
-  test('policy that asks for more people meanwhile is heeded', async () => {
+  test('a raised requirement applies to waiting runs', async () => {
     const bench = governed({});
     const run = await askedRun(bench, changes);
     await writeAnswer(bench, run, 'approve', throughAws('ada'));
@@ -200,10 +200,10 @@ describe('where several people must approve', () => {
   });
 });
 
-describe('where a team decides', () => {
+describe('with an approver team', () => {
   const releases = { approvers: [{ team: 'acme/releases' }] };
 
-  test('its members do, as they are at this moment; whoever has left does not [SEC-14]', async () => {
+  test('only current members can approve [SEC-14]', async () => {
     const bench = governed(releases);
     bench.code.teams.set('acme/releases', ['Bob']);
     const run = await askedRun(bench, changes);
@@ -214,7 +214,7 @@ describe('where a team decides', () => {
     expect((await answer(bench, run, 'approve', onGithub('mona'))).outcome).toBe('complete');
   });
 
-  test('nobody does while GitHub shows no members, and the refusal says what the App lacks', async () => {
+  test('a hidden team is refused with the missing App permission', async () => {
     const bench = governed(releases);
     const run = await askedRun(bench, changes);
     expect((await answer(bench, run, 'approve', throughAws('bob'))).phase).toBe('awaiting');
@@ -222,7 +222,7 @@ describe('where a team decides', () => {
     expect(bench.provider.writes).toEqual([]);
   });
 
-  test('nobody does while GitHub does not answer; afterwards the same answer counts', async () => {
+  test('a decision made during a GitHub outage counts afterwards', async () => {
     const bench = governed(releases);
     bench.code.teams.set('acme/releases', ['bob']);
     const run = await askedRun(bench, changes);
@@ -236,8 +236,8 @@ describe('where a team decides', () => {
   });
 });
 
-describe('one’s own', () => {
-  test('may be approved where policy says so, by the author and by whoever started it', async () => {
+describe('self-approval', () => {
+  test('is allowed for authors and initiators when policy permits it', async () => {
     for (const own of ['author', 'trigger']) {
       const bench = governed({ allow_self: true });
       if (own === 'author') bench.code.authors.set(commitOf('one'), ['kim']);
@@ -246,7 +246,7 @@ describe('one’s own', () => {
     }
   });
 
-  test('of a bot is whoever triggered it: they do not approve what a bot wrote for them', async () => {
+  test('includes the user who triggered a bot commit', async () => {
     const bench = governed({});
     bench.code.authors.set(commitOf('one'), ['renovate[bot]']);
     const run = await askedRun(bench, changes, 'one', { triggeredBy: 'kim' });
@@ -255,8 +255,8 @@ describe('one’s own', () => {
   });
 });
 
-describe('on an embedded stack', () => {
-  test('whoever sits at the machine decides, on their own run too, and nobody is looked up', async () => {
+describe('on the local emulator', () => {
+  test('the local user can approve their own run without a lookup', async () => {
     const bench = openWorkbench();
     knowPeople(bench, ['ada'], ['ada']);
     const run = await askedRun(bench, changes, 'one', { triggeredBy: 'kim' });
@@ -267,7 +267,7 @@ describe('on an embedded stack', () => {
     expect((await bench.report(run.id)).decisions).toMatchObject([{ person: 'kim', standing: 'unverified, self' }]);
   });
 
-  test('a principal is judged there as anywhere', async () => {
+  test('AWS principals are still verified', async () => {
     const bench = openWorkbench();
     knowPeople(bench, ['ada', 'bob'], ['ada']);
     const run = await askedRun(bench, changes);
@@ -280,7 +280,7 @@ describe('approvals and rejections that race', () => {
   test.each([
     ['an approval first', ['approve', 'reject']],
     ['a rejection first', ['reject', 'approve']],
-  ] as const)('any rejection before the guard honours an approval wins: %s', async (_, verdicts) => {
+  ] as const)('a rejection wins until the approval is consumed: %s', async (_, verdicts) => {
     const bench = deployed();
     const run = await askedRun(bench, changes);
     const people = [throughAws('ada'), throughAws('mona')];

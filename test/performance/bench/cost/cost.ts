@@ -4,10 +4,10 @@ import { recordedCosts } from './recorded.ts';
 
 export const sizes = [10, 100, 1_000, 10_000] as const;
 
-/** Sizes that a check measures: the largest says nothing that the growth of the others does not, and takes longest. */
+/** Sizes used by `--check`. The largest is skipped because it is slow and adds no information. */
 const checked = [10, 100, 1_000] as const;
 
-/** How much dearer a line may have become than it was recorded, percent. */
+/** Allowed increase over the recorded cost per line, in percent. */
 const unnoticed = 5;
 
 export async function measureCosts(all: readonly number[] = sizes): Promise<Cost[]> {
@@ -16,10 +16,10 @@ export async function measureCosts(all: readonly number[] = sizes): Promise<Cost
   return costs;
 }
 
-/** How what is held against the record ends. */
+/** Label suffix of the rows that are compared with the record. */
 export const againstRecord = 'requests a line against the record';
 
-/** What a line costs in requests, against what was recorded in docs/bench, and in dollars at list prices. */
+/** Measures requests per line against the record, and their cost at list prices. */
 export async function costPerLine(): Promise<Row[]> {
   const costs = await measureCosts(checked);
   const recorded = recordedCosts();
@@ -36,7 +36,7 @@ export async function costPerLine(): Promise<Row[]> {
   });
 }
 
-/** Everything that is counted and not timed. */
+/** The total of all request counts. */
 const requestsOf = ({ writeUnits, readUnits, queue, put, get, transitions }: Cost): number => writeUnits + readUnits + queue + put + get + transitions;
 
 const textOf = ({ writes, writeUnits, reads, readUnits, queue, put, get, transitions, invocations, provider, waited }: Cost): string =>

@@ -1,39 +1,39 @@
-/** What one run asks of AWS, counted while it is played out in one process: exact, and the same each time. */
+/** Counts the AWS requests of a run in one process. The counts are exact and repeatable. */
 import type { Counted } from '../domain/runs.ts';
 import { type DomainBench, linesOf, openDomain } from '../domain/runs.ts';
 import { openAsking } from '../domain/transitions.ts';
 import { prices } from './prices.ts';
 
-/** `gated`: a create in a protected environment, planned, asked about, approved and applied. */
+/** `gated`: a create in a protected environment, including planning and approval. */
 export const kinds = ['plan', 'create', 'unchanged', 'update', 'destroy', 'gated'] as const;
 export type Kind = (typeof kinds)[number];
 
-/** What a line costs on average, of a run of so many. */
+/** The average cost per line for a run of a given size. */
 export interface Cost {
   readonly kind: Kind;
   readonly lines: number;
-  /** DynamoDB requests, and the units that they are billed as: each write by the size of its item, each read by what it returned. */
+  /** DynamoDB requests and their billed units, which depend on item size. */
   readonly writes: number;
   readonly writeUnits: number;
   readonly reads: number;
   readonly readUnits: number;
-  /** Sends, receives and deletes: a message is sent once, in batches of ten where lines are, received once, deleted once. */
+  /** SQS sends, receives and deletes. Line messages are sent in batches of ten. */
   readonly queue: number;
   readonly put: number;
   readonly get: number;
   readonly transitions: number;
   readonly invocations: number;
   readonly provider: number;
-  /** Time that functions are billed for, ms: what they wait for, at the latencies below. Their own code is told apart, by this machine's processor. */
+  /** Billed I/O wait in ms, at the latencies below. CPU time is reported separately. */
   readonly waited: number;
   readonly processor: number;
   readonly dollars: number;
 }
 
-/** What a request takes, ms: figures that AWS and providers publish or that others have measured, stated here so that anybody can put in their own. */
+/** Assumed request latencies in ms, based on published figures. */
 export const latency = { table: 8, queue: 16, object: 30, provider: 300 } as const;
 
-/** Memory of the functions that work on queues, GB, as the template has it. */
+/** Memory of the queue functions in the template, GB. */
 export const memory = 0.5;
 
 const kilobyte = 1024;
@@ -51,7 +51,7 @@ function one(bench: DomainBench, kind: Exclude<Kind, 'gated'>, lines: number): P
   return played(bench, kind, lines, () => bench.run(linesOf('cost', lines, { text }), { intent, name: 'cost' }));
 }
 
-/** On the state machine's own definition, whose transitions are counted. */
+/** Uses the real state machine definition to count transitions. */
 function gated(lines: number): Promise<Cost> {
   const { bench, entered } = openAsking();
   const asked = async (): Promise<Counted> => {
@@ -87,7 +87,7 @@ async function played(bench: DomainBench, kind: Kind, lines: number, play: () =>
   });
 }
 
-/** What one run comes to, of which a line has its share. */
+/** Totals for one run. */
 function perLine(
   kind: Kind,
   lines: number,

@@ -1,4 +1,4 @@
-/** The page and the pictures of docs/bench, made of a record and of nothing else. */
+/** Generates docs/bench from a benchmark record. */
 import { type Cost, kinds, latency, memory } from './measure.ts';
 import { barsOf } from './pictures.ts';
 import { prices } from './prices.ts';
@@ -53,7 +53,7 @@ function budgetsOf({ rows }: BenchRecord): string {
 
 const dollars = (value: number): string => `$${value.toPrecision(6).replace(/\.?0+$/, '')}`;
 
-/** What lies in docs/bench, by file. */
+/** The contents of docs/bench, by file name. */
 export function pagesOf(record: BenchRecord): Readonly<Record<string, string>> {
   const picture = (of: (cost: Cost) => number, title: string, unit: string, text: (value: number) => string): string =>
     barsOf({

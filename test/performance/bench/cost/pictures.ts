@@ -1,16 +1,16 @@
-/** Pictures of figures, as SVG that can be read on a light and on a dark page. */
+/** SVG charts for light and dark backgrounds. */
 
 export interface Series {
   readonly name: string;
-  /** Where a point stands on the axis below, and its value. */
+  /** Pairs of x-axis label and value. */
   readonly points: readonly (readonly [string, number])[];
 }
 
 export interface Picture {
   readonly title: string;
-  /** What the axis at the side counts. */
+  /** The y-axis label. */
   readonly unit: string;
-  /** What the axis below is. */
+  /** The x-axis label. */
   readonly below: string;
   readonly series: readonly Series[];
   readonly text: (value: number) => string;
@@ -18,12 +18,12 @@ export interface Picture {
 
 const [width, height] = [860, 360];
 const frame = { left: 70, right: 190, top: 56, bottom: 64 } as const;
-/** Told apart by brightness as well as by hue, on white and on black. */
+/** These differ in brightness as well as hue. */
 const colours = ['#3b82f6', '#f59e0b', '#10b981', '#ef4444', '#a855f7', '#8b949e'] as const;
 
 const escaped = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
 
-/** Bars beside each other, one group for each place on the axis below. */
+/** Renders a grouped bar chart. */
 export function barsOf({ title, unit, below, series, text }: Picture): string {
   const groups = [...new Set(series.flatMap(({ points }) => points.map(([at]) => at)))];
   const most = niceAbove(Math.max(...series.flatMap(({ points }) => points.map(([, value]) => value))));
@@ -61,7 +61,7 @@ ${[...grid, ...bars, ...names, ...legend].join('\n')}
 `;
 }
 
-/** The next of some round numbers times a power of ten. */
+/** Rounds up to a convenient axis maximum. */
 function niceAbove(value: number): number {
   const power = 10 ** Math.floor(Math.log10(Math.max(value, 1e-12)));
   return ([1, 1.2, 1.6, 2, 2.4, 3.2, 4, 5, 6, 8, 10].find((times) => times * power >= value) ?? 10) * power;

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { z } from 'zod';
 import { type Cost, kinds } from './measure.ts';
 
-/** Where the last record lies, with what it was made on. */
+/** The last recorded results and their environment. */
 export const recordFile = new URL('../../../../docs/bench/results.json', import.meta.url);
 
 const number = z.number();
@@ -23,7 +23,7 @@ export const record = z.strictObject({
 });
 export type BenchRecord = z.infer<typeof record>;
 
-/** @throws Error when there is no record, or one of another shape: `npm run bench -- --write` makes one. */
+/** @throws Error if the record is missing or invalid. Create it with `npm run bench -- --write`. */
 export const readRecord = (): BenchRecord => record.parse(JSON.parse(readFileSync(recordFile, 'utf8')));
 
 export function recordedCosts(): readonly Cost[] {

@@ -5,7 +5,7 @@ import { measureCosts } from './cost.ts';
 import { pagesOf } from './page.ts';
 import { type BenchRecord, recordFile } from './recorded.ts';
 
-/** Renews docs/bench: the record, and the page and pictures that are made of it. */
+/** Writes the record and regenerates docs/bench. */
 export async function writeRecord(rows: readonly Row[]): Promise<void> {
   const record: BenchRecord = {
     date: new Date().toISOString().slice(0, 10),

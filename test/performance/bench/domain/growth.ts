@@ -3,10 +3,10 @@ import { type Counted, linesOf, openDomain } from './runs.ts';
 
 const sizes = [10, 100, 1000, 10_000] as const;
 
-/** How much dearer a line may be in a larger run than in any smaller one of a hundred lines or more. Below that, what a run costs by itself weighs. */
+/** Allowed growth in cost per line between runs of 100 or more lines. In smaller runs, fixed costs dominate. */
 const flat = 1.05;
 
-/** Cost per line from 10 to 10,000 lines, for an apply that creates everything and one that finds everything as it should be. */
+/** Cost per line from 10 to 10,000 lines, for a create and a no-op apply. */
 export async function growth(): Promise<Row[]> {
   const runs = new Map<string, Counted[]>();
   for (const lines of sizes) {

@@ -52,7 +52,7 @@ async function apply(given: ResolvedParams, { live }: Reading<Live>, changes: re
   return { done: true, resources: made.map(resourceOf), created, outputs: outputsOf([...live.values(), ...made]) };
 }
 
-/** `bench.item`: as many resources as it is told, one read for all of them and one write for each. */
+/** `bench.item`: a configurable number of resources, with one read in total and one write each. */
 const op: Op<Live> = {
   adapter: 'bench',
   name: 'item',

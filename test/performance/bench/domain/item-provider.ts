@@ -11,7 +11,7 @@ export interface ItemProvider {
   calls(): number;
 }
 
-/** A provider in memory whose every request takes `latency()`; what it costs does not grow with what it holds. */
+/** An in-memory provider. Each request takes `latency()`, regardless of how much is stored. */
 export function itemProvider(clock: Pick<Clock, 'now'>, latency: () => Promise<void>): ItemProvider {
   const items = new Map<string, Item>();
   let calls = 0;

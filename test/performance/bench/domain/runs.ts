@@ -8,7 +8,7 @@ import { itemRegistry } from './item-op.ts';
 import { itemProvider } from './item-provider.ts';
 import { type Concurrency, type Elsewhere, playOut, simulatedWaits } from './simulated-time.ts';
 
-/** What one run came to. Counts are of requests, but for `itemsRead`. */
+/** Measurements of one run. All counts are requests, except `itemsRead`. */
 export interface Counted {
   readonly run: Run;
   readonly writes: number;
@@ -17,30 +17,30 @@ export interface Counted {
   readonly itemsRead: number;
   readonly messages: number;
   readonly providerCalls: number;
-  /** From its start until it has settled, or stands at its question, simulated ms. */
+  /** Simulated ms until the run finishes or awaits approval. */
   readonly ms: number;
 }
 
 export interface DomainBench {
   readonly workbench: Workbench;
-  /** Runs a plan to its end, or to its question. A name stands for a scope of its own. */
+  /** Runs a plan until it finishes or awaits approval. Each name has its own scope. */
   run(lines: readonly object[], as: { readonly intent: 'plan' | 'apply' | 'destroy'; readonly name: string; readonly environment?: string }): Promise<Counted>;
-  /** Approves the question at which a run stands, and lets it go on. */
+  /** Approves and resumes a waiting run. */
   approve(run: Run): Promise<Counted>;
 }
 
 export interface DomainOptions {
-  /** How many lines are worked on at once; the template's number where absent. */
+  /** Line concurrency. Defaults to the template's value. */
   readonly lines?: number;
   /** How long every provider request takes, simulated ms. */
   readonly latency?: number;
   /** How long every request to the table takes, simulated ms. */
   readonly storeLatency?: number;
-  /** The state machine, where it is not the one in memory. */
+  /** Replaces the in-memory state machine. */
   readonly machine?: { readonly port: NonNullable<WorkbenchParts['machine']> } & Elsewhere;
 }
 
-/** What the template's mappings allow. */
+/** The template's concurrency limits. */
 const templateSlots: Concurrency = { control: 10, lines: 50 };
 
 export function openDomain({ lines: atOnce = templateSlots.lines, latency = 0, storeLatency = 0, machine }: DomainOptions = {}): DomainBench {
@@ -65,13 +65,13 @@ export function openDomain({ lines: atOnce = templateSlots.lines, latency = 0, s
     ms: clock.now(),
   });
 
-  /** When the run's log says that it settled or asked, for the last time. Messages that find nothing left to do may come later. */
+  /** When the run last finished or requested approval. Ignores no-op messages that arrive later. */
   function restedAt(id: string): number {
     const log = memory.items().filter((item) => item.pk === runPartition(id) && (item['event'] === 'settled' || item['event'] === 'asked'));
     return Math.max(...log.map((item) => Date.parse(String(item['at']))));
   }
 
-  /** Plays out what `start` begins. It answers with the run's id. */
+  /** Measures the run whose id `start` returns. */
   async function counted(start: () => Promise<string>): Promise<Counted> {
     const before = marks();
     const starting = start();
@@ -105,13 +105,13 @@ export function openDomain({ lines: atOnce = templateSlots.lines, latency = 0, s
 
 export interface Shape {
   readonly text?: string;
-  /** Resources a line. */
+  /** Resources per line. */
   readonly count?: number;
-  /** Lines of one chain: each needs the one before. */
+  /** Length of each dependency chain. */
   readonly depth?: number;
 }
 
-/** So many lines, in chains of `depth`. Names hold the scope's, so that no two scopes reach for one resource. */
+/** Builds lines in chains of `depth`. Resource names include the scope to avoid conflicts. */
 export function linesOf(scope: string, lines: number, { text = '1', count = 1, depth = 1 }: Shape = {}): object[] {
   return Array.from({ length: lines }, (_, at) => ({
     id: `l${at}`,

@@ -18,7 +18,7 @@ describe('a run in simulated time', () => {
     expect((await played(20, 20, 5)).ms).toBe(5 * 200);
   });
 
-  it('shows a second for which a ready line waits: the bound is missed by it', async () => {
+  it('misses its budget if a ready line waits one second', async () => {
     const bench = openDomain({ lines: 20, latency: 100 });
     const { queues } = bench.workbench.queues;
     const send = queues.lines;
@@ -26,7 +26,7 @@ describe('a run in simulated time', () => {
     expect((await bench.run(linesOf('s', 20), { intent: 'apply', name: 's' })).ms).toBe(1200);
   });
 
-  it('is the same every time, to the request', async () => {
+  it('is deterministic', async () => {
     const [first, second] = [await played(30, 7), await played(30, 7)];
     expect({ ...first, run: undefined }).toEqual({ ...second, run: undefined });
   });

@@ -1,13 +1,13 @@
 import type { Queued } from '../../../support/ports/memory-queues.ts';
 import type { Workbench } from '../../../support/ports/workbench.ts';
 
-/** Waits in simulated time, those that end first in front. */
+/** Simulated timers, earliest first. */
 export interface Waits {
-  /** Resolves once the clock stands `ms` later. */
+  /** Resolves after `ms` of simulated time. */
   wait(ms: number): Promise<void>;
-  /** When the next wait ends, epoch ms; undefined: nobody waits. */
+  /** When the next timer fires, epoch ms, if there is one. */
   nextAt(): number | undefined;
-  /** Ends the wait that is next. */
+  /** Fires the next timer. */
   endNext(): void;
 }
 
@@ -28,18 +28,15 @@ export function simulatedWaits(now: () => number): Waits {
 /** How many messages of each queue are worked on at once. */
 export type Concurrency = Readonly<Record<Queued['queue'], number>>;
 
-/** What plays a part and is not simulated. It may send messages while it moves. */
+/** A real component that takes part and may send messages. */
 export interface Elsewhere {
   moves(): boolean;
 }
 
 /**
- * Delivers what the queues hold, as many messages at once as the mappings allow, until nothing is left. Code takes no time: the
- * clock stands still while it runs and jumps to the next instant at which anything happens, that is a wait ends, or a message
- * becomes visible to a free worker. Of several things at one instant each runs until it waits or is done before the next begins:
- * everything in memory answers within one turn of the event loop. So a run is the same every time, and nobody is in lockstep.
- *
- * @throws Error when work is open and nothing will ever happen to it.
+ * Drains the queues within the concurrency limits. Code takes no simulated time: the clock jumps to the next timer or visible message.
+ * Simultaneous events run one by one until they wait, so results are deterministic.
+ * @throws Error on deadlock.
  */
 export async function playOut(
   { queues, clock, deliver }: Pick<Workbench, 'queues' | 'clock' | 'deliver'>,
@@ -57,7 +54,7 @@ export async function playOut(
     });
   }
 
-  /** One thing that happens now. False: nothing does. */
+  /** Runs one due event. Returns false if there is none. */
   function happens(): boolean {
     if ((waits.nextAt() ?? Number.POSITIVE_INFINITY) <= clock.now()) {
       waits.endNext();
@@ -73,14 +70,14 @@ export async function playOut(
 
   const nextAt = (): number => Math.min(...[waits.nextAt(), ...free().map((queue) => queues.nextAt(queue))].map((at) => at ?? Number.POSITIVE_INFINITY));
 
-  await turn(); // whoever has begun something gets as far as its first wait
+  await turn(); // Let started work reach its first wait.
   for (;;) {
     while (happens()) await turn();
     const next = nextAt();
     if (next === Number.POSITIVE_INFINITY) break;
     clock.set(next);
   }
-  if (working.control + working.lines > 0) throw new Error(`${working.control} control steps and ${working.lines} lines wait for nothing`);
+  if (working.control + working.lines > 0) throw new Error(`deadlock: ${working.control} control steps and ${working.lines} lines are blocked`);
 }
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));

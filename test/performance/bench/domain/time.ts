@@ -8,7 +8,7 @@ interface Setting {
   readonly depth: number;
 }
 
-/** Wide and deep graphs, more lines than a whole number of rounds, one at a time, and chains beside each other that want more workers than there are. */
+/** Covers wide and deep graphs, partial batches, serial execution and more chains than workers. */
 const settings: readonly Setting[] = [
   { lines: 200, latency: 100, concurrency: 50, depth: 1 },
   { lines: 210, latency: 100, concurrency: 50, depth: 1 },
@@ -19,15 +19,15 @@ const settings: readonly Setting[] = [
   { lines: 60, latency: 100, concurrency: 50, depth: 60 },
 ];
 
-/** At least so much of what the bound allows, percent. */
+/** The minimum scheduling efficiency, in percent. */
 const least = 85;
 
 const kinds = ['plan', 'create', 'unchanged', 'update', 'destroy'] as const;
 type Kind = (typeof kinds)[number];
 
 /**
- * Time to plan and to apply in the simulated clock, against what no scheduler can beat: with k provider calls a line, as counted in
- * that run, `max(⌈N/C⌉·k·L, K·k·L)`. Our own code and stores take no time here: what is judged is waiting that nothing demands.
+ * Compares simulated run time with the lower bound `max(⌈N/C⌉·k·L, K·k·L)`, for k provider calls per line. Code and storage take no time, so
+ * this measures only avoidable waiting.
  */
 export async function timeAgainstBound(): Promise<Row[]> {
   const rows: Row[] = [];
@@ -40,7 +40,7 @@ export async function timeAgainstBound(): Promise<Row[]> {
   return [...rows, await withSlowStores()];
 }
 
-/** The same with a table that takes its time, which the bound knows nothing of: told, so that nobody takes the bound for the clock on the wall. */
+/** Adds table latency, which the bound ignores, to show a more realistic figure. Has no budget. */
 async function withSlowStores(): Promise<Row> {
   const setting = { lines: 200, latency: 100, concurrency: 50, depth: 1 };
   const bench = openDomain({ lines: setting.concurrency, latency: setting.latency, storeLatency: 5 });

@@ -10,7 +10,7 @@ import { type Counted, type DomainBench, linesOf, openDomain } from './runs.ts';
 const perQuestion = 10;
 const arn = 'arn:aws:states:us-east-1:000000000000:stateMachine:Approvals';
 
-/** Transitions of the state machine, counted where its own definition runs, with the domain behind it. */
+/** Counts transitions of the real state machine definition. */
 export async function transitions(): Promise<Row[]> {
   return [await ungated(), await asked(3), await asked(100), await askedTwice(100)];
 }
@@ -32,7 +32,7 @@ async function asked(lines: number): Promise<Row> {
   });
 }
 
-/** The state moves between approval and guard: the run plans again and asks again, in the same execution. */
+/** Makes the plan stale after approval, so one execution handles two approval requests. */
 async function askedTwice(lines: number): Promise<Row> {
   const { bench, entered } = openAsking();
   await bench.approve((await parked(bench, lines, 'twice')).run);
@@ -54,14 +54,14 @@ async function askedTwice(lines: number): Promise<Row> {
 const parked = (bench: DomainBench, lines: number, name: string, text = '1'): Promise<Counted> =>
   bench.run(linesOf(name, lines, { text }), { intent: 'apply', name, environment: 'production' });
 
-/** A bench that asks, as a deployed stack does. */
+/** A harness that requests approval as an installation does. */
 export interface Asking {
   readonly bench: DomainBench;
   /** Names of the states that all executions have entered. */
   readonly entered: () => string[];
 }
 
-/** The domain on the machine's own definition, run as the embedded stack runs it. */
+/** Runs the application with the emulator's state machine. */
 export function openAsking(): Asking {
   const machines = createMachines(() => undefined);
   const started: string[] = [];

@@ -1,10 +1,10 @@
 import { atMost, type Row, told } from '../row.ts';
 import { type Counted, type DomainBench, linesOf, openDomain, type Shape } from './runs.ts';
 
-/** Two sizes of one plan: their difference leaves out what a run costs by itself. */
+/** Subtracting two plan sizes removes the fixed cost of a run. */
 const [few, many] = [10, 60];
 
-/** DynamoDB writes per line with one resource, and what makes a line dearer: exact, since one process plays them out in order. */
+/** Exact DynamoDB writes per line, and the extra writes for resources, dependencies and approval. */
 export async function writesPerLine(): Promise<Row[]> {
   const bench = openDomain();
   const plan = await perLine(bench, 'plan', 'one');
@@ -26,7 +26,7 @@ export async function writesPerLine(): Promise<Row[]> {
     atMost('writes per line: what a gate adds to a create (one plan)', 4, {
       value: gated.writes - create.writes,
       digits: 2,
-      details: [`until the question ${gated.asking.toFixed(2)}, from the decision on ${(gated.writes - gated.asking).toFixed(2)}`],
+      details: [`before approval ${gated.asking.toFixed(2)}, after ${(gated.writes - gated.asking).toFixed(2)}`],
       sound: gated.sound,
     }),
   ];

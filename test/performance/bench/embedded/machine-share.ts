@@ -1,6 +1,6 @@
 import { cpus } from 'node:os';
 
-/** Starts to watch the machine. The answer: which share of its processors other processes have used since, 0 to 1. */
+/** Returns a function that gives the CPU share (0 to 1) used by other processes since this call. */
 export function watchOthers(): () => number {
   const before = { machine: machineTimes(), own: process.cpuUsage() };
   return () => {

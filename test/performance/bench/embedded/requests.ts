@@ -3,17 +3,14 @@ import { type Bench, type Line, type Measured, openBench, type Requests } from '
 
 const writeKinds = ['dynamodb.PutItem', 'dynamodb.UpdateItem', 'dynamodb.DeleteItem'];
 
-/**
- * DynamoDB writes of one line on the embedded stack, with a real op. Rounded to whole writes: the two runs that are subtracted differ
- * by a few requests of their own, where control steps happen to meet at the end of a phase.
- */
+/** DynamoDB writes per line on the local emulator with a real op. Rounded, because racing control steps add a few requests per run. */
 const limits: Readonly<Record<Kind, number | undefined>> = { plan: 4, create: 9, unchanged: 6, destroy: undefined };
 
 const kinds = ['plan', 'create', 'unchanged', 'destroy'] as const;
 type Kind = (typeof kinds)[number];
 const intents = { plan: 'plan', create: 'apply', unchanged: 'apply', destroy: 'destroy' } as const;
 
-/** What one line asks of AWS and of its provider, as the difference between a larger plan and a smaller one. */
+/** AWS and provider requests per line, from the difference between two plan sizes. */
 export async function requestsPerLine(): Promise<Row[]> {
   const bench = await openBench({ concurrency: 20, latencyMs: 0 });
   try {

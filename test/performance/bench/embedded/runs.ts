@@ -1,4 +1,4 @@
-/** Runs plans of many lines on the embedded stack and counts what they cost. */
+/** Runs large plans on the local emulator and counts their requests. */
 import { createHash } from 'node:crypto';
 import { demo } from '../../../../infra/simulator/seed.ts';
 import { localTiming } from '../../../../infra/timing.ts';
@@ -11,14 +11,14 @@ import { createRun } from '../../../../shared/store/runs/create-run.ts';
 import { readRun } from '../../../../shared/store/runs/run-store.ts';
 import { type EmulatorHarness, openEmulatorHarness } from '../../../e2e/harness/harness.ts';
 
-/** `dynamodb.PutItem` → how many, by the functions alone: the mappings' polling is AWS's own. */
+/** Counts by operation, such as `dynamodb.PutItem`. Excludes polling by event source mappings. */
 export type Requests = Readonly<Record<string, number>>;
 
 export interface Measured {
   readonly seconds: number;
   readonly status: string;
   readonly requests: Requests;
-  /** Requests to the fake cloud: k of the time budget, times the lines. */
+  /** Total requests to the provider simulator. */
   readonly providerCalls: number;
 }
 
@@ -29,7 +29,7 @@ export interface Bench {
   stop(): Promise<void>;
 }
 
-/** What one line of a bench's plan is: one resource each. */
+/** Line templates with one resource each. */
 export type Line = keyof typeof lineOf;
 
 const lineOf = {
@@ -40,7 +40,7 @@ const lineOf = {
 
 const providers = `providers: { neon: { project: ${demo.neonProject} }, vercel: { project: ${demo.vercelProject}, team: ${demo.vercelTeam} } }`;
 
-/** A stack whose line mapping works on `concurrency` messages at once, in front of providers that take `latencyMs` to answer. */
+/** Starts an emulator with the given line concurrency and provider latency. */
 export async function openBench({ concurrency, latencyMs }: { concurrency: number; latencyMs: number }): Promise<Bench> {
   const house = await openEmulatorHarness({ captureStdout: false, timing: localTiming, template: (template) => withConcurrency(template, concurrency) });
   if (latencyMs > 0) house.sim.control.rule({ on: '* /**', latencyMs });
@@ -100,7 +100,7 @@ function planOf(lines: number, scope: string, provider: Line): string {
 
 type Template = Parameters<NonNullable<NonNullable<Parameters<typeof openEmulatorHarness>[0]>['template']>>[0];
 
-/** The template with another maximum on the mapping of the line worker. */
+/** Overrides the line worker's concurrency in the template. */
 function withConcurrency(template: Template, maximum: number): Template {
   const worker = Object.entries(template.Resources).find(([, resource]) => resource.Metadata?.['lockkeeper:entry'] === 'line-worker')?.[0];
   const resources = Object.entries(template.Resources).map(([id, resource]) => {

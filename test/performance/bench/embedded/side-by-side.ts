@@ -3,10 +3,10 @@ import { watchOthers } from './machine-share.ts';
 import { asText } from './requests.ts';
 import { type Measured, openBench } from './runs.ts';
 
-/** A mapping that works on fifty lines at a time must gain at least so much over one at a time. */
+/** The minimum speedup of concurrency 50 over 1. */
 const leastGain = 8;
 const [lines, latencyMs] = [200, 100];
-/** One at a time each line takes as long as any other: fewer tell what so many would. */
+/** Serial time is linear, so it is extrapolated from fewer lines. */
 const alone = 80;
 
 /** Independent lines in front of slow providers: fifty at a time against one at a time, in the same run. */
@@ -20,7 +20,7 @@ export async function sideBySide(): Promise<Row[]> {
     }
   };
   const othersMeanwhile = watchOthers();
-  // What else the machine does can only slow it down, and it is over in no time: the best of three.
+  // Take the best of three, since background load can only slow a run down.
   const attempts = [await timed(50), await timed(50), await timed(50)];
   const parallel = attempts.reduce((best, one) => (one.seconds < best.seconds ? one : best));
   const others = othersMeanwhile();
@@ -33,7 +33,7 @@ export async function sideBySide(): Promise<Row[]> {
       digits: 1,
       unit: ' ×',
       sound: attempts.every(({ status }) => status === 'complete') && sequential.status === 'complete',
-      // Fifty at a time want every processor, one at a time hardly any: a miss beside busy neighbours says little.
+      // Background load affects the concurrent run much more than the serial one.
       details: [
         `other processes had ${(100 * others).toFixed(0)} % of the machine while fifty at a time ran`,
         `${attempts.map(({ seconds }) => seconds.toFixed(1)).join(', ')} s against ${one.toFixed(1)} s, as told by ${alone} lines in ${sequential.seconds.toFixed(1)} s`,

@@ -8,7 +8,7 @@ import { atMost, type Row } from '../row.ts';
 const root = join(import.meta.dirname, '../../../..');
 const record = join(import.meta.dirname, 'bundle-sizes.json');
 
-/** So much a bundle may grow over its recorded size before somebody has to look, percent. */
+/** Allowed growth over the recorded bundle size, in percent. */
 const unnoticed = 10;
 
 const sizes = z.record(z.string(), z.int().positive());
@@ -24,7 +24,7 @@ export async function withBundles<T>(use: (bundles: { readonly folder: string; r
   }
 }
 
-/** Each bundle against its recorded size. One that has no record is missed: recording it is how it is noticed. */
+/** Compares each bundle with its recorded size. An unrecorded bundle fails. */
 export function bundleSizes(made: readonly Bundle[]): Row[] {
   const recorded = sizes.parse(JSON.parse(readFileSync(record, 'utf8')));
   return made.map(({ name, bytes }) => {

@@ -38,7 +38,7 @@ async function withPrograms(folder: string, measure: (programs: Programs, aws: S
   }
 }
 
-/** As AWS answers: the client compares the digest of a message with its own. */
+/** The SQS client verifies the message digest, so the stub must return it. */
 function answerOf(operation: string, input: Record<string, unknown>): object {
   if (operation === 'GetSecretValue')
     return { SecretString: input['SecretId'] === 'slack' ? JSON.stringify({ botToken: 'xoxb-a-token-of-the-bench', signingSecret: secret }) : secret };
@@ -60,7 +60,7 @@ async function callsRow(name: string, program: readonly string[], taken: string,
   });
 }
 
-/** Samples alternate, so that what else the machine does meanwhile falls on both; one of each first, unmeasured, fills the file cache. */
+/** Alternates samples so that background load affects both equally. The first of each only warms the file cache. */
 async function ratioRow(webhook: readonly string[], aws: ScriptedEndpoint): Promise<Row> {
   const empty = [join(here, 'empty.fixture.mjs')];
   const times: { empty: number[]; webhook: number[] } = { empty: [], webhook: [] };
@@ -116,7 +116,7 @@ function signedEvent(): object {
   return { version: '2.0', headers, body, isBase64Encoded: false };
 }
 
-/** The very same click several times: the table of the bench refuses none. */
+/** Repeats one click. The stub table does not deduplicate. */
 function signedClick(): object {
   const value = JSON.stringify({ repository: '1296269', run: '5d41402abc4b2a76b9719d911017c592', q: 1, digest: 'a'.repeat(64) });
   const payload = payloadOf({ user: 'U0000ROBIN', team: 'T0000ACME', channel: 'C0RELEASES', ts: '1.2', action: { action_id: 'lockkeeper-approve', value } });

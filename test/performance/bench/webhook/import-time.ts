@@ -6,12 +6,12 @@ import { type Row, told } from '../row.ts';
 
 const samples = 7;
 
-/** How long a fresh process takes to load the bundle of each function, against an empty one in the same run: what a cold start adds to Lambda's own. */
+/** Measures each bundle's load time in a fresh process, relative to an empty process. */
 export async function importTimes(folder: string, made: readonly Bundle[]): Promise<Row[]> {
   const rows: Row[] = [];
   const functions = made.filter(({ name }) => !['functions/cli', 'functions/tool-job'].includes(name));
   const times = new Map<string, number[]>([['empty', []], ...functions.map(({ name }): [string, number[]] => [name, []])]);
-  // In turns, so that what else the machine does meanwhile falls on all; the first of each fills the file cache.
+  // Alternate so that background load affects all equally. The first of each warms the file cache.
   for (let sample = 0; sample <= samples; sample += 1)
     for (const [name, taken] of times) {
       const ms = await timeOf(name === 'empty' ? '' : `await import(${JSON.stringify(join(folder, name, 'index.mjs'))})`);

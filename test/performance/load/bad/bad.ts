@@ -1,4 +1,4 @@
-/** Thousands of bad inputs at every door: each has a clear answer, none is half done, and memory does not grow. */
+/** Sends generated bad input to every entry point. */
 import { randomOf } from '../../../simulation/interleaving/random.ts';
 import { objects } from './bucket.ts';
 import { typedCommands } from './command.ts';
@@ -11,7 +11,7 @@ import { messages } from './messages.ts';
 import { items, receipts } from './stored.ts';
 import { trees } from './trees.ts';
 
-/** A new one goes to the end: what an id makes depends on its door's place. */
+/** Append new entries: the position determines the random seed. */
 export const doors: readonly Door[] = [
   webhooks,
   clicks,
@@ -29,17 +29,17 @@ export const doors: readonly Door[] = [
 ];
 
 export interface Judged {
-  /** `<door>/<number>`. */
+  /** `<entry point>/<number>`. */
   readonly id: string;
   readonly answer: string;
   readonly wrong?: string;
 }
 
-/** Makes the input of an id, which is the same each time, and hands it in. @throws Error that says what is known. */
+/** Generates and sends the input for an id. Deterministic. @throws Error for an unknown id. */
 export async function sendOne(id: string): Promise<Judged> {
   const [, name = id, number = ''] = /^(.+)\/(\d+)$/.exec(id) ?? [];
   const door = doors.find((one) => one.name === name);
-  if (!door) throw new Error(`there is no bad input ${id}: one is webhook/12, and the doors are ${doors.map((one) => one.name).join(', ')}`);
+  if (!door) throw new Error(`unknown input ${id}: use an id such as webhook/12. The entry points are ${doors.map((one) => one.name).join(', ')}`);
   const random = randomOf(Number(number) + 1_000_000 * doors.indexOf(door));
   try {
     return { id, ...(await door.send(random)) };
@@ -48,7 +48,7 @@ export async function sendOne(id: string): Promise<Judged> {
   }
 }
 
-/** @param share of each door's inputs, 1 for all. */
+/** @param share the fraction of inputs to send. */
 export async function sendAll(share: number, told: (judged: Judged) => void): Promise<void> {
   for (const { name, count } of doors) for (let at = 0; at < Math.ceil(count * share); at += 1) told(await sendOne(`${name}/${at}`));
 }

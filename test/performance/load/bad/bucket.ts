@@ -1,4 +1,4 @@
-/** Objects in the bucket, damaged: receipts, reports, plans that were approved, at each reader that there is. */
+/** Feeds corrupt receipts, reports and plans to each of their readers. */
 
 import type { ScopePlace } from '../../../../functions/cli/checkout/release.ts';
 import { latestReceipt, receiptOfRun } from '../../../../functions/cli/commands/receipt.ts';
@@ -23,7 +23,7 @@ const address = { repository: repository.id, plan: 'main', environment: 'preview
 const place = { ...address, key: scopeKey(address), path: scopePath(address) } as unknown as ScopePlace;
 const at = { commit: 'two', pullRequest: 7, scope: 'pr-7', branch: 'feat-7' };
 
-/** A scope with two receipts, and a question in production. */
+/** A scope with two receipts, and an open approval request in production. */
 async function settled(): Promise<Workbench> {
   const bench = openWorkbench();
   for (const [name, value] of Object.entries(stackSecrets)) bench.secrets.set(name, value);
@@ -48,7 +48,7 @@ const screen = { paint: painter(false), colour: false, width: 100 };
 
 type Reader = (bench: Workbench, random: Random) => Promise<string | undefined>;
 
-/** A run that reads it, followed to its end. */
+/** Completes a run that reads the object. */
 const run =
   (begin: (bench: Workbench) => Promise<string>): Reader =>
   async (bench) => {
@@ -86,7 +86,7 @@ const readers: Readonly<Record<string, Reader>> = {
 
 const storeOf = (bench: Workbench): View['store'] => ({ ...bench.world(), objects: bench.bucket.objects });
 
-/** No code of what is stored: a mistake of ours, or a run that died of it. */
+/** Codes that indicate a bug or crash rather than detected corruption. */
 const unclear = new Set(['INTERNAL', 'INTERRUPTED']);
 
 async function read(bench: Workbench, name: string, random: Random): Promise<Answered> {

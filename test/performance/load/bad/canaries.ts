@@ -1,4 +1,4 @@
-/** Values that nobody may ever see in what a door answers or logs, and the places where bad input carries one. */
+/** Canary secrets that must never appear in responses or logs. */
 
 import type { Random } from '../../../simulation/interleaving/random.ts';
 import { placeOf, spellings } from '../../../simulation/property/oracles/i1-no-secret.ts';
@@ -8,7 +8,7 @@ import { signingSecret } from '../../../support/ports/in-slack.ts';
 /** What the webhooks are signed with here. */
 export const webhookSecret = 'canary-of-the-webhook-secret-4711';
 
-/** What a plan's `env://` references stand for, and the provider's credential, in a workbench. */
+/** The harness's `env://` secrets and provider credential. */
 export const stackSecrets: Readonly<Record<string, string>> = { ...secrets, EXAMPLE_TOKEN: 'token-of-the-example-provider' };
 
 /** A value that only the input has: a literal in a plan, a token in a message. */
@@ -16,14 +16,14 @@ export const carried = 'sk-live-c4n4ry0f7h31npu7';
 
 const wanted = [...new Set([webhookSecret, signingSecret, carried, ...Object.values(stackSecrets)].flatMap(spellings))];
 
-/** Says that a secret is in what was told, and where; undefined: none is. */
+/** Describes the first leaked canary, if any. */
 export function canaryIn(told: unknown, ...more: readonly string[]): string | undefined {
   const text = wordsOf(told).join('\n');
   const at = placeOf(text, [...wanted, ...more]);
-  return at < 0 ? undefined : `I1: a secret is told: … ${text.slice(Math.max(0, at - 100), at + 40)}`;
+  return at < 0 ? undefined : `I1: a secret leaked: … ${text.slice(Math.max(0, at - 100), at + 40)}`;
 }
 
-/** Sometimes a message with a field too many, or a token among the variables of a tool job: neither is anything to repeat. */
+/** Randomly adds a canary as an extra field or a tool job variable. */
 export function planted(value: unknown, random: Random): unknown {
   if (typeof value !== 'object' || value === null || Array.isArray(value) || !random.chance(0.3)) return value;
   if ('variables' in value) return { ...value, variables: [{ name: 'LOCKKEEPER_TOOL_TOKEN', value: carried }] };
@@ -35,7 +35,7 @@ export function planted(value: unknown, random: Random): unknown {
   ])();
 }
 
-/** Every text in it, names of fields too: a text that is JSON itself is spelled as JSON once, and not twice. */
+/** Collects all strings and keys without escaping nested JSON again. */
 function wordsOf(told: unknown): string[] {
   if (typeof told === 'string') return [told];
   if (typeof told !== 'object' || told === null) return [];

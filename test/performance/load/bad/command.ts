@@ -1,4 +1,4 @@
-/** What somebody types, and the files that it names: at the parser of the command line, and at the commands that need nothing but files. */
+/** Bad arguments and files for the CLI parser and the commands that only read files. */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -59,7 +59,7 @@ const flags = [
   '-\u0000',
 ] as const;
 
-/** Words in an order that makes sense, now and then. */
+/** Generates arguments that are sometimes valid. */
 function typed(random: Random): string[] {
   const word = (): string => random.one([...oddTexts, ...Object.keys(commands), 'ingest', '1', '-1', '1e9', '99999999999', 'a', 'main', 'pr-7']);
   const words = Array.from({ length: random.below(7) }, () => (random.chance(0.5) ? random.one(flags) : word()));
@@ -75,7 +75,7 @@ function parsed(random: Random): Answered {
     if (!(error instanceof LockkeeperError) || error.code !== 'USAGE') throw error;
     const { message, hint } = error.problem;
     if (/\S/.test(message) && /\S/.test(hint ?? '')) return { answer: error.code };
-    return { answer: error.code, wrong: `${JSON.stringify(argv)}: nobody is told what to do` };
+    return { answer: error.code, wrong: `${JSON.stringify(argv)}: the error has no next step` };
   }
 }
 
@@ -84,7 +84,7 @@ const printed = readdirSync(recordings, { recursive: true, encoding: 'utf8' })
   .filter((path) => /\.(?:json|ndjson)$/.test(path))
   .sort();
 
-/** What a tool printed, damaged as text or as a tree. */
+/** Tool output with corrupted text or structure. */
 function toolOutput(random: Random): Uint8Array {
   const path = random.one(printed);
   const text = readFileSync(new URL(path, recordings), 'utf8');
@@ -93,7 +93,7 @@ function toolOutput(random: Random): Uint8Array {
   return Buffer.from(JSON.stringify(damagedValue(JSON.parse(text), random)) ?? '');
 }
 
-/** In a folder of its own: a file is damaged, empty, a folder, or not there. */
+/** Uses a temporary folder in which a file is corrupt, empty, a directory or missing. */
 async function carriedOut(random: Random): Promise<Answered> {
   const cwd = mkdtempSync(join(tmpdir(), 'lockkeeper-bad-'));
   const put = (name: string, bytes: Uint8Array): void => {
@@ -110,7 +110,7 @@ async function carriedOut(random: Random): Promise<Answered> {
     if (random.chance(0.5)) {
       const plan = damagedText(goodPlan.replace('{ secret: env://KEY }', carried), random);
       put('release.plan.yaml', plan);
-      // Under another name nobody knows it for a secret.
+      // If the key was corrupted, the value cannot be recognized as a secret.
       hidden = /^ {6}KEY: sk-live-/m.test(plan.toString());
       if (random.chance(0.5)) put('lockkeeper.yaml', damagedText(goodPolicy, random));
       answer = validate(invocationOf(['validate']), { cwd });
@@ -131,7 +131,7 @@ async function carriedOut(random: Random): Promise<Answered> {
   }
 }
 
-/** A terminal is told what it can show, and no secret. */
+/** Output must be printable and free of secrets. */
 function judged(answer: string, told: string, hidden: boolean): Answered {
   const leaked = hidden ? canaryIn(told) : undefined;
   if (leaked) return { answer, wrong: leaked };

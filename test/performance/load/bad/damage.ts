@@ -1,10 +1,10 @@
-/** Documents as bugs, strangers and bad luck leave them: one thing of a good one replaced, taken away, added, or its bytes broken. */
+/** Random mutations of valid documents. */
 import type { Random } from '../../../simulation/interleaving/random.ts';
 
 const huge = 'x'.repeat(20_000);
 const deep = (levels: number): unknown => Array.from({ length: levels }).reduce<unknown>((inner) => ({ in: inner }), 1);
 
-/** What nobody expects in the place of anything. */
+/** Unexpected replacement values. */
 const odd: readonly (() => unknown)[] = [
   () => null,
   () => true,
@@ -59,7 +59,7 @@ function placesIn(value: unknown): { readonly holder: Holder; readonly key: stri
   return Object.keys(holder).flatMap((key) => [{ holder, key }, ...placesIn(holder[key])]);
 }
 
-/** Texts that are texts, and that nobody would choose. */
+/** Valid but unusual strings. */
 export const oddTexts: readonly string[] = [
   ' ',
   'A',
@@ -82,7 +82,7 @@ export const oddTexts: readonly string[] = [
 ];
 const oddNumbers: readonly number[] = [1, 2, 7, 2 ** 31, Number.MAX_SAFE_INTEGER];
 
-/** A copy with one or two of its leaves odd, each of the kind that it was: what a reader of shapes lets pass. */
+/** Replaces one or two leaves with unusual values of the same type, which pass schema validation. */
 export function oddValue<T>(value: T, random: Random): T {
   const odd = structuredClone(value);
   const leaves = placesIn(odd).filter(({ holder, key }) => ['string', 'number', 'boolean'].includes(typeof holder[key]));
@@ -95,7 +95,7 @@ export function oddValue<T>(value: T, random: Random): T {
   return odd;
 }
 
-/** Text with one part cut off, repeated, or replaced by what a text should not hold. */
+/** Truncates, repeats or corrupts part of a text. */
 export function damagedText(text: string, random: Random): Buffer {
   const bytes = Buffer.from(text);
   const at = random.below(bytes.length + 1);

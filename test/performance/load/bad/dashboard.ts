@@ -1,4 +1,4 @@
-/** The dashboard’s issue after people, programs and bad luck have edited it: the step that reads its boxes, followed to its end. */
+/** Applies random edits to the dashboard issue and processes them. */
 
 import { formatCheckboxMarker, parseCheckboxes, rootMarker } from '../../../../shared/model/dashboard/marker.ts';
 import { bodyNow, boxesNow, edited } from '../../../../shared/reporting/dashboard/dashboard-bench.fixture.ts';
@@ -11,7 +11,7 @@ import { codesOf } from './codes-of.ts';
 import { damagedText } from './damage.ts';
 import type { Door } from './door.ts';
 
-/** A dashboard with something to tick in both environments: somebody has edited what they hold. */
+/** A dashboard with drift in both environments. */
 async function drifted(): Promise<House> {
   const house = await buildHouse('both', 'exact');
   const { bench } = house;
@@ -21,11 +21,11 @@ async function drifted(): Promise<House> {
   await queueDueScans(bench.world(), bench.clock.now());
   await bench.quiet();
   await bench.sweep();
-  if (boxesNow(bench).length < 2) throw new Error(`the dashboard has nothing to tick:\n${bodyNow(bench)}`);
+  if (boxesNow(bench).length < 2) throw new Error(`the dashboard has too few checkboxes:\n${bodyNow(bench)}`);
   return house;
 }
 
-/** What is damaged once is brought back by taking the house anew: its issue has a history. */
+/** The issue keeps its edit history, so only a fresh harness resets it. */
 let kept: Promise<{ readonly house: House; readonly back: () => void }> | undefined;
 async function scene(): Promise<House> {
   kept ??= drifted().then((house) => ({ house, back: keepAll(house) }));
@@ -48,7 +48,7 @@ function keepAll({ bench }: House): () => void {
   };
 }
 
-/** One of its boxes is ticked. */
+/** Selects a random checkbox. */
 function ticked(body: string, random: Random): string {
   const lines = body.split('\n');
   const boxes = lines.flatMap((line, at) => (line.startsWith('- [ ]') ? [at] : []));
@@ -56,7 +56,7 @@ function ticked(body: string, random: Random): string {
   return lines.map((line, number) => (number === at ? line.replace('- [ ]', '- [x]') : line)).join('\n');
 }
 
-/** Places in a box’s marker that a hand slips at. */
+/** Marker fields to corrupt. */
 const slips: readonly ((body: string, random: Random) => string)[] = [
   (body, random) => ticked(body, random).replace(/digest="[^"]*"/, 'digest="%"'),
   (body, random) => ticked(body, random).replace(/env="[^"]*"/, 'env="%C0%80"'),
@@ -108,7 +108,7 @@ export const dashboards: Door = {
           : 'left as it is';
     const leaked = canaryIn([told, [...bench.code.comments], [...bench.code.checks]]);
     if (raw) return { answer, wrong: `${raw.message} ${JSON.stringify(raw.fields ?? {}).slice(0, 300)}` };
-    if (wrote && !isTicked) return { answer, wrong: 'I7: the provider was written to, and nobody ticked a box that there was' };
+    if (wrote && !isTicked) return { answer, wrong: 'I7: the provider was changed although no valid checkbox was selected' };
     if (codes.includes('INTERNAL')) return { answer, wrong: 'a run ended INTERNAL' };
     return { answer, ...(leaked ? { wrong: leaked } : {}) };
   },

@@ -1,18 +1,18 @@
 import type { Random } from '../../../simulation/interleaving/random.ts';
 
-/** What came of one bad input. */
+/** The result of one bad input. */
 export interface Answered {
-  /** A status, a code, or what a queue does: from a small set, for the table. */
+  /** A short category for the summary, such as a status or error code. */
   readonly answer: string;
-  /** What is wrong with that, a sentence; absent: a clear answer, and nothing half done. */
+  /** Describes the violation. Absent if the input was handled correctly. */
   readonly wrong?: string;
 }
 
-/** A place where strangers hand something in. */
+/** A place where untrusted input enters. */
 export interface Door {
   readonly name: string;
   /** How many inputs it is given. */
   readonly count: number;
-  /** Makes one input by chance, hands it in, and judges the answer. What it throws is no clear answer. */
+  /** Generates and sends one input, then checks the result. A thrown error counts as a violation. */
   readonly send: (random: Random) => Promise<Answered>;
 }

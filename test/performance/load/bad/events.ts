@@ -1,4 +1,4 @@
-/** Bad webhooks and clicks: at the handlers, signed or nearly. */
+/** Malformed webhooks and Slack clicks, with valid and invalid signatures. */
 import { readdirSync, readFileSync } from 'node:fs';
 import type { APIGatewayProxyEventV2, Context } from 'aws-lambda';
 import { allowList } from '../../../../functions/github-webhook/allow-list.ts';
@@ -27,20 +27,20 @@ const eventName = (file: string): string =>
     .replace(/-(edited|pressed)$/, '')
     .replaceAll('-', '_');
 
-/** Text for what a request holds, sometimes as base64, as API Gateway hands it on. */
+/** A request body, sometimes base64-encoded as by API Gateway. */
 function bodyOf(value: unknown, random: Random): Buffer {
   const text = JSON.stringify(value) ?? '';
   return random.chance(0.15) ? damagedText(text, random) : Buffer.from(text);
 }
 
 const requestOf = (bytes: Buffer, headers: Record<string, string | undefined>, random: Random): APIGatewayProxyEventV2 => {
-  // API Gateway hands on what is no UTF-8 as base64, and the rest as it came.
+  // API Gateway encodes non-UTF-8 bodies as base64.
   const isBase64Encoded = random.chance(0.2) || !Buffer.from(bytes.toString()).equals(bytes);
   const shown = Object.fromEntries(Object.entries(headers).filter(([, value]) => value !== undefined));
   return { headers: shown, body: bytes.toString(isBase64Encoded ? 'base64' : 'utf8'), isBase64Encoded } as unknown as APIGatewayProxyEventV2;
 };
 
-/** An answer of a closed set, and nothing stored but by those that take what they were sent. */
+/** The status must be an expected one, and rejected requests must store nothing. */
 async function judged(
   statuses: readonly number[],
   taking: readonly number[],
@@ -98,5 +98,5 @@ export const clicks: Door = {
   },
 };
 
-/** Samples of what lies in queues. */
+/** Sample queue messages. */
 export const messageSamples = samples.filter(({ file }) => /^(control|line)-message/.test(file));

@@ -1,4 +1,4 @@
-/** Bad plan files and policies: at the readers, which answer with every mistake and its place. */
+/** Malformed plan and policy files. Every error must have a position. */
 import { registry } from '../../../../shared/adapters/registry.ts';
 import type { Problem } from '../../../../shared/errors/error.ts';
 import { readPlan } from '../../../../shared/plan/read.ts';
@@ -41,7 +41,7 @@ environments:
 checks: always
 `;
 
-/** Files that grow while they are read, or are deeper than anybody writes. */
+/** Files with exponential aliases, deep nesting or extreme sizes. */
 const bombs: readonly ((size: number) => string)[] = [
   (size) =>
     `a0: &a0 [x, x]\n${Array.from({ length: size }, (_, at) => `a${at + 1}: &a${at + 1} [*a${at}, *a${at}, *a${at}, *a${at}]\n`).join('')}version: 1\nchanges: *a${size}\n`,
@@ -56,7 +56,7 @@ const bombs: readonly ((size: number) => string)[] = [
 
 type Read = { readonly problems: readonly Problem[]; readonly accepted: boolean };
 
-/** @param heads replaced by a damaged text of it, mostly; else a bomb. */
+/** Usually corrupts a valid file, and sometimes generates a YAML bomb. */
 const reader = (name: string, count: number, good: string, read: (bytes: Uint8Array) => Read): Door => ({
   name,
   count,
@@ -67,9 +67,9 @@ const reader = (name: string, count: number, good: string, read: (bytes: Uint8Ar
     const { problems, accepted } = read(bytes);
     if (accepted) return { answer: 'accepted: still a good one' };
     const [first] = problems;
-    if (!first) return { answer: 'refused', wrong: 'it is refused, and nobody is told why' };
+    if (!first) return { answer: 'refused', wrong: 'refused without a reason' };
     const told = problems.every(({ message, at }) => /\S/.test(message) && message.length < 2_000 && (at?.line ?? 1) >= 1);
-    return { answer: first.code, ...(told ? {} : { wrong: `a mistake without a place, or without an end: ${JSON.stringify(first).slice(0, 200)}` }) };
+    return { answer: first.code, ...(told ? {} : { wrong: `malformed error or missing position: ${JSON.stringify(first).slice(0, 200)}` }) };
   },
 });
 

@@ -1,4 +1,4 @@
-/** Odd events that are accepted, each followed to its end: the real functions work on whatever comes of it, until nothing moves. */
+/** Sends unusual events that pass validation and processes them to completion. */
 
 import { pressed } from '../../../../infra/simulator/slack/press.ts';
 import type { Simulator } from '../../../simulation/crash/simulator.ts';
@@ -33,7 +33,7 @@ async function click(simulator: Simulator, random: Random): Promise<string> {
   const press = { user: random.one(['U0000ROBIN', 'U0000ALEX', 'U0STRANGER']), button: random.one(['Approve', 'Reject'] as const) };
   const payload = odd(pressed(simulator.bench.slack.state, press), random);
   const asking = runsOf(simulator.bench).find(({ phase }) => phase === 'awaiting');
-  // What the oracle of I7 goes by: whoever may decide says yes to what is asked.
+  // The I7 oracle needs a record of each approver's decision.
   await simulator.interact(payload);
   const isTaken = simulator.bench.queues.waiting().length > 0;
   if (isTaken && asking?.question && approvers.has((payload as { user?: { id?: string } }).user?.id ?? '')) {
@@ -59,7 +59,7 @@ async function accepted(simulator: Simulator, random: Random, send: Sender): Pro
   throw new Error('none of 200 odd events is accepted');
 }
 
-/** @param recorded what the log says of one that is accepted, and by which field it names it. */
+/** @param recorded the log message for an accepted event, and its id field. */
 const followed = (name: string, count: number, send: Sender, recorded: readonly [message: string, id: string]): Door => ({
   name,
   count,
@@ -78,13 +78,13 @@ const followed = (name: string, count: number, send: Sender, recorded: readonly 
   },
 });
 
-export const followedHooks = followed('accepted webhook', 400, hook, ['intake recorded and queued', 'intake']);
+export const followedHooks = followed('accepted webhook', 400, hook, ['event recorded and queued', 'intake']);
 export const followedClicks = followed('accepted click', 150, click, ['slack click recorded and queued', 'delivery']);
 
-/** Where each run stands. */
+/** Each run's outcome or phase. */
 const standingOf = ({ bench }: Simulator): ReadonlyMap<string, string> => new Map(runsOf(bench).map(({ id, phase, outcome }) => [id, outcome ?? phase]));
 
-/** What came of it, from a small set of words; and what somebody who looks for it does not find. */
+/** Categorizes the outcome and reports events or failures that went unexplained. */
 function outcomeOf(
   simulator: Simulator,
   said: number,
@@ -96,14 +96,14 @@ function outcomeOf(
   const event = told.find(({ message }) => message === recorded)?.fields?.[id];
   const dealt = told.some(({ message, fields }) => message !== recorded && fields?.[id] === event);
   const moved = runsOf(bench).filter((run) => before.get(run.id) !== (run.outcome ?? run.phase));
-  if (!dealt && moved.length === 0) return ['silence', `nothing is said of what became of the event: ${JSON.stringify(told).slice(0, 300)}`];
+  if (!dealt && moved.length === 0) return ['silence', `the event's outcome was not logged: ${JSON.stringify(told).slice(0, 300)}`];
   const [failed] = moved.filter((run) => run.outcome === 'failed' && codesOf(bench, run).length === 0);
   if (failed) return ['failed', `run ${failed.id} failed, and there is no code that says why`];
   const ends = moved.map((run) => (run.outcome === 'failed' ? `failed ${codesOf(bench, run)}` : (run.outcome ?? run.phase)));
   return [moved.length > 0 ? [...new Set(ends)].sort().join(' and ') : 'nothing is to be done, says the log'];
 }
 
-/** What was accepted and is not done, what died, what was a mistake of ours, and what the same event changes when it comes again. */
+/** Finds unfinished events, dead letters, internal errors and changes caused by redelivery. */
 async function lost(simulator: Simulator): Promise<string[]> {
   const { bench, delivered } = simulator;
   const open = bench.memory.items().filter(({ kind, status }) => (kind === 'intake' || kind === 'slack') && status !== 'done');

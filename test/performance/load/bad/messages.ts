@@ -1,4 +1,4 @@
-/** Bad messages in the queues: at the handlers. What cannot be read is never acknowledged: it becomes a dead letter, loudly. */
+/** Malformed queue messages. An unreadable message must be logged and dead-lettered, never acknowledged. */
 import type { Context, SQSEvent, SQSRecord } from 'aws-lambda';
 import { deadLetterJob } from '../../../../functions/dead-letter/job.ts';
 import { lineJob } from '../../../../functions/line-worker/job.ts';
@@ -32,7 +32,7 @@ export const messages: Door = {
     const [written, said] = [bench.memory.writes.length, bench.logged.length];
     handedBack.length = 0;
     const { batchItemFailures } = await jobs[queue]({ Records: [record] } as SQSEvent, {} as Context);
-    // A word to a repository that nobody knows may be looked into; nothing else may change for a message of nobody's.
+    // A command for an unknown repository may be processed. Other messages must change nothing.
     const changed = bench.memory.writes.slice(written).filter(({ applied, key }) => applied && !key.pk.startsWith('SCHEDULE'));
     const told = bench.logged.slice(said);
     bench.queues.sent.length = 0;

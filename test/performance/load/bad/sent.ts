@@ -1,4 +1,4 @@
-/** Webhooks about what there is: pull request 7, the default branch, checks, comments and questions of a simulator that has released both. */
+/** Valid webhooks for a simulator with pull request 7 and a default branch. */
 import { formatButtonId } from '../../../../events/check-button.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { approvalRequestTag } from '../../../../shared/store/approvals/approval-request.ts';
@@ -18,11 +18,11 @@ const changes = [
   { id: 'b', things: { b: { from: 'a.id' } } },
 ];
 
-/** A pull request is released; production asks. */
+/** A released pull request, and a production run awaiting approval. */
 export async function released(): Promise<Simulator> {
   const simulator = openSimulator();
   const { bench } = simulator;
-  // The host says which repository goes by a name, whatever an event says.
+  // GitHub, not the event, determines which repository a name refers to.
   bench.code.repository = repository;
   bench.code.people.set(author, 'write');
   for (const [name, value] of Object.entries(stackSecrets)) bench.secrets.set(name, value);

@@ -1,4 +1,4 @@
-/** What the stack itself has stored, damaged: receipts at their readers, items of a scope at the next run. */
+/** Feeds corrupt receipts to their readers, and corrupt scope items to the next run. */
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { parseReceipt } from '../../../../shared/store/receipts/chain.ts';
 import { findChainFault } from '../../../../shared/store/receipts/verify-chain.ts';
@@ -31,7 +31,7 @@ const scope = async () => {
   return bench;
 };
 
-/** Clear is an error that the house has words for. */
+/** Only coded errors are acceptable. */
 async function clear(work: () => unknown): Promise<Answered> {
   try {
     await work();
@@ -86,7 +86,7 @@ export const items: Door = {
     const leaked = canaryIn([bench.logged.slice(said), [...bench.code.checks], [...bench.code.comments]]);
     if (leaked) return { answer: 'told', wrong: `${pk} ${sk}: ${leaked}` };
     const gone = bench.provider.find('a') === undefined;
-    if (gone) return { answer: 'lost', wrong: `${pk} ${sk}: damaged, and the thing it told of was deleted` };
+    if (gone) return { answer: 'lost', wrong: `${pk} ${sk}: the resource of a corrupt item was deleted` };
     return { answer: bench.provider.writes.length > sent ? 'went on' : 'stopped' };
   },
 };

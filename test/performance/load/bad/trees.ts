@@ -1,4 +1,4 @@
-/** Plan files that are good YAML, and whose tree is damaged: nodes replaced, taken away, doubled, of another type, tagged, or an alias of another one. */
+/** Plan files that are valid YAML but have a corrupted structure. */
 import { Alias, type Document, isCollection, isMap, isNode, isPair, isScalar, type Node, parse, parseDocument, stringify, visit } from 'yaml';
 import { registry } from '../../../../shared/adapters/registry.ts';
 import type { Problem } from '../../../../shared/errors/error.ts';
@@ -13,7 +13,7 @@ import { damagedValue } from './damage.ts';
 import type { Answered, Door } from './door.ts';
 import { goodPlan } from './files.ts';
 
-/** One that the workbench can plan. */
+/** A plan that the harness can run. */
 const plannable = `version: 1
 environments: [preview, production]
 providers:
@@ -31,7 +31,7 @@ changes:
 
 const tags = ['!!str', '!!int', '!!binary', '!!set', '!!omap', '!!null', '!own', '!!js/function'];
 
-/** Of a file's nodes one is tagged, doubled with its key, or an alias of another one. */
+/** Tags, duplicates or aliases a random node. */
 function retagged(text: string, random: Random): string {
   const document = parseDocument(text);
   const nodes: Node[] = [];
@@ -44,7 +44,7 @@ function retagged(text: string, random: Random): string {
   return document.toString({ verifyAliasOrder: false } as never);
 }
 
-/** Somewhere in the file, the node is named and stands for another one's value, perhaps its own parent's. */
+/** Anchors the node and uses it as another node's value, possibly its parent's. */
 function aliased(document: Document, node: Node, random: Random): void {
   Object.assign(node, { anchor: 'here' });
   const pairs: { value: unknown }[] = [];
@@ -52,29 +52,29 @@ function aliased(document: Document, node: Node, random: Random): void {
   random.one(pairs).value = new Alias('here');
 }
 
-/** A file of a good one's tree, damaged. */
+/** Corrupts the structure of a valid file. */
 function damagedTree(good: string, random: Random): string {
   if (random.chance(0.25)) return retagged(good, random);
   return stringify(damagedValue(parse(good), random), { aliasDuplicateObjects: false });
 }
 
-/** Codes for what no tree of a plan can be at fault for. */
+/** Codes that an invalid plan must never produce. */
 const notAPlans = new Set(['INTERNAL', 'STORE_UNREACHABLE', 'PROVIDER_TRANSIENT']);
 
-/** Every mistake has a code, words, and its place in the file. */
+/** Every error needs a code, message and position. */
 function misplaced(problems: readonly Problem[], text: string): string | undefined {
   const lines = text.split('\n').length;
   const wrong = problems.find(
     ({ code, message, at }) => notAPlans.has(code) || !/\S/.test(message) || message.length > 2_000 || !at || at.line < 1 || at.line > lines || at.column < 1,
   );
-  return wrong && `a mistake without a code of its own, without a place, or without an end: ${JSON.stringify(wrong).slice(0, 300)}`;
+  return wrong && `malformed error, or missing code or position: ${JSON.stringify(wrong).slice(0, 300)}`;
 }
 
 const bench = openWorkbench();
 for (const [name, value] of Object.entries(stackSecrets)) bench.secrets.set(name, value);
 const back = bench.keep();
 
-/** What planning it comes to: planned, or stopped with a code. Nothing is written. */
+/** Planning must succeed or fail with a code, and change nothing. */
 async function planned(text: string): Promise<Answered> {
   back();
   bench.code.commit(commitOf('tree'), planPath, text);
@@ -106,7 +106,7 @@ export const trees: Door = {
     if (!plan)
       return {
         answer: problems[0]?.code ?? 'refused',
-        ...(problems.length === 0 ? { wrong: 'it is refused, and nobody is told why' } : wrong ? { wrong } : {}),
+        ...(problems.length === 0 ? { wrong: 'refused without a reason' } : wrong ? { wrong } : {}),
       };
     if (wrong) return { answer: 'valid', wrong };
     return isPlanned ? planned(text) : { answer: 'valid' };
