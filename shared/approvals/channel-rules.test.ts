@@ -5,7 +5,7 @@ import type { Person } from '../model/approval/decision.ts';
 import { type ApprovalChannel, approvalChannels } from '../model/config/policy.ts';
 import { approvalRequestOf, type Run } from '../model/run/run.ts';
 import { policyFrom, readPolicy } from '../policy/read.ts';
-import { approvalSection as questionSection } from '../render/github/approval-sections.ts';
+import { approvalSection } from '../render/github/approval-sections.ts';
 import { checkActions } from '../render/github/check-actions.ts';
 import { buttonIds, openCard } from '../render/slack/card.ts';
 import { approvalRequestTag } from '../store/approvals/approval-request.ts';
@@ -98,7 +98,7 @@ describe('approval_channels', () => {
     expect(JSON.stringify(openCard(report, { id: 'card', asked: { ...approvalRequestOf(run), run: run.id, repository: repository.id } }))).not.toContain(
       buttonIds.approve,
     );
-    const text = questionSection(report, 'check').items.join('\n');
+    const text = approvalSection(report, 'check').items.join('\n');
     expect(text).toContain('/lockkeeper approve');
     expect(text).not.toMatch(/--stack|\*\*Approve\*\*/);
     const refusal = await authorizeRequester(bench.world(), policyFrom(policyText(limit)), { ...run, protects: ['production'] }, 'ada');

@@ -161,7 +161,7 @@ describe('renderDashboard', () => {
     const drift = { ...driftOf('x'), counts: { gone: 1 } };
     const line = (kind: 'gone' | 'changed') =>
       bodyOf([sampleRow('main', { drift: { ...drift, resources: [{ line: 'a', label: 'thing x', kind, fields: [{ path: 'value', before: '1' }] }] } })]);
-    expect(line('gone')).toContain('- gone: `thing x`, line `a`: `value` `1` → *nothing*\n');
+    expect(line('gone')).toContain('- missing: `thing x`, line `a`: `value` `1` → *(none)*\n');
     expect(line('changed')).toContain('`value` `1` → *(not shown)*');
   });
 

@@ -27,7 +27,7 @@ const everyStatus: Readonly<
     buttons: ['Approve', 'Reject'],
   },
   complete: { conclusion: 'success', title: 'Nothing to change in 0 lines' },
-  partial: { conclusion: 'neutral', title: 'Nothing new applied, more to come' },
+  partial: { conclusion: 'neutral', title: 'Nothing new applied, not finished' },
   failed: { conclusion: 'failure', title: 'Apply failed, no changes made' },
   rejected: { conclusion: 'failure', title: 'Rejected, no changes made' },
   expired: { conclusion: 'timed_out', title: 'Expired without approval, no changes made' },

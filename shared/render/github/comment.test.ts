@@ -20,7 +20,7 @@ const golden = `<!-- lockkeeper: main/preview -->
 | ▫️ | \`flags\` | \`vercel.env\` | unchanged |  |
 
 **Drift**
-- \`DATABASE_URL\` edited outside (line \`database-url\`): edited by somebody
+- \`DATABASE_URL\` changed outside Lockkeeper (line \`database-url\`): edited by somebody
 
 **Warnings**
 - **SECRET_SHORT**: PIN has fewer than four characters. **Next:** Use a longer value.
@@ -92,7 +92,7 @@ describe('the comment', () => {
     const fields = after.map((side, at) => ({ path: `p${at}`, before: { state: 'absent' } as const, after: side }));
     const { body } = renderComment(reportOf({ lines: [lineOf('a', { changes: [changeOf('k', { fields })] })] }));
     expect(body).toContain('| *(none)* | *(secret)* |');
-    expect(body).toContain('| *(none)* | *(kept as it is)* |');
+    expect(body).toContain('| *(none)* | *(unchanged)* |');
     expect(body).toContain('| *(none)* | `(secret)` |');
   });
 

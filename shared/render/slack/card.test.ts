@@ -56,7 +56,7 @@ describe('an open approval card', () => {
         'Delete 1 resource?',
         'Deletes and recreates without data: branch:main. This cannot be undone.',
         'Approve',
-        'Back',
+        'Cancel',
         'Reject',
       ].join('\n'),
     );
@@ -114,7 +114,7 @@ describe('an open approval card', () => {
     const stop: PlanStale = { round: 1, step: 'guard', cause: 'state', approved: 'a'.repeat(64), replanned: digest, differs: false };
     const text = rows(open(plan({ question: { ...question, required: 2, approvedBy: ['robin'] }, stops: [stop] })));
     expect(text).toContain('*1 of 2* approved (robin)');
-    expect(text).toContain('what is applied stays');
+    expect(text).toContain('applied changes remain');
     expect(text).toContain('⚠️ Approved plan `aaaaaaaaaaaa` is out of date: the ledger has changed. Nothing was applied. A new approval is required.');
   });
 
@@ -125,7 +125,7 @@ describe('an open approval card', () => {
       duplicateCard('stray'),
     ];
     for (const card of cards) expect(buttonsOf(card.blocks ?? [])).toEqual([]);
-    expect(cards.slice(0, 3).map(rows).join('\n')).toContain('✅ *production: Approved by robin, being applied*');
+    expect(cards.slice(0, 3).map(rows).join('\n')).toContain('✅ *production: Approved by robin, applying*');
   });
 });
 
@@ -155,7 +155,7 @@ describe('a closed approval card', () => {
       '`db` `PROVIDER_INVALID` refused',
       '*Next:* Mend it, then `lockkeeper retry abc --stack releases`, or the comment `/lockkeeper retry`.',
       '🗑️ removed: `A, B`',
-      '▫️ not done: *delete* `HOST`',
+      '▫️ not applied: *delete* `HOST`',
       '✅ already applied: `STRIPE`',
       'robin approved plan 3f2a9c81e4d0 at 2026-03-02 09:30 UTC',
     ])

@@ -24,7 +24,8 @@ Apply failed at database-url (DRIFT_CHANGED), 1 update not undone.
 = flags         vercel.env  unchanged
 
 Drift:
-  - DATABASE_URL edited outside (line database-url): edited by somebody
+  - DATABASE_URL changed outside Lockkeeper (line database-url): edited by
+    somebody
 
 Not undone (these updates remain in effect):
   - flags: FEATURE_X stays at "on"

@@ -82,7 +82,7 @@ Waiting for approval: 1 to create. 0 resources managed;`);
       digest,
       '`3f2a9c81e4d0`',
       '2026-03-02 09:30 UTC',
-      'maintain or admin',
+      'maintainers and admins',
       'lockkeeper approve 3f2a9c81e4d0',
       'lockkeeper reject 3f2a9c81e4d0',
     ])

@@ -18,10 +18,10 @@ const failing = lineOf('db', { status: 'failed', problem: { code: 'PROVIDER_INVA
 
 describe('outcome titles', () => {
   it.each<[Partial<RunReport>, string]>([
-    [{ kind: 'plan', ...withChanges(['create', 'create', 'update', 'unchanged']) }, 'Would update 1, create 2, leave 1'],
-    [{ kind: 'plan', lines: [...withChanges(['create']).lines, lineOf('b', { status: 'pending' })] }, 'Would create 1, 1 line pending'],
+    [{ kind: 'plan', ...withChanges(['create', 'create', 'update', 'unchanged']) }, 'Plan: 1 to update, 2 to create, 1 unchanged'],
+    [{ kind: 'plan', lines: [...withChanges(['create']).lines, lineOf('b', { status: 'pending' })] }, 'Plan: 1 to create, 1 line pending'],
     [{ kind: 'plan', ...withLines('pending', 'unchanged') }, '1 line pending'],
-    [{ kind: 'plan', lines: [lineOf('a', { status: 'todo' })] }, 'Would leave 1 to a person'],
+    [{ kind: 'plan', lines: [lineOf('a', { status: 'todo' })] }, 'Plan: 1 manual step'],
     [{ status: 'awaiting', ...withChanges(['update', 'create'], ['create']) }, 'Waiting for approval: 1 to update, 2 to create'],
     [{ status: 'awaiting', kind: 'destroy', ...withChanges(['delete', 'delete', 'delete']) }, 'Destroy waiting for approval: 3 to delete'],
     [{ status: 'awaiting', kind: 'prune', ...withChanges(['delete']) }, 'Prune waiting for approval: 1 to delete'],
@@ -40,7 +40,7 @@ describe('outcome titles', () => {
     [{ status: 'failed', lines: [failing, lineOf('a', { status: 'rolled_back' })] }, 'Apply failed at db (PROVIDER_INVALID), 1 line rolled back'],
     [{ status: 'failed', lines: [failing, lineOf('a', { status: 'rollback_failed' })] }, 'Apply failed in 2 lines, rollback incomplete'],
     [{ status: 'failed', lines: [failing], notUndone: ['a'] }, 'Apply failed at db (PROVIDER_INVALID), 1 update not undone'],
-    [{ status: 'failed', lines: [failing, lineOf('a')] }, 'Apply failed at db (PROVIDER_INVALID), 1 line stays applied'],
+    [{ status: 'failed', lines: [failing, lineOf('a')] }, 'Apply failed at db (PROVIDER_INVALID), 1 line still applied'],
     [{ status: 'failed', lines: [failing] }, 'Apply failed at db (PROVIDER_INVALID), nothing else applied'],
     [{ status: 'failed', problem: { code: 'PLAN_INVALID', message: '' } }, 'Apply failed: PLAN_INVALID, no changes made'],
     [{ status: 'failed', problem: { code: 'ENV_NOT_APPROVED', message: '' } }, 'Refused without approval, no changes made'],

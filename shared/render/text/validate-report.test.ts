@@ -25,6 +25,6 @@ describe('a stored report', () => {
   ])('with %s is reported as corrupt, with the path', async (_what, at, change) => {
     const report = await stored();
     const damaged = { ...report, ...change(report) } as RunReport;
-    expect(() => validateStoredReport(damaged, 'The report of run r')).toThrow(`The report of run r is damaged at ${at}: it cannot be shown.`);
+    expect(() => validateStoredReport(damaged, 'The report of run r')).toThrow(`The report of run r is corrupt at ${at} and cannot be shown.`);
   });
 });
