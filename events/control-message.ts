@@ -1,5 +1,8 @@
 import { z } from 'zod';
 
+/** The `format` of each kind of control message. Queued messages outlive a deployment, so the numbers never change. */
+export const controlFormat = { wake: 1, task: 2, missedEvents: 3, cleanUp: 4, dashboard: 5, scan: 6, toolEnded: 7 } as const;
+
 const wake = {
   run: z.string().min(1),
   /** The repository's id: SQS's fair queues keep a busy repository from delaying the others. */
@@ -8,11 +11,11 @@ const wake = {
 
 /** Wakes the controller for an inbound event or run. The stored item determines the work, never the message. */
 // mutation-point: step.message-schema
-const wakeMessage = z.strictObject({ format: z.literal(1), ...wake });
+const wakeMessage = z.strictObject({ format: z.literal(controlFormat.wake), ...wake });
 
 /** Sent by a state machine state that waits for an approval request, approval check or re-plan. The task token resumes it (P7). */
 const stateMessage = z.strictObject({
-  format: z.literal(2),
+  format: z.literal(controlFormat.task),
   ...wake,
   step: z.enum(['ask', 'guard', 'replan', 'expired']),
   /** Absent for `expired`, which does not wait for a response. */
@@ -27,25 +30,30 @@ const stateMessage = z.strictObject({
  * Asks the controller to poll GitHub for missed events, because the schedule function has no GitHub credentials. Older versions return this
  * message to the queue.
  */
-const missedEventsMessage = z.strictObject({ format: z.literal(3), look: z.literal('lost'), group: z.literal('schedule') });
+const missedEventsMessage = z.strictObject({ format: z.literal(controlFormat.missedEvents), look: z.literal('lost'), group: z.literal('schedule') });
 
 /**
  * Nightly request to clean up after closed pull requests and deleted branches. `after` is the last scope checked by a previous message that
  * ran out of time. Scopes are ordered by repository id, then by sort key.
  */
 const cleanUpMessage = z.strictObject({
-  format: z.literal(4),
+  format: z.literal(controlFormat.cleanUp),
   look: z.literal('left'),
   after: z.strictObject({ repository: z.string().min(1), order: z.string().min(1) }).optional(),
   group: z.literal('schedule'),
 });
 
 /** Requests a refresh of a repository's dashboard issue. `tick` is the sort key of a dashboard request to process. */
-const dashboardMessage = z.strictObject({ format: z.literal(5), look: z.literal('dashboard'), tick: z.string().min(1).optional(), group: z.string().min(1) });
+const dashboardMessage = z.strictObject({
+  format: z.literal(controlFormat.dashboard),
+  look: z.literal('dashboard'),
+  tick: z.string().min(1).optional(),
+  group: z.string().min(1),
+});
 
 /** Starts the scheduled scans of an environment. `slot` is the scheduled time and `group` is the repository id. */
 const scanMessage = z.strictObject({
-  format: z.literal(6),
+  format: z.literal(controlFormat.scan),
   look: z.literal('scan'),
   environment: z.string().min(1),
   slot: z.iso.datetime(),
@@ -54,7 +62,7 @@ const scanMessage = z.strictObject({
 
 /** Sent by an EventBridge rule when a tool job ends in CodeBuild. `variables` includes the job token, which identifies the run and line. */
 const toolEndedMessage = z.strictObject({
-  format: z.literal(7),
+  format: z.literal(controlFormat.toolEnded),
   look: z.literal('tool-job'),
   variables: z.array(z.looseObject({ name: z.string(), value: z.string() })),
   group: z.literal('tool-job'),

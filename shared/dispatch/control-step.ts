@@ -1,4 +1,5 @@
 import type { ControlMessage } from '../../events/control-message.ts';
+import { controlFormat } from '../../events/control-message.ts';
 import { isPermanent, problemOf } from '../errors/error.ts';
 import { RetryLater } from '../errors/retry-later.ts';
 import { commandStep } from '../intake/cli/command-step.ts';
@@ -22,12 +23,12 @@ import { handleToolEnded } from './tool-ended.ts';
  * @throws RetryLater to retry after a delay. Other errors are also retried, until the message is dead-lettered.
  */
 export async function controlStep(ports: Ports, message: ControlMessage): Promise<void> {
-  if (message.format === 3) return recoverMissedEvents(ports);
-  if (message.format === 4) return cleanUp(ports, message);
+  if (message.format === controlFormat.missedEvents) return recoverMissedEvents(ports);
+  if (message.format === controlFormat.cleanUp) return cleanUp(ports, message);
   try {
-    if (message.format === 5) return await dashboardStep(ports, message);
-    if (message.format === 6) return await startScheduledScans(ports, message);
-    if (message.format === 7) return await handleToolEnded(ports, message);
+    if (message.format === controlFormat.dashboard) return await dashboardStep(ports, message);
+    if (message.format === controlFormat.scan) return await startScheduledScans(ports, message);
+    if (message.format === controlFormat.toolEnded) return await handleToolEnded(ports, message);
     if (isCommandId(message.run)) return await commandStep(ports, message.run);
     if (isClickId(message.run)) return await clickStep(ports, message.run);
     // mutation-point: step.run-item
@@ -57,8 +58,8 @@ export async function controlStep(ports: Ports, message: ControlMessage): Promis
   }
 }
 
-function parseTask(message: Exclude<ControlMessage, { format: 3 | 4 | 5 | 6 | 7 }>): StateMachineTask | undefined {
-  if (message.format === 1 || message.step === 'expired' || message.token === undefined || message.entered === undefined) return undefined;
+function parseTask(message: Extract<ControlMessage, { run: string }>): StateMachineTask | undefined {
+  if (message.format === controlFormat.wake || message.step === 'expired' || message.token === undefined || message.entered === undefined) return undefined;
   const { step, token, entered, execution } = message;
   return { step, token, entered, ...(execution === undefined ? {} : { execution }) };
 }

@@ -1,13 +1,13 @@
 import type { ControlMessage } from '../../events/control-message.ts';
+import { controlFormat } from '../../events/control-message.ts';
 import type { LineMessage } from '../../events/line-message.ts';
-import { redeployFailed } from '../engine/redeploy/redeploy-failed.ts';
 import type { Problem } from '../errors/error.ts';
 import { RetryLater } from '../errors/retry-later.ts';
 import { storeCommandResult } from '../intake/cli/command-step.ts';
 import { closeClick } from '../intake/slack/close-click.ts';
 import type { Phase } from '../model/phase/phase.ts';
-import { isRemoval } from '../model/run/report.ts';
-import type { LineResult, Run } from '../model/run/run.ts';
+import { isIdle, isRollingBack, phaseTraits } from '../model/phase/phase.ts';
+import type { Run } from '../model/run/run.ts';
 import { equal } from '../ports/condition.ts';
 import type { BasePorts } from '../runtime/ports.ts';
 import { longestCrashLoop } from '../runtime/wait-limits.ts';
@@ -18,6 +18,7 @@ import { claimLine, claimStep, readRun, readRunLine, saveLine, saveRun } from '.
 import { stopIfFailed } from '../store/runs/stop.ts';
 import { isClickId, isCommandId, runKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
+import { failedResult } from './failed-line.ts';
 
 const retriesExhausted = (what: string): Problem => ({ code: 'INTERRUPTED', message: `${what} crashed repeatedly and reached the retry limit.` });
 
@@ -35,9 +36,7 @@ export async function handleDeadLine(
   const answer = await claimLine(ports, line);
   if (answer === 'moved') return;
   if ('live' in answer) throw new RetryLater(`line ${line.spec.id} is claimed by another worker`, (answer.live - ports.clock.now()) / 1000 + 1);
-  const status = run.phase === 'rolling-back' ? 'rollback_failed' : run.phase === 'planning' ? 'error' : isRemoval(run.kind) ? 'destroy_failed' : 'failed';
-  // A crashed redeploy, like a failed one, triggers no rollback (P8).
-  const result: LineResult = line.spec.redeploy ? redeployFailed(line.spec, problem.message) : { status, changes: [], outputs: {}, problem };
+  const result = failedResult(run, line, problem);
   ports.log.error('line job was dead-lettered', { run: run.id, line: line.spec.id, phase: run.phase, code: problem.code });
   if (!(await saveLine(ports, answer.claimed, { result }))) return;
   await stopIfFailed(ports, run, line.spec.id, result);
@@ -51,20 +50,21 @@ export async function handleDeadLine(
  */
 export async function handleDeadStep(ports: BasePorts, message: ControlMessage): Promise<void> {
   // The schedule sends these messages again.
-  if (message.format === 4) return ports.log.error('clean-up was dead-lettered');
-  if (message.format === 3) return ports.log.error('search for lost events was dead-lettered');
+  if (message.format === controlFormat.cleanUp) return ports.log.error('clean-up was dead-lettered');
+  if (message.format === controlFormat.missedEvents) return ports.log.error('search for lost events was dead-lettered');
   // The pending work is still marked in the table, so the sweep retries it.
-  if (message.format === 5) return ports.log.error('dashboard step was dead-lettered', { repository: message.group });
+  if (message.format === controlFormat.dashboard) return ports.log.error('dashboard step was dead-lettered', { repository: message.group });
   // The scan schedule has not advanced, so the same scans are requested again.
-  if (message.format === 6) return ports.log.error('scans could not be started', { repository: message.group, environment: message.environment });
+  if (message.format === controlFormat.scan)
+    return ports.log.error('scans could not be started', { repository: message.group, environment: message.environment });
   // The line also polls its tool job.
-  if (message.format === 7) return ports.log.error('tool job completion was dead-lettered');
+  if (message.format === controlFormat.toolEnded) return ports.log.error('tool job completion was dead-lettered');
   if (isCommandId(message.run)) return storeCommandResult(ports, message.run, 'died', { problem: retriesExhausted('The command') });
   if (isClickId(message.run)) return handleDeadClick(ports, message.run);
   const item = await ports.table.get(runKey(message.run));
   if (item?.['kind'] === 'intake') return handleDeadEvent(ports, message.run);
   const run = await readRun(ports.table, message.run);
-  if (!run || run.phase === 'done' || run.phase === 'waiting') return;
+  if (!run || isIdle(run)) return;
   if (run.stopping?.cause === 'died' && run.stopping.attempt === run.step?.attempt) return retryStep(ports, run); // Duplicate delivery.
   await stopRun(ports, run, retriesExhausted(`The ${run.phase} step`));
 }
@@ -84,7 +84,7 @@ export async function stopRun(ports: BasePorts, run: Run, problem: Problem): Pro
     return;
   }
   // No write was in progress in these phases, so the run ends as failed even if it has lost the lease.
-  const ending = next === 'settling' && phasesBeforeApply.has(run.phase) ? { ending: 'failed' as const } : {};
+  const ending = next === 'settling' && phaseTraits[run.phase].precedesLines ? { ending: 'failed' as const } : {};
   const since = run.stopping?.since ?? ports.clock.now();
   const stopping = { cause: 'died', round: run.round, phase: run.phase, attempt, problem, since } as const;
   await saveRun(ports, claimed, { ...freed, ...ending, phase: next, stopping });
@@ -97,15 +97,13 @@ async function retryStep(ports: BasePorts, run: Run): Promise<void> {
   ports.log.error('a control step keeps crashing and is left to the schedule', { run: run.id, phase: run.phase });
 }
 
-const phasesBeforeApply: ReadonlySet<Phase> = new Set(['preparing', 'awaiting', 'guarding']);
-
 async function phaseAfterCrash(ports: BasePorts, run: Run): Promise<Phase> {
   const again = run.stopping?.cause === 'died' && run.stopping.phase === run.phase;
   if (run.phase === 'settling') return 'done';
   if (run.phase === 'preparing') return again ? (run.gated ? 'settling' : 'done') : 'preparing';
   const drained = (await readOpenWork(ports, run)).length === 0;
   // mutation-point: dead-letter.next-phase
-  return drained && (run.phase === 'rolling-back' || again) ? 'settling' : run.phase;
+  return drained && (isRollingBack(run) || again) ? 'settling' : run.phase;
 }
 
 async function handleDeadEvent(ports: BasePorts, id: string): Promise<void> {

@@ -1,5 +1,6 @@
 import type { Problem } from '../errors/error.ts';
 import { storeCommandResult } from '../intake/cli/command-step.ts';
+import { isIdle } from '../model/phase/phase.ts';
 import type { Run } from '../model/run/run.ts';
 import type { BasePorts } from '../runtime/ports.ts';
 import { lineMessageOf, readOpenWork } from '../store/runs/phase.ts';
@@ -21,7 +22,7 @@ export async function failStep(ports: BasePorts, id: string, problem: Problem): 
   }
   if (isClickId(id) || (await ports.table.get(runKey(id)))?.['kind'] === 'intake') return false;
   const run = await readRun(ports.table, id);
-  if (!run || run.phase === 'done' || run.phase === 'waiting') return false;
+  if (!run || isIdle(run)) return false;
   const repeated = run.stopping?.cause === 'died' && run.stopping.phase === run.phase;
   if (!repeated || !(await failOpenLines(ports, run, problem))) await stopRun(ports, run, problem);
   return true;

@@ -1,27 +1,18 @@
 import type { LineMessage } from '../../events/line-message.ts';
-import { runApplyJob } from '../engine/apply/apply-job.ts';
 import { withoutSecretNames } from '../engine/inspect/effects.ts';
-import { runPlanJob } from '../engine/jobs/plan-job.ts';
-import { planRemovalLine } from '../engine/jobs/plan-removal.ts';
-import { runScanJob } from '../engine/jobs/scan-line.ts';
-import { runUndoJob } from '../engine/jobs/undo-job.ts';
-import { redeployFailed } from '../engine/redeploy/redeploy-failed.ts';
-import { redeployLine } from '../engine/redeploy/redeploy-job.ts';
-import { redeployRestored } from '../engine/restore/redeploy.ts';
-import { applyStackLine } from '../engine/stacks/apply.ts';
-import { hasBegunTool } from '../engine/stacks/run.ts';
+import { runLineJob } from '../engine/jobs/line-jobs.ts';
 import { decryptLineOutputs, encryptOutputs } from '../engine/values/encrypted-outputs.ts';
 import { decryptRunSecrets, type RunSecrets } from '../engine/values/run-secrets.ts';
 import { isPermanent, type Problem, problemOf } from '../errors/error.ts';
 import { RetryLater } from '../errors/retry-later.ts';
 import { busySeconds, deferIfPaused, runsTool } from '../lifecycle/control/busy-provider.ts';
 import type { Scalar } from '../model/config/plan.ts';
-import { isRemoval, type LineStatus } from '../model/run/report.ts';
+import { isPlanning } from '../model/phase/phase.ts';
 import type { JobOutcome, LineResult, Requeue, Run, RunLine } from '../model/run/run.ts';
-import { isCancelled } from '../model/run/run.ts';
+import { appliesPlan } from '../model/run/run-kind.ts';
 import { ResponseLost } from '../ports/table.ts';
 import { maskedResult } from '../reporting/report/masked-result.ts';
-import { isStack, maskProblem } from '../runtime/line-call.ts';
+import { maskProblem } from '../runtime/line-call.ts';
 import type { WorkerPorts } from '../runtime/ports.ts';
 import { overdueLine } from '../runtime/wait-limits.ts';
 import { ParentBusy } from '../store/lease/parent-lock.ts';
@@ -30,6 +21,7 @@ import { limitDeployWait } from '../store/runs/deploy-wait.ts';
 import { completeLine, queueLines } from '../store/runs/phase.ts';
 import { claimLine, readRun, readRunLine, saveLine, savePlannedLine } from '../store/runs/run-store.ts';
 import { stopIfFailed } from '../store/runs/stop.ts';
+import { failedResult, failedStatus } from './failed-line.ts';
 
 /** The longest requeue delay in seconds: a third of the lease duration, capped at the SQS maximum. */
 const longestDelay = ({ timing }: WorkerPorts, { leaseTtlMs = timing.leaseTtl }: Run): number => Math.min(900, Math.floor(leaseTtlMs / 3000));
@@ -43,7 +35,7 @@ export async function workLine(base: WorkerPorts, message: LineMessage): Promise
   const ports = { ...base, seen: new Map<string, Scalar>() };
   const line = await readRunLine(ports.table, message.run, message.line);
   if (!line || !isSameWork(line, message)) return;
-  const claimed = line.result || line.phase === 'planning' ? line : await claim(ports, line);
+  const claimed = line.result || isPlanning(line) ? line : await claim(ports, line);
   const run = await readRun(ports.table, message.run);
   // mutation-point: line.phase-started
   if (!claimed || !run || !isSameWork(run, message)) return;
@@ -79,7 +71,7 @@ async function workOrReleaseClaim(ports: WorkerPorts, run: Run, line: RunLine): 
   try {
     return await work(ports, run, line);
   } catch (error) {
-    if (error instanceof RetryLater && run.phase !== 'planning') await saveLine(ports, line, { until: 0 });
+    if (error instanceof RetryLater && !isPlanning(run)) await saveLine(ports, line, { until: 0 });
     throw error;
   }
 }
@@ -92,27 +84,11 @@ async function work(ports: WorkerPorts, run: Run, line: RunLine): Promise<Storab
     const held = await deferIfPaused(ports, run, line);
     if (held) return held;
     const secrets = await decryptRunSecrets(ports, run);
-    const outcome = await jobOf(ports, run, line)(ports, run, line, secrets).catch((error: unknown) => outcomeOfError(ports, run, line, error));
+    const outcome = await runLineJob(ports, run, line, secrets).catch((error: unknown) => outcomeOfError(ports, run, line, error));
     return 'later' in outcome ? outcome : { result: outcome.result, ...encryptedOutputsOf(ports, secrets, line, outcome.secret) };
   } catch (error) {
     return outcomeOfError(ports, run, line, error);
   }
-}
-
-function jobOf(base: WorkerPorts, run: Run, line: RunLine): (ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets) => Promise<JobOutcome> {
-  if (run.phase === 'planning') return isRemoval(run.kind) ? planRemovalLine : run.kind === 'drift' ? runScanJob : runPlanJob;
-  // Cancelling stops a removal but never a rollback (P1).
-  if (run.phase === 'applying' && isRemoval(run.kind) && isCancelled(run)) return stopRemoval;
-  if (line.spec.redeploy?.afterRestore) return redeployRestored;
-  if (run.phase === 'rolling-back' || isRemoval(run.kind)) return runUndoJob;
-  if (line.spec.redeploy) return redeployLine;
-  return isStack(base, line.spec) ? applyStackLine : runApplyJob;
-}
-
-/** Skips the line, unless it has a tool job that must be stopped and recorded. */
-async function stopRemoval(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {
-  if (line.spec.stack && (await hasBegunTool(ports, run, line))) return runUndoJob(ports, run, line, secrets);
-  return { result: { ...nothing, status: 'skipped' } };
 }
 
 /** Converts an error to a failed result or a requeue. @throws RetryLater for conflicts and store errors. */
@@ -128,9 +104,6 @@ function outcomeOfError(ports: WorkerPorts, run: Run, line: RunLine, error: unkn
   if (problem.code === 'INTERNAL') ports.log.error('a job failed unexpectedly', { run: run.id, line: line.spec.id, problem });
   return { result: failedResult(run, line, problem) };
 }
-
-const failedResult = (run: Run, { spec }: RunLine, problem: Problem): LineResult =>
-  spec.redeploy ? redeployFailed(spec, problem.message) : { ...nothing, status: failedStatus(run), problem };
 
 /** Polling of a parent lock. The limit (ms) is far longer than one attempt holds the lock. */
 const lockPollSeconds = 2;
@@ -151,12 +124,6 @@ function secondsUntil(ports: WorkerPorts, problem: Problem): number {
 }
 
 const nothing = { changes: [], outputs: {} } as const;
-
-function failedStatus(run: Run): LineStatus {
-  if (run.phase === 'planning') return 'error';
-  if (run.phase === 'rolling-back') return 'rollback_failed';
-  return isRemoval(run.kind) ? 'destroy_failed' : 'failed';
-}
 
 /**
  * Requeues the job with a delay and releases its claim. A pause longer than a third of the lease ends an apply's round (P3). Plans, rollbacks
@@ -179,8 +146,8 @@ async function requeue(ports: WorkerPorts, run: Run, line: RunLine, outcome: Req
   const polling = pollingSince === undefined ? {} : { pollingSince };
   const times = { deferredSince, ...(isLongPause && (line.notBefore ?? 0) <= now ? { notBefore: now + requested * 1000 } : {}) };
   // A planning job holds no claim to give up, and writes only to start its deadline or a pause.
-  if (run.phase === 'planning' && (line.deferredSince === undefined || 'notBefore' in times)) await savePlannedLine(ports, line, times);
-  if (run.phase !== 'planning' && !(await saveLine(ports, line, { until: 0, ...times, ...polling }))) return;
+  if (isPlanning(run) && (line.deferredSince === undefined || 'notBefore' in times)) await savePlannedLine(ports, line, times);
+  if (!isPlanning(run) && !(await saveLine(ports, line, { until: 0, ...times, ...polling }))) return;
   try {
     await queueLines(ports, run, [line.spec.id], seconds);
   } catch (error) {
@@ -190,7 +157,7 @@ async function requeue(ports: WorkerPorts, run: Run, line: RunLine, outcome: Req
   }
 }
 
-const isResumable = (run: Run): boolean => run.phase === 'applying' && run.kind === 'apply';
+const isResumable = (run: Run): boolean => run.phase === 'applying' && appliesPlan(run.kind);
 
 /** An apply pauses and resumes later. Other work fails. */
 function longPauseResult(ports: WorkerPorts, run: Run, seconds: number): LineResult {
@@ -203,8 +170,8 @@ function longPauseResult(ports: WorkerPorts, run: Run, seconds: number): LineRes
 async function finish(ports: WorkerPorts, run: Run, line: RunLine, outcome: { result: LineResult; sealed?: string }): Promise<void> {
   const result = masked(ports, limitDeployWait(run, outcome.result, ports.clock.now()));
   const change = { ...outcome, result };
-  const saved = run.phase === 'planning' ? await savePlannedLine(ports, line, change) : await saveLine(ports, line, change);
-  if (!saved && run.phase !== 'planning') return;
+  const saved = isPlanning(run) ? await savePlannedLine(ports, line, change) : await saveLine(ports, line, change);
+  if (!saved && !isPlanning(run)) return;
   await stopAndComplete(ports, run, line, result);
 }
 

@@ -22,7 +22,7 @@ export function opOf(ports: WorkerPorts, at: { adapter: string; op: string }): O
 }
 
 /** Whether a line is a Terraform, OpenTofu or Pulumi stack. */
-export const isStack = (ports: WorkerPorts, at: { adapter: string; op: string }): boolean => opOf(ports, at).stack !== undefined;
+export const isStack = (ports: WorkerPorts, at: { adapter: string; op: string }): boolean => ports.registry.find(at.adapter, at.op)?.stack !== undefined;
 
 /** The adapter's credentials plus any that the provider block names. */
 export const credentialsOf = (op: Op, provider: ProviderBlock): readonly CredentialSpec[] => [...op.credentials, ...(op.credentialsFor?.(provider) ?? [])];

@@ -1,6 +1,7 @@
 import type { Code } from '../../errors/codes.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Outputs } from '../../model/op/op.ts';
+import { isPlanning } from '../../model/phase/phase.ts';
 import type { InspectContext } from './context.ts';
 import { registerOutputs } from './inspect.ts';
 
@@ -21,7 +22,7 @@ export async function pollLineOutputs(job: InspectContext, outputs: Outputs): Pr
   const awaited = await pollExternalOutputs(outputs, async () => op.awaitExternal?.(params, call));
   registerOutputs(job, awaited.outputs);
   // A skipped build blocks no plan: lines that need its outputs stay pending.
-  return job.run.phase === 'planning' && awaited.failed?.code === 'BUILD_SKIPPED' ? { outputs } : awaited;
+  return isPlanning(job.run) && awaited.failed?.code === 'BUILD_SKIPPED' ? { outputs } : awaited;
 }
 
 /** Polls once and merges the result into `outputs`. */

@@ -6,6 +6,7 @@ import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { LiveResource, OpCall, Reading, Recall, ResourceChange, ShownChange } from '../../model/op/op.ts';
 import type { Run } from '../../model/run/run.ts';
+import { isReadOnly } from '../../model/run/run-kind.ts';
 import { suggestCommands } from '../../model/run/suggested-commands.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
@@ -129,7 +130,7 @@ export const reconciles = ({ options: { reconcile } }: Run, line: string): boole
   reconcile === true || (Array.isArray(reconcile) && reconcile.includes(line));
 
 /** Whether this run, or the apply that it previews, needs approval. If so, approvers see any adoption before it happens. */
-const requiresApproval = ({ gated, kind, protects }: Run): boolean => gated === true || ((kind === 'plan' || kind === 'drift') && (protects?.length ?? 0) > 0);
+const requiresApproval = ({ gated, kind, protects }: Run): boolean => gated === true || (isReadOnly(kind) && (protects?.length ?? 0) > 0);
 
 /** Registers sensitive outputs with the redactor before anything is logged or stored. The run's other jobs learn them when this job ends. */
 export function registerOutputs({ world: ports, op, line }: Pick<InspectContext, 'world' | 'op' | 'line'>, outputs: Readonly<Record<string, unknown>>): void {

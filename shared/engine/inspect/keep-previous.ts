@@ -1,3 +1,4 @@
+import { isScan } from '../../model/run/run-kind.ts';
 /** Captures values for a later restore. They are saved with the intent and the final entry, so they cost no extra write. */
 
 import type { Params, PlanValue } from '../../model/config/plan.ts';
@@ -90,7 +91,7 @@ export function restoreStateOf(job: InspectContext, resource: EvaluatedResource,
 
 /** Plan notes that explain what `rollback: restore` will do for a line's updates. */
 export function rollbackNotes(job: InspectContext, { resources, reading, refusal }: Inspection): Readonly<Record<string, string>> {
-  if (job.run.rollback !== 'restore' || job.run.kind === 'drift' || refusal) return {};
+  if (job.run.rollback !== 'restore' || isScan(job.run.kind) || refusal) return {};
   const updates = resources.filter(({ verdict }) => verdict.do === 'update');
   const lost = updates.filter((resource) => encryptedLiveValue(job, reading, resource) === undefined).map(({ change, live }) => live?.label ?? change.label);
   return {

@@ -2,6 +2,7 @@ import type { WriteGuard } from '../../model/op/bind.ts';
 import { pendingIn } from '../../model/op/value.ts';
 import type { PlannedStatus } from '../../model/run/report.ts';
 import { isRechecking, type JobOutcome, type LineResult, needsEffects, type Run, type RunLine } from '../../model/run/run.ts';
+import { isScan } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { splitReference } from '../../plan/references.ts';
 import { leaves } from '../../plan/resolve.ts';
@@ -116,7 +117,7 @@ const limitSizeIfNeeded = (run: Run, line: Pick<RunLine, 'spec'>, result: LineRe
 
 /** In a scan, reports the line as impossible to check, with its pending work, so that it never appears to be in sync. */
 const markUnscannable = (run: Run, result: LineResult, waits?: string): LineResult =>
-  run.kind === 'drift' && !result.problem
+  isScan(run.kind) && !result.problem
     ? { ...result, scanned: { looked: 'cannot', resources: [], deeds: result.effects ?? [], ...(waits === undefined ? {} : { waits }) } }
     : result;
 
@@ -137,7 +138,7 @@ async function toJobResult(job: InspectContext, found: Inspection, pending: read
     await recordShownAdoptions(job, found);
     await recordShownDrift(job, found);
   }
-  const inspection = run.kind === 'drift' ? withDriftAsUpdates(found) : found;
+  const inspection = isScan(run.kind) ? withDriftAsUpdates(found) : found;
   const awaited = await plannedOutputs(job, inspection);
   const stored = storeOutputs(ports, line.spec, op, awaited.outputs);
   const drift = [...driftOf(inspection.resources), ...(await findUnmanaged(job, inspection))];
@@ -150,7 +151,7 @@ async function toJobResult(job: InspectContext, found: Inspection, pending: read
     ...(line.spec.account ? {} : { account: job.call.identity }),
     ...(inspection.refusal ? {} : { names: namesOf(inspection.resources) }),
     drift,
-    ...(run.kind === 'drift' && !inspection.refusal ? { scanned: buildScannedLine(job, inspection) } : {}),
+    ...(isScan(run.kind) && !inspection.refusal ? { scanned: buildScannedLine(job, inspection) } : {}),
     ...(inspection.refusal ? { problem: inspection.refusal } : {}),
     ...(awaited.failed ? { externalFailed: awaited.failed } : {}),
     ...carriedOnce(inspection),

@@ -1,6 +1,7 @@
 import { isUnreadable, type Problem } from '../../errors/error.ts';
 import { areEffectsApproved, type Effect, type GivenOutputs } from '../../model/approval/effect.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import { isRollingBack } from '../../model/phase/phase.ts';
 import type { JobOutcome, LineResult, Run, RunLine } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { deadline } from '../../runtime/deadline.ts';
@@ -30,7 +31,7 @@ import type { RunSecrets } from '../values/run-secrets.ts';
 
 /** Destroys or rolls back one line using only the ledger. Continues even if the run is stopping (P1). */
 export async function runUndoJob(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {
-  const rollingBack = run.phase === 'rolling-back';
+  const rollingBack = isRollingBack(run);
   // mutation-point: undo.start
   const begun = line.spec.stack !== undefined && !rollingBack && (await hasBegunTool(ports, run, line));
   if (!rollingBack && !begun && line.spec.approved && (await isStale(ports, run))) return { result: { ...emptyResult, status: 'skipped', moved: true } };
@@ -75,7 +76,7 @@ export async function runUndoJob(ports: WorkerPorts, run: Run, line: RunLine, se
 
 /** A resource that the run both created and updated is removed, not restored. */
 async function selectEntries(ports: WorkerPorts, run: Run): Promise<Pick<RestoreContext, 'removes' | 'restores'>> {
-  const rollingBack = run.phase === 'rolling-back';
+  const rollingBack = isRollingBack(run);
   const head = rollingBack ? await readHead(ports.table, runScope(run)) : undefined;
   const [removes, updated] = rollingBack ? [createdByRun(run.id, head), restoredByRollback(run, head)] : [removalFilter(run), restoredByUndo(run)];
   return { removes, restores: (entry) => updated(entry) && !removes(entry) };

@@ -1,3 +1,4 @@
+import { isScan } from '../../model/run/run-kind.ts';
 /** A promotion releases what its run wrote, so it follows those writes even without `depends_on`. */
 
 import type { OpCall } from '../../model/op/op.ts';
@@ -27,6 +28,6 @@ function reachable(from: string, needsOf: ReadonlyMap<string, readonly string[]>
 
 /** Tells a promotion being planned that a new build is coming, so that one approval covers the writes and the promotion. */
 export function withPlannedRedeploy(ports: WorkerPorts, run: Run, spec: LineSpec, needs: DependencyState, call: OpCall): OpCall {
-  const writers = needs.state === 'ready' && run.kind !== 'drift' ? promotedBy(ports, run, spec, needs.lines) : [];
+  const writers = needs.state === 'ready' && !isScan(run.kind) ? promotedBy(ports, run, spec, needs.lines) : [];
   return writers.some(({ result }) => result?.status !== 'unchanged') ? { ...call, redeployPlanned: true } : call;
 }

@@ -2,6 +2,7 @@
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { JobOutcome, LineSpec, Run, RunLine } from '../../model/run/run.ts';
+import { appliesPlan } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
@@ -54,7 +55,7 @@ export async function redeployRestored(ports: WorkerPorts, run: Run, line: RunLi
   const lines = (await readLinesOfRound(ports.table, run)).filter(({ spec, phase }) => phase === run.phase && ids.includes(spec.id));
   if (!lines.every(({ result }) => finished.has(result?.status))) return { result: { ...nothing, notes: { redeploy: 'due: the next run deploys it' } } };
   // Rebuilding the commit of an older run would revert the code too.
-  const latest = run.kind === 'apply' ? undefined : (await readHead(ports.table, scope))?.history.at(-1)?.sha;
+  const latest = appliesPlan(run.kind) ? undefined : (await readHead(ports.table, scope))?.history.at(-1)?.sha;
   const { stopping: _failure, ...running } = run;
   return redeployLine(ports, { ...running, commit: latest ?? run.commit }, line, secrets);
 }

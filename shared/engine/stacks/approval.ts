@@ -1,3 +1,4 @@
+import { isDashboardRun } from '../../model/run/run.ts';
 /** Derives a stack's tool command from what was approved for its line. */
 
 import { unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
@@ -31,7 +32,7 @@ export function buildApplyCommand(job: StackApplyContext): StackCommand {
   const { world: ports, run, line, hand } = job;
   const { approved, stack } = line.spec;
   const saved = approved && savedPlanOf(approved);
-  const driftCheck = driftOptions(run.options.ticked !== undefined);
+  const driftCheck = driftOptions(isDashboardRun(run));
   if (!approved) return { do: 'plan-and-apply', lock: true, ...driftCheck };
   const changes = approvedChanges(hand.identity.key, approved);
   if (!saved || !stack?.saved || isApplied(job, approved)) return { do: 'plan-and-apply', lock: true, ...driftCheck, approved: { changes } };

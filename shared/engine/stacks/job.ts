@@ -7,6 +7,7 @@ import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { StackLine } from '../../model/op/op.ts';
 import type { LineSpec, StackSpec } from '../../model/run/run.ts';
 import { isCancelled } from '../../model/run/run.ts';
+import { isScan } from '../../model/run/run-kind.ts';
 import type { ToolPurpose } from '../../ports/tool-runner.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import type { InspectContext } from '../inspect/context.ts';
@@ -143,7 +144,7 @@ async function buildToolWork(
     environment: { ...given.env, ...secret },
     mask: [...new Set([...Object.values(secret), ...texts, ...nestedSecrets(stack), ...masks])],
     show: given.show,
-    ...(run.kind === 'drift' || command.do === 'apply' ? {} : { diff: true }),
+    ...(isScan(run.kind) || command.do === 'apply' ? {} : { diff: true }),
     fingerprintKey: stackFingerprintKey(ports.keys.fingerprint, identityHash(identity)),
     timeoutMs: timeLimitOf(given, purpose).timeLimitMs,
   };

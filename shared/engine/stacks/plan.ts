@@ -6,7 +6,8 @@ import type { StackPlan } from '../../model/iac/tool-work.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { StackOp } from '../../model/op/op.ts';
 import type { PlannedStatus } from '../../model/run/report.ts';
-import { type EncryptedArtifact, type JobOutcome, type LineResult, needsEffects, type RunLine, type StackResult } from '../../model/run/run.ts';
+import { type EncryptedArtifact, isDashboardRun, type JobOutcome, type LineResult, needsEffects, type RunLine, type StackResult } from '../../model/run/run.ts';
+import { isScan } from '../../model/run/run-kind.ts';
 import { maxLineBytes } from '../../store/ledger/ledger-line.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import { entryOf, readOwnership } from '../inspect/ownership.ts';
@@ -50,14 +51,13 @@ export async function planStack(job: StackPlanContext, stackOp: StackOp, isReadV
   const upstream = await pendingUpstream(job);
   const waitingOn = upstream.at(-1);
   if (waitingOn !== undefined) return { result: { ...(await waitingStack(job, stackOp, upstream)), waitingOn } };
-  const isScan = run.kind === 'drift';
   // A preview of unmerged code must not lock others out of the stack.
-  const lock = !isScan && run.options.afterMerge !== true;
+  const lock = !isScan(run.kind) && run.options.afterMerge !== true;
   const request = stackRequest(job, resolved, {
     do: 'plan',
     lock,
     ...wantedOutputs(job.op, line.spec),
-    ...driftOptions(isScan || run.options.ticked !== undefined),
+    ...driftOptions(isScan(run.kind) || isDashboardRun(run)),
   });
   const ran = await runForPlan(job, line, request);
   if ('later' in ran) return ran;
@@ -68,14 +68,14 @@ export async function planStack(job: StackPlanContext, stackOp: StackOp, isReadV
   const toolResult = await stackResult(ports, at, resolved, outcome);
   if (outcome.did === 'failed') {
     // In a scan, `blocked` means that the plan failed and `error` that the drift check after it failed.
-    const status = outcome.cause === 'output-missing' || (isScan && outcome.planned === undefined) ? 'blocked' : 'error';
-    const scanned = isScan ? { scanned: { looked: 'busy', resources: [], stack: summarizeDriftRecords(outcome.drift ?? []) } as const } : {};
+    const status = outcome.cause === 'output-missing' || (isScan(run.kind) && outcome.planned === undefined) ? 'blocked' : 'error';
+    const scanned = isScan(run.kind) ? { scanned: { looked: 'busy', resources: [], stack: summarizeDriftRecords(outcome.drift ?? []) } as const } : {};
     return { result: dropScanIfTooLarge(job, { ...emptyResult, status, problem: failureProblem(outcome, ran, line), ...toolResult, ...scanned }) };
   }
   if (outcome.did === 'applied') return { result: { ...emptyResult, status: 'error', problem: unexpectedApply, ...toolResult } };
   if (canDeferChanges(job, resolved, outcome.plan)) return deferredResult(job, resolved, outcome.plan, toolResult);
   const response = await plannedResult(job, resolved, outcome.plan, toolResult);
-  if (!isScan || !('result' in response) || response.result.problem) return response;
+  if (!isScan(run.kind) || !('result' in response) || response.result.problem) return response;
   const seen = (await (isReadValid?.() ?? true)) ? scannedStack(resolved.identity, outcome.plan, line.spec.ignores ?? []) : discardedScan;
   return { ...response, result: limitSize(job, { ...response.result, scanned: seen }) };
 }
@@ -129,7 +129,7 @@ async function checkOwnership(
   { world: ports, run, scope, line, op, ledger }: StackPlanContext,
   { identity, stack }: ResolvedStack,
 ): Promise<Problem | undefined> {
-  if (run.kind === 'drift') return undefined;
+  if (isScan(run.kind)) return undefined;
   const own = { scope, line: line.spec.id };
   const { owner } = await readOwnership(ports, { ...own, run: run.id, ledger, predecessor: run.predecessor }, identity);
   return owner.by === 'other' ? stackOwnedByOther(op, stack, identity, owner, own) : undefined;

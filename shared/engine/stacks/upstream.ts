@@ -2,6 +2,7 @@
 import { isWrite } from '../../model/approval/effect.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { RunLine } from '../../model/run/run.ts';
+import { isScan } from '../../model/run/run-kind.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
 import type { InspectContext } from '../inspect/context.ts';
 
@@ -14,7 +15,7 @@ async function upstreamOf({ world: ports, run, line }: Linked): Promise<RunLine[
 
 /** While planning: the upstream stacks that have to be applied first. A scan reports on what exists now, so it waits for none. */
 export async function pendingUpstream(job: Linked): Promise<string[]> {
-  if (job.run.kind === 'drift') return [];
+  if (isScan(job.run.kind)) return [];
   return (await upstreamOf(job)).filter(({ result }) => result?.status !== 'unchanged' && result?.status !== 'applied').map(({ spec }) => spec.id);
 }
 

@@ -3,6 +3,7 @@ import { RetryLater } from '../../errors/retry-later.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import { pendingIn, type ResolvedParams } from '../../model/op/value.ts';
+import { isPlanning } from '../../model/phase/phase.ts';
 import type { LineResult, Run, RunLine } from '../../model/run/run.ts';
 import { outputsIn, splitReference } from '../../plan/references.ts';
 import { leaves, type OutputSource, resolveParams } from '../../plan/resolve.ts';
@@ -112,7 +113,7 @@ function sourceOf(ports: WorkerPorts, run: Run, line: LineDependency | undefined
   if (line.result?.structured?.includes(output)) return { value, sensitive, structured: true };
   if (!spec?.once) return { value, sensitive };
   const { once, status, changes = [] } = line.result ?? {};
-  const awaited = run.phase === 'planning' && (status === 'pending' || changes.some(({ kind }) => kind === 'create'));
+  const awaited = isPlanning(run) && (status === 'pending' || changes.some(({ kind }) => kind === 'create'));
   return { value, sensitive, once: { of: once?.[output], ...(awaited ? { awaited } : {}) } };
 }
 

@@ -2,7 +2,7 @@ import type { CommandRecord } from '../../../events/command-record.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { listed, quoted } from '../../errors/quoted.ts';
 import type { Policy, PolicyPlan } from '../../model/config/policy.ts';
-import type { RunKind } from '../../model/run/report.ts';
+import type { RunKind } from '../../model/run/run-kind.ts';
 import { planWithPath } from '../../plan/plan-path.ts';
 import { scopeName } from '../../plan/scope.ts';
 import type { Repository } from '../../ports/code-host.ts';

@@ -6,6 +6,7 @@ import { LockkeeperError, type Problem, problemOf } from '../../errors/error.ts'
 import { affectedEnvironments, cancelRun } from '../../lifecycle/control/cancel.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { equal } from '../../ports/condition.ts';
@@ -71,7 +72,7 @@ async function start(ports: Ports, recorded: CommandRecord): Promise<string | un
   if (intent === 'drift') return startCommandScan(ports, repository, policy, command);
   if (intent !== 'retry' && intent !== 'cancel' && intent !== 'undo') {
     const run = await buildCommandRun(ports, repository, policy, { ...command, intent });
-    if (run.intent === 'destroy' || run.intent === 'prune') await authorizeRunRemoval(ports, policy, run, actorOf(command.person));
+    if (isRemoval(run.intent)) await authorizeRunRemoval(ports, policy, run, actorOf(command.person));
     return createRun(ports, command.id, said ? await withLineCommand(ports, command, run, said) : run);
   }
   const target = await readRun(ports.table, command.again ?? '');
@@ -88,7 +89,7 @@ async function start(ports: Ports, recorded: CommandRecord): Promise<string | un
     await authorizeRunRemoval(ports, policy, undoSpec, by);
     return undoRun(ports, target, { start: command.id, restore: command.restore, triggeredBy: command.person.name });
   }
-  if (target.intent === 'destroy' || target.intent === 'prune') await authorizeRunRemoval(ports, policy, target, by);
+  if (isRemoval(target.intent)) await authorizeRunRemoval(ports, policy, target, by);
   return retryRun(ports, target, command.id, command.person.name);
 }
 

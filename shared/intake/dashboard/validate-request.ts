@@ -4,6 +4,7 @@ import { loadPlan, protectedEnvironments } from '../../lifecycle/prepare/load-pl
 import { findEffects, normalizeWrites } from '../../model/approval/effects-document.ts';
 import { effectsDigest, findPlanDocument } from '../../model/approval/plan-document.ts';
 import type { RowCheckboxKind } from '../../model/dashboard/requested-changes.ts';
+import { hasEnded } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { withDependencies } from '../../plan/with-dependencies.ts';
@@ -39,7 +40,7 @@ export async function validateDashboardRequest(ports: Ports, request: RowRequest
   // mutation-point: dashboard.stale-request
   if (old) return old;
   const open = row?.open && (await readRun(ports.table, row.open.run));
-  if (open && open.phase !== 'done' && row?.open?.rests !== 'asking') return runInProgressProblem(open);
+  if (open && !hasEnded(open) && row?.open?.rests !== 'asking') return runInProgressProblem(open);
   const run = await runOf(ports, request, repository);
   if ('code' in run) return run;
   const protects = await protectedOf(ports, request, run);

@@ -2,6 +2,7 @@ import type { CheckButton } from '../../../events/check-button.ts';
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
 import type { Decision } from '../../model/approval/decision.ts';
+import { hasEnded } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { linesBlockedByDrift } from '../../render/github/check-actions.ts';
@@ -75,7 +76,7 @@ async function hasSameDecision(
 
 /** Equivalent to commenting `/lockkeeper reconcile <line>` for each line changed outside Lockkeeper. */
 async function reconcile(ports: Ports, event: CheckButtonEvent, run: Run): Promise<Problem | undefined> {
-  const lines = run.phase === 'done' ? linesBlockedByDrift(await readCurrentReport(ports, run)) : [];
+  const lines = hasEnded(run) ? linesBlockedByDrift(await readCurrentReport(ports, run)) : [];
   const start = `${event.id}#${run.scope}`;
   if (lines.length === 0)
     return { code: 'USAGE', message: 'Nothing to reconcile: no line in this run was blocked by a change made outside Lockkeeper.', hint: 'Re-run the check.' };

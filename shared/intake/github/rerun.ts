@@ -2,7 +2,9 @@ import { isRetryComment } from '../../../events/comment-commands.ts';
 import type { InboundEvent, InboundEventOf } from '../../../events/inbound-event.ts';
 import { problemOf } from '../../errors/error.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
+import { hasEnded, isAwaitingApproval, isWaitingForEvent } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
+import { followsBranch, isDashboardRun } from '../../model/run/run.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { publish, publishStart } from '../../reporting/publish/publish.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -74,7 +76,7 @@ export async function authorizeComment(
 /** Lists event-triggered runs, newest first. CLI runs have their own options and must be retried from the CLI. */
 async function listEventRuns(ports: Ports, repository: Repository, matches: (run: Run) => boolean): Promise<Run[]> {
   const listed = await ports.table.list({ index: 'repo', partition: repository.id, prefix: 'run#', newestFirst: true, limit: maxRunsSearched });
-  const ids = (listed as unknown as Run[]).filter((run) => run.intent === 'follow' && !run.options.ticked && matches(run)).map(({ id }) => id);
+  const ids = (listed as unknown as Run[]).filter((run) => followsBranch(run) && !isDashboardRun(run) && matches(run)).map(({ id }) => id);
   const runs = await Promise.all(ids.map((id) => readRun(ports.table, id)));
   return runs.filter((run): run is Run => run !== undefined && matches(run));
 }
@@ -86,10 +88,10 @@ export const newestPerScope = (runs: readonly Run[]): Run[] => [
 
 /** Retries a finished run. For an unfinished run, only republishes its check. */
 async function rerun(ports: Ports, event: InboundEvent, run: Run): Promise<void> {
-  if (run.intent !== 'follow' && !run.options.afterMerge)
+  if (!followsBranch(run) && !run.options.afterMerge)
     return ports.log.warn('ignored a re-run: retry CLI runs with `lockkeeper retry`', { intake: event.id, run: run.id });
   // A dashboard request must be repeated on the current dashboard, so only republish its result.
-  if (run.options.ticked && run.phase === 'done') return publish(ports, run, await readCurrentReport(ports, run));
+  if (isDashboardRun(run) && hasEnded(run)) return publish(ports, run, await readCurrentReport(ports, run));
   const { start, by } = triggerOf(event);
   try {
     // Two pull requests can share a head commit. Including the scope keeps their run ids distinct.
@@ -98,7 +100,7 @@ async function rerun(ports: Ports, event: InboundEvent, run: Run): Promise<void>
   } catch (error) {
     if (problemOf(error).code !== 'RUN_NOT_OVER') throw error;
     ports.log.info('ignored a re-run: the run has not finished', { intake: event.id, run: run.id });
-    await (run.phase === 'awaiting' || run.phase === 'waiting' ? publish(ports, run, await readCurrentReport(ports, run)) : publishStart(ports, run));
+    await (isAwaitingApproval(run) || isWaitingForEvent(run) ? publish(ports, run, await readCurrentReport(ports, run)) : publishStart(ports, run));
   }
 }
 

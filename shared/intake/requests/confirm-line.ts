@@ -2,6 +2,7 @@ import { authorizeActor } from '../../approvals/authorize.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { resumeById } from '../../lifecycle/control/resume.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
+import { hasEnded } from '../../model/phase/phase.ts';
 import type { LineResult, Run, RunLine } from '../../model/run/run.ts';
 import { environmentsOf } from '../../model/run/run-scope.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
@@ -42,7 +43,7 @@ export async function findStep(ports: Pick<BasePorts, 'table' | 'clock' | 'timin
   for (const id of [...(head?.openRuns ?? []), ...(holder === undefined ? [] : [holder])]) {
     const run = await readRun(ports.table, id);
     const runLine = run && (await readRunLine(ports.table, id, line));
-    if (!run || run.phase === 'done' || runLine?.round !== run.round) continue;
+    if (!run || hasEnded(run) || runLine?.round !== run.round) continue;
     if (runLine.result?.manual) return { run, line: runLine, manual: runLine.result.manual };
     if (runLine.result?.status === 'waiting' && runLine.result.waitingFor === 'confirmation') throw notManual(line, runLine.spec, runLine.result.waitingOn);
   }

@@ -1,7 +1,9 @@
 import { createHash } from 'node:crypto';
+import { isPlanning, isRollingBack } from '../../model/phase/phase.ts';
 import type { JobOutcome, Run, RunLine } from '../../model/run/run.ts';
 import { isCancelled } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
+import { isStack } from '../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 
@@ -16,13 +18,14 @@ export function busySeconds(run: string, line: string, waitedMs: number): number
 
 /** Skips or defers a requeued line if its plan was cancelled or its provider's rate limit has not ended. Renews the lease meanwhile. */
 export async function deferIfPaused(ports: WorkerPorts, run: Run, line: RunLine): Promise<JobOutcome | undefined> {
-  const cancelled = isCancelled(run) && run.phase !== 'rolling-back';
-  if (cancelled && run.phase === 'planning' && line.deferredSince !== undefined && !runsTool(ports, line))
+  const cancelled = isCancelled(run) && !isRollingBack(run);
+  if (cancelled && isPlanning(run) && line.deferredSince !== undefined && !runsTool(ports, line))
     return { result: { changes: [], outputs: {}, status: 'skipped' } };
   const left = (line.notBefore ?? 0) - ports.clock.now();
   if (cancelled || left <= 0) return undefined;
-  if (run.phase !== 'planning') await enterLease(ports, runScope(run), run.id);
+  if (!isPlanning(run)) await enterLease(ports, runScope(run), run.id);
   return { later: Math.ceil(left / 1000) };
 }
 
-export const runsTool = ({ registry }: WorkerPorts, { spec }: RunLine): boolean => Boolean(spec.stack || registry.find(spec.adapter, spec.op)?.stack);
+/** A removal runs a tool if the ledger holds a stack, even if the line now uses another op. */
+export const runsTool = (ports: WorkerPorts, { spec }: RunLine): boolean => spec.stack !== undefined || isStack(ports, spec);

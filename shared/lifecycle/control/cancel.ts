@@ -1,6 +1,6 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Person } from '../../model/approval/decision.ts';
-import type { Phase } from '../../model/phase/phase.ts';
+import { cancellablePhases } from '../../model/phase/phase.ts';
 import type { Run, Stopping } from '../../model/run/run.ts';
 import { isCancelled } from '../../model/run/run.ts';
 import { all, any, equal, lacks, present } from '../../ports/condition.ts';
@@ -11,9 +11,6 @@ import { readRun } from '../../store/runs/run-store.ts';
 import { runKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 
-/** Rollback and finalization cannot be cancelled (P1). */
-const stoppable: readonly Phase[] = ['preparing', 'planning', 'awaiting', 'guarding', 'applying', 'waiting'];
-
 /**
  * Stops a run permanently: running lines finish and no new line starts. Applied changes are kept, because `undo` needs its own authorization.
  * If the wake-up is lost, the sweep or a repeated command wakes the run.
@@ -22,7 +19,7 @@ const stoppable: readonly Phase[] = ['preparing', 'planning', 'awaiting', 'guard
  */
 export async function cancelRun(ports: BasePorts, run: Pick<Run, 'id' | 'repository' | 'round'>, by: Pick<Person, 'name'>): Promise<'stopped' | 'ending'> {
   const stopping: Stopping = { cause: 'cancelled', round: run.round, problem: { code: 'CANCELLED', message: `${by.name} cancelled the run.` } };
-  const inTime = all(present, lacks('stopping'), any(...stoppable.map((phase) => equal('phase', phase))));
+  const inTime = all(present, lacks('stopping'), any(...cancellablePhases.map((phase) => equal('phase', phase))));
   // The new version makes a concurrent step's save fail. `since` makes a waiting run visible to the sweep.
   const since = new Date(ports.clock.now()).toISOString();
   const stopped = await write(ports, runKey(run.id), (writeId) => ({ set: { stopping, since, version: writeId } }), inTime);

@@ -17,7 +17,6 @@ export const readOnlyGuard: WriteGuard = {
 
 /** Whether a waiting run must start its next round: its deployment has ended, or its deadline has passed. */
 export async function isWaitOver(ports: Ports, run: Run): Promise<boolean> {
-  if (run.phase !== 'waiting') return false;
   const hasWaited = (ms: number): boolean => awaitedFor(run, ms, ports.clock.now()).length > 0;
   if (hasWaited(longestDeployWait)) return true;
   return (ports.stack === 'embedded' || hasWaited(firstPollAfter)) && eventHappened(ports, run);

@@ -1,3 +1,4 @@
+import { phaseTraits } from '../../model/phase/phase.ts';
 import { approvalRequestOf, isRechecking, type Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readDecisions } from '../../store/approvals/decision.ts';
@@ -23,14 +24,10 @@ export const isFromOldExecution = (run: Run, { execution }: StateMachineTask): b
  * and any other is completed so the execution catches up. `processApprovalRequest` stores the RequestApproval token.
  */
 export async function receiveTask(ports: Ports, run: Run, task: StateMachineTask): Promise<Run> {
-  const { phase } = run;
   if (isFromOldExecution(run, task)) return completeTask(ports, run, task, 'done');
-  if (isRechecking(run)) return task.step === 'guard' ? storeTaskToken(ports, run, task) : completeTask(ports, run, task, 'done');
-  if (phase === 'preparing' || phase === 'planning')
-    return task.step === 'replan' ? storeTaskToken(ports, run, task) : completeTask(ports, run, task, 'replan');
-  if (phase === 'guarding') return task.step === 'guard' ? storeTaskToken(ports, run, task) : completeTask(ports, run, task, 'done');
-  if (phase !== 'awaiting') return completeTask(ports, run, task, 'done');
-  if (task.step === 'ask') return run;
+  const expected = isRechecking(run) ? 'guard' : phaseTraits[run.phase].task;
+  if (task.step === expected) return expected === 'ask' ? run : storeTaskToken(ports, run, task);
+  if (expected !== 'ask') return completeTask(ports, run, task, expected === 'replan' ? 'replan' : 'done');
   return task.step === 'guard' && !run.stopping && (await hasApproval(ports, run))
     ? enterApprovalCheck(ports, run, task)
     : completeTask(ports, run, task, 'ask');

@@ -1,4 +1,5 @@
 import { isUnreadable, problemOf } from '../../errors/error.ts';
+import { phaseTraits } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
@@ -10,7 +11,7 @@ import { readRun } from '../../store/runs/run-store.ts';
 export async function releaseAndWake(ports: BasePorts, run: Run, scope: string = runScope(run)): Promise<void> {
   const waiters = await releaseIfReadable(ports, run, scope);
   const runs = await Promise.all(waiters.map((id) => readRun(ports.table, id)));
-  const waiting = runs.filter((one) => one?.phase === 'preparing' || one?.phase === 'guarding' || one?.phase === 'settling');
+  const waiting = runs.filter((one) => one && phaseTraits[one.phase].acquiresLease);
   const newest = waiting.sort((a, b) => ((a as Run).startedAt < (b as Run).startedAt ? 1 : -1))[0];
   if (newest) await queueStep(ports, newest);
 }

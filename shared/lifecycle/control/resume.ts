@@ -1,3 +1,4 @@
+import { hasEnded, isWaitingForEvent } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isCancelled } from '../../model/run/run.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
@@ -10,8 +11,8 @@ const perRoundFields = ['stopping', 'problem', 'outcome', 'ending', 'answers', '
 
 /** Starts the next round of a waiting run or a failed destroy (P2). Returns false if the run cannot be resumed. */
 export async function resumeRun(ports: BasePorts, run: Run): Promise<boolean> {
-  const retried = run.phase === 'done' && run.outcome === 'failed' && run.resumeAt !== undefined;
-  if ((run.phase !== 'waiting' && !retried) || isCancelled(run)) return false;
+  const retried = hasEnded(run) && run.outcome === 'failed' && run.resumeAt !== undefined;
+  if ((!isWaitingForEvent(run) && !retried) || isCancelled(run)) return false;
   const since = new Date(ports.clock.now()).toISOString();
   // An approved run keeps its approval. The approval check tests only expiry and live state again (P2).
   const phase = run.honoured && !retried ? ('guarding' as const) : ('preparing' as const);

@@ -1,5 +1,7 @@
 import { LockkeeperError } from '../../errors/error.ts';
+import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
+import { isDashboardRun } from '../../model/run/run.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { createRun } from '../../store/runs/create-run.ts';
 import { resumeRun } from './resume.ts';
@@ -14,8 +16,8 @@ import { resumeRun } from './resume.ts';
  */
 export async function retryRun(ports: BasePorts, run: Run, start: string = ports.ids.fresh(), triggeredBy?: string): Promise<string> {
   if (await resumeRun(ports, run)) return run.id;
-  if (run.options.ticked) throw dashboardRunNotRetryable();
-  if (run.phase !== 'done') throw runNotOver(run);
+  if (isDashboardRun(run)) throw dashboardRunNotRetryable();
+  if (!hasEnded(run)) throw runNotOver(run);
   const { intent, repository, plan, environment, scope, commit, branch, pullRequest } = run;
   // `--recreate` is destructive, so a retry never repeats it.
   const { recreate: _said, ...options } = run.options;
@@ -47,7 +49,7 @@ function dashboardRunNotRetryable(): LockkeeperError {
 
 function runNotOver(run: Run): LockkeeperError {
   const short = run.id.slice(0, 12);
-  if (run.phase !== 'awaiting') return new LockkeeperError({ code: 'RUN_NOT_OVER', message: `Run ${short} is still running (${run.phase}).` });
+  if (!isAwaitingApproval(run)) return new LockkeeperError({ code: 'RUN_NOT_OVER', message: `Run ${short} is still running (${run.phase}).` });
   const digest = run.question?.digest.slice(0, 12) ?? '';
   const hint = `Run \`lockkeeper approve ${digest}\` or \`lockkeeper reject ${digest}\` first.`;
   return new LockkeeperError({ code: 'RUN_NOT_OVER', message: `Run ${short} is waiting for approval of plan ${digest}.`, hint });

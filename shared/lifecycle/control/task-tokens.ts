@@ -1,3 +1,4 @@
+import { phaseTraits } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isRechecking } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -26,14 +27,15 @@ export async function completeObsoleteTasks(ports: StateMachinePorts, run: Run):
 }
 
 function guardOutput(run: Run): object | undefined {
-  const { phase } = run;
-  if (phase === 'guarding' || isRechecking(run)) return undefined;
-  return phase === 'preparing' || phase === 'planning' || phase === 'awaiting' ? { next: 'replan' } : { next: 'done' };
+  const { task } = phaseTraits[run.phase];
+  if (task === 'guard' || isRechecking(run)) return undefined;
+  return { next: task ? 'replan' : 'done' };
 }
 
 function replanOutput(ports: Pick<Ports, 'clock'>, run: Run): object | undefined {
-  if (run.phase === 'preparing' || run.phase === 'planning') return undefined;
-  return run.phase === 'awaiting' ? requestApprovalOutput(ports, run) : { next: 'done' };
+  const { task } = phaseTraits[run.phase];
+  if (task === 'replan') return undefined;
+  return task === 'ask' ? requestApprovalOutput(ports, run) : { next: 'done' };
 }
 
 /** Also completes the RequestApproval task. */

@@ -3,7 +3,7 @@ import type { Problem } from '../../errors/error.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
 import type { RunStatus } from '../../model/run/report.ts';
-import { approvalRequestOf, type Run } from '../../model/run/run.ts';
+import { approvalRequestOf, isDashboardRun, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { publish } from '../../reporting/publish/publish.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
@@ -35,11 +35,11 @@ export async function endAwaitingRun(
 /** The error for an approved plan that expired, either during a freeze or before it could be applied. */
 export const approvalExpiredProblem = (run: Run, freeze?: Freeze): Problem =>
   freeze
-    ? frozenProblem(freeze, run.options.ticked ? undefined : run)
+    ? frozenProblem(freeze, isDashboardRun(run) ? undefined : run)
     : {
         code: 'EXPIRED',
         message: `The approval of plan ${approvalRequestOf(run).digest.slice(0, 12)} expired before all changes were applied.`,
-        ...(run.options.ticked ? { hint: 'Select the checkbox on the dashboard again.' } : {}),
+        ...(isDashboardRun(run) ? { hint: 'Select the checkbox on the dashboard again.' } : {}),
       };
 
 async function endWithoutReceipt(ports: Ports, run: Run, status: RunStatus, counted: readonly Decision[]): Promise<void> {

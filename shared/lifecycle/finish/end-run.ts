@@ -1,6 +1,8 @@
 import { problemOf } from '../../errors/error.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run, RunLine } from '../../model/run/run.ts';
+import { followsBranch, hasCrashed, isDashboardRun } from '../../model/run/run.ts';
+import { appliesPlan, isScan } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { wakeDashboardRequests } from '../../reporting/dashboard/finish-request.ts';
 import { recordOpenRun, recordRunEndOnDashboard } from '../../reporting/dashboard/record-run.ts';
@@ -51,7 +53,7 @@ export async function endRun(ports: Ports, run: Run, report: RunReport, key: str
   await (hasOpenRequest ? completeAllTasks : completeObsoleteTasks)(ports, { ...run, phase: 'done' });
   await releaseAndWake(ports, run);
   await wakeDashboardRequests(ports, run);
-  if (run.kind === 'drift' && run.board) await markDashboardDirty(ports, run.repository);
+  if (isScan(run.kind) && run.board) await markDashboardDirty(ports, run.repository);
   await rescanAfterRun(ports, run, report);
 }
 
@@ -103,7 +105,7 @@ async function announceRunEnd(ports: Ports, { run, kind, status, repository, env
  * not retried; the next night starts a new one.
  */
 function nextRetryAt(ports: Ports, run: Run, report: RunReport): number | undefined {
-  const crashedBeforeKindKnown = run.stopping?.cause === 'died' && run.kind === undefined && run.intent === 'follow';
+  const crashedBeforeKindKnown = hasCrashed(run) && run.kind === undefined && followsBranch(run);
   const removes = report.kind === 'destroy' && run.pullRequest !== undefined;
   if (report.status !== 'failed' || run.options.cleanUp || !(removes || crashedBeforeKindKnown)) return undefined;
   return ports.clock.now() + untilNextRound(run.round);
@@ -111,7 +113,7 @@ function nextRetryAt(ports: Ports, run: Run, report: RunReport): number | undefi
 
 /** Keeps a complete apply in the sweep's index until a build has picked up its values. */
 function redeployWatchFields(ports: Ports, run: Run, report: RunReport, lines: readonly RunLine[]): { status?: string; since?: string; watchUntil?: number } {
-  const retriable = report.kind === 'apply' && report.status === 'complete' && !run.options.ticked && run.honoured?.head === undefined;
+  const retriable = appliesPlan(report.kind) && report.status === 'complete' && !isDashboardRun(run) && run.honoured?.head === undefined;
   if (!retriable || ports.stack === 'embedded' || !lines.some(({ result }) => result?.buildPending)) return {};
   const now = ports.clock.now();
   return { status: 'deploying', since: new Date(now + firstPollAfter).toISOString(), watchUntil: now + longestDeployWait };

@@ -1,7 +1,8 @@
 import type { Problem } from '../../errors/error.ts';
 import type { Decision } from '../../model/approval/decision.ts';
-import { isRemoval, type RunStatus } from '../../model/run/report.ts';
+import type { RunStatus } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
+import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';

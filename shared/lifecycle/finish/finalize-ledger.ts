@@ -7,6 +7,7 @@ import { identityHash } from '../../model/ledger/identity.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run, RunLine } from '../../model/run/run.ts';
+import { appliesPlan } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { findOrphans } from '../../reporting/report/orphans.ts';
 import { deadline } from '../../runtime/deadline.ts';
@@ -83,7 +84,7 @@ async function replaceEntries(ports: Ports, run: Run, tenure: Tenure, line: Ledg
  */
 export async function clearEmptyLines(ports: Ports, run: Run, tenure: Tenure, ledger: readonly LedgerLine[], report: RunReport): Promise<void> {
   if (report.status === 'partial') return;
-  const planned = new Set(report.kind === 'apply' ? report.lines.map((line) => line.id) : []);
+  const planned = new Set(appliesPlan(report.kind) ? report.lines.map((line) => line.id) : []);
   const empty = ledger.filter((line) => line.entries.length === 0 && !planned.has(line.line));
   await inBatches(empty, (line) => removeLedgerLine(ports, runScope(run), tenure, line));
 }

@@ -6,9 +6,11 @@ import { isJobOpen } from '../../model/iac/tool-record.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { withoutKeptValues } from '../../model/ledger/previous-value.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
-import { isRemoval, type RunReport } from '../../model/run/report.ts';
+import { isRollingBack } from '../../model/phase/phase.ts';
+import type { RunReport } from '../../model/run/report.ts';
 import type { Run, RunLine } from '../../model/run/run.ts';
-import { isCancelled } from '../../model/run/run.ts';
+import { isCancelled, isDashboardRun } from '../../model/run/run.ts';
+import { appliesPlan, isRemoval } from '../../model/run/run-kind.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { publish, publishFencedOut } from '../../reporting/publish/publish.ts';
 import { buildReport, roundStatus } from '../../reporting/report/build-report.ts';
@@ -69,9 +71,9 @@ export async function finalizeRun(ports: Ports, run: Run): Promise<void> {
     return finalizeRun(ports, run);
   }
   // Only an apply of the whole plan that was not stopped can orphan resources.
-  const skipsOrphans = isRemoval(run.kind) || run.ending !== undefined || isCancelled(run) || run.options.ticked !== undefined;
+  const skipsOrphans = isRemoval(run.kind) || run.ending !== undefined || isCancelled(run) || isDashboardRun(run);
   // Restored values may point at what the failed plan no longer names, so nothing becomes an orphan.
-  const restored = run.rollback === 'restore' && lines.some(({ phase }) => phase === 'rolling-back');
+  const restored = run.rollback === 'restore' && lines.some((line) => isRollingBack(line));
   const orphans = skipsOrphans || restored ? { ledger, drift: [] } : await markOrphans(ports, run, tenure, ledger, lines);
   const decided = { stops: await readStaleRecords(ports, run.id), ...approvalOf(run) };
   const report = buildFinalReport(ports, run, lines, { ...orphans, ...decided }, unresolved);
@@ -136,7 +138,7 @@ function buildFinalReport(
 
 /** Resources that an apply wrote before it was cancelled, rejected or otherwise stopped (P7). */
 function keptChanges(run: Run, ledger: readonly LedgerLine[]): string[] {
-  if (run.kind !== 'apply' || (run.ending === undefined && !isCancelled(run))) return [];
+  if (!appliesPlan(run.kind) || (run.ending === undefined && !isCancelled(run))) return [];
   const entries = ledger.flatMap((line) => line.entries);
   const written = entries.filter((entry) => (entry.run === run.id && entry.createdBy === 'lockkeeper') || entry.updatedBy === run.id);
   return written.map(({ label }) => label);

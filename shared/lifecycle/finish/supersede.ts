@@ -1,3 +1,4 @@
+import { hasEnded, isAwaitingApproval, isWaitingForEvent } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { all, equal, lacks, present } from '../../ports/condition.ts';
@@ -43,9 +44,9 @@ async function endOpenRuns(ports: Ports, by: Run, ids: readonly string[], scope:
 /** Returns whether the run has ended. A run awaiting approval ends in its own next step; an active run is left to finish. */
 async function supersede(ports: Ports, id: string, by: Run): Promise<boolean> {
   const run = await readRun(ports.table, id);
-  if (!run || run.phase === 'done') return true;
-  if (run.phase === 'awaiting') await stopAwaitingRun(ports, run, by);
-  if (run.phase !== 'waiting') return false;
+  if (!run || hasEnded(run)) return true;
+  if (isAwaitingApproval(run)) await stopAwaitingRun(ports, run, by);
+  if (!isWaitingForEvent(run)) return false;
   return endWaiting(ports, run, 'superseded', supersededProblem(by, run));
 }
 

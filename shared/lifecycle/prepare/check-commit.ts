@@ -1,5 +1,6 @@
-import { isRemoval } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
+import { followsBranch } from '../../model/run/run.ts';
+import { isRemoval } from '../../model/run/run-kind.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { Head } from '../../store/ledger/head.ts';
 
@@ -17,7 +18,7 @@ export interface OutdatedVerdict {
 /** Decides from the current branch or pull request, because events arrive late, twice and out of order. The verdict is authoritative only under the lease. */
 export async function checkBranchState(ports: Ports, run: Run): Promise<CommitVerdict> {
   if (run.intent === 'destroy') return { is: 'destroy' };
-  if (run.intent !== 'follow') return { is: 'apply' };
+  if (!followsBranch(run)) return { is: 'apply' };
   if (run.options.cleanUp) return checkAbandoned(ports, run);
   if (run.pullRequest === undefined) return checkTip(ports, run);
   // mutation-point: pull-request.read-live-state
@@ -55,7 +56,7 @@ export async function checkStillCurrent(ports: Ports, run: Run, head: Head | und
   const verdict = await checkBranchState(ports, run);
   if (verdict.is === 'superseded' || verdict.is === 'stale') return verdict;
   // Commit age does not matter for a removal. The approval check detects ledger changes.
-  if (isRemoval(run.kind)) return verdict.is === 'apply' && run.intent === 'follow' ? { is: 'superseded', why: 'The pull request was reopened.' } : undefined;
+  if (isRemoval(run.kind)) return verdict.is === 'apply' && followsBranch(run) ? { is: 'superseded', why: 'The pull request was reopened.' } : undefined;
   if (verdict.is === 'destroy') return { is: 'superseded', why: 'The pull request is closed.' };
   return checkScopeHistory(ports, run, head);
 }
@@ -72,7 +73,7 @@ export async function checkScopeHistory(ports: Ports, run: Run, head: Head | und
 
 /** A manual run is stale if its commit is older than the last applied one. Event-driven runs never are, since resetting a branch is deliberate. */
 export async function checkCommitAge(ports: Ports, run: Run, head: Head): Promise<CommitVerdict> {
-  if (run.intent === 'follow') return { is: 'apply' };
+  if (followsBranch(run)) return { is: 'apply' };
   const last = head.history.at(-1)?.sha;
   if (last === undefined || last === run.commit) return { is: 'apply' };
   const why = `Commit ${run.commit.slice(0, 7)} is older than ${last.slice(0, 7)}, which is already applied in this scope.`;
@@ -82,7 +83,7 @@ export async function checkCommitAge(ports: Ports, run: Run, head: Head): Promis
 
 /** Only a pull request's head or a branch tip may recreate a destroyed scope (P5). A branch unknown to the code host is allowed. */
 export async function checkTombstone(ports: Ports, run: Run, head: Head): Promise<CommitVerdict> {
-  if (!head.tombstone || run.intent === 'follow') return { is: 'apply' };
+  if (!head.tombstone || followsBranch(run)) return { is: 'apply' };
   const tip = await ports.codeHost.branchTip(run.repository, run.branch);
   if (tip === undefined || tip === run.commit) return { is: 'apply' };
   return { is: 'superseded', why: `This scope was destroyed at ${head.tombstone.at}, and ${run.commit.slice(0, 7)} is not the tip of ${run.branch}.` };

@@ -3,6 +3,7 @@ import { LockkeeperError } from '../../errors/error.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { PreflightFinding } from '../../model/op/op.ts';
 import type { LineSpec, Run } from '../../model/run/run.ts';
+import { isScan } from '../../model/run/run-kind.ts';
 import { isProtected } from '../../policy/policy.ts';
 import { bindLineOp, maskProblem, opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -12,7 +13,7 @@ import { readOnlyGuard } from '../control/poll-deployment.ts';
 
 /** Adds to each line what its op's preflight finds. If a provider cannot be reached, the line's own job reports that. */
 export async function withPreflight(ports: Ports, run: Run, lines: readonly PhaseLine[], policy: Policy, secrets: SecretSet): Promise<readonly PhaseLine[]> {
-  if (run.intent === 'drift') return lines;
+  if (isScan(run.intent)) return lines;
   const specs = lines.map(({ spec }) => spec);
   const checked = specs.filter((spec) => spec.account && opOf(ports, spec).preflight);
   const check = async (group: readonly LineSpec[]): Promise<readonly PreflightFinding[]> => {

@@ -7,8 +7,9 @@ import type { ActiveLine } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { type Entry, type LedgerLine, writtenEnvironments } from '../../model/ledger/entry.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
-import type { RunKind } from '../../model/run/report.ts';
 import type { LineSpec, Run } from '../../model/run/run.ts';
+import type { RunKind } from '../../model/run/run-kind.ts';
+import { isScan } from '../../model/run/run-kind.ts';
 import { environmentsOf, runScope } from '../../model/run/run-scope.ts';
 import { ignoreRulesForLine } from '../../model/scan/ignored.ts';
 import { mainScope } from '../../plan/scope.ts';
@@ -105,7 +106,7 @@ const dashboardFlag = ({ codeHost }: Pick<Ports, 'codeHost'>, run: Run, policy: 
 function secretsFor(ports: Ports, run: Run, lines: readonly ActiveLine[], policy: Policy, entries: readonly Entry[]): Promise<SecretSet> {
   if (run.options.afterMerge) return storeReadCredentials(ports, run, lines, policy);
   const tools = lines.some((line) => isStack(ports, line)) ? stackSecrets(policy, run) : [];
-  return run.intent === 'drift' ? storeScanSecrets(ports, run, lines, policy, tools) : storeRunSecrets(ports, run, lines, entries, tools);
+  return isScan(run.intent) ? storeScanSecrets(ports, run, lines, policy, tools) : storeRunSecrets(ports, run, lines, entries, tools);
 }
 
 /** Runs in a scanned scope update the scan results themselves, which saves a scan. */

@@ -1,4 +1,39 @@
-/** Changed only by compare-and-swap on the run item. */
+/** Changed only by compare-and-swap on the run item. workflows/run-lifecycle.ts has the steps and transitions. */
 export type Phase = 'preparing' | 'planning' | 'awaiting' | 'guarding' | 'applying' | 'waiting' | 'rolling-back' | 'settling' | 'done';
 /** The phases that run line jobs. */
 export type LinePhase = 'planning' | 'applying' | 'rolling-back';
+
+interface PhaseTraits {
+  /** The Step Functions task that waits during this phase, if the run has an execution. */
+  readonly task?: 'replan' | 'ask' | 'guard';
+  /** The step may have to wait for the scope's lease. */
+  readonly acquiresLease?: true;
+  /** The phase leads up to line jobs, so a crash in it interrupts no write. */
+  readonly precedesLines?: true;
+  /** The round is over. Steps take no claim, and their failure does not fail the run. */
+  readonly idle?: true;
+  readonly cancellable: boolean;
+}
+
+export const phaseTraits: Readonly<Record<Phase, PhaseTraits>> = {
+  preparing: { cancellable: true, task: 'replan', precedesLines: true, acquiresLease: true },
+  planning: { cancellable: true, task: 'replan' },
+  awaiting: { cancellable: true, task: 'ask', precedesLines: true },
+  guarding: { cancellable: true, task: 'guard', precedesLines: true, acquiresLease: true },
+  applying: { cancellable: true },
+  'rolling-back': { cancellable: false },
+  settling: { cancellable: false, acquiresLease: true },
+  waiting: { cancellable: true, idle: true },
+  done: { cancellable: false, idle: true },
+};
+
+export const cancellablePhases: readonly Phase[] = (Object.keys(phaseTraits) as Phase[]).filter((phase) => phaseTraits[phase].cancellable);
+
+type InPhase = { readonly phase: Phase };
+
+export const isIdle = ({ phase }: InPhase): boolean => phaseTraits[phase].idle === true;
+export const hasEnded = ({ phase }: InPhase): boolean => phase === 'done';
+export const isAwaitingApproval = ({ phase }: InPhase): boolean => phase === 'awaiting';
+export const isWaitingForEvent = ({ phase }: InPhase): boolean => phase === 'waiting';
+export const isPlanning = ({ phase }: InPhase): boolean => phase === 'planning';
+export const isRollingBack = ({ phase }: InPhase): boolean => phase === 'rolling-back';

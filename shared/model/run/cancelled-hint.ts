@@ -1,5 +1,6 @@
-import { isRemoval, type LineStatus } from './report.ts';
+import type { LineStatus } from './report.ts';
 import type { LineResult, Run } from './run.ts';
+import { isRemoval } from './run-kind.ts';
 
 /** Statuses of lines that may have written to a provider. */
 const touched: ReadonlySet<LineStatus> = new Set(['applied', 'failed', 'rolled_back', 'rollback_failed', 'destroyed', 'destroy_failed', 'waiting']);

@@ -6,10 +6,7 @@ import type { RequestedChanges } from '../dashboard/requested-changes.ts';
 import type { DriftItem } from '../ledger/drift.ts';
 import type { ShownChange } from '../op/op.ts';
 import type { Side } from '../op/value.ts';
-
-export type RunKind = 'plan' | 'apply' | 'destroy' | 'prune' | 'recover' | 'drift';
-
-export const isRemoval = (kind: RunKind | undefined): boolean => kind === 'destroy' || kind === 'prune';
+import type { RunKind } from './run-kind.ts';
 
 /** The outcome of a round. After `partial`, an external event starts the next round. */
 export type RunStatus = 'complete' | 'partial' | 'awaiting' | 'failed' | 'rejected' | 'expired' | 'cancelled' | 'superseded' | 'stale' | 'fenced-out';

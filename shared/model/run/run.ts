@@ -15,10 +15,13 @@ import type { EncryptedObjectRef } from '../iac/tool-work.ts';
 import type { DriftItem } from '../ledger/drift.ts';
 import type { ShownChange } from '../op/op.ts';
 import type { LinePhase, Phase } from '../phase/phase.ts';
+import { phaseTraits } from '../phase/phase.ts';
 import type { IgnoreRule } from '../scan/ignored.ts';
 import type { AsOf, ScanOptions } from '../scan/scan-options.ts';
 import type { ScannedLine } from '../scan/scanned-line.ts';
-import type { LineStatus, ManualTodo, RunKind, RunStatus } from './report.ts';
+import type { LineStatus, ManualTodo, RunStatus } from './report.ts';
+import type { RunKind } from './run-kind.ts';
+import { isScan, type RunIntent } from './run-kind.ts';
 
 /** A Step Functions task token that the run has yet to complete. */
 export interface TaskToken {
@@ -73,8 +76,7 @@ export interface RunOptions {
 /** The item `RUN#<id>` / `META`. */
 export interface Run {
   readonly id: string;
-  /** The requested kind. `follow` becomes an apply or a destroy, depending on the pull request or branch as read under the lease (P6). */
-  readonly intent: 'follow' | RunKind;
+  readonly intent: RunIntent;
   /** The actual kind, set while preparing. */
   readonly kind?: RunKind;
   readonly repository: Repository;
@@ -391,10 +393,10 @@ export interface LineActivity {
 }
 
 export const isRechecking = ({ phase, round, recheck }: Pick<Run, 'phase' | 'round' | 'recheck'>): boolean =>
-  (phase === 'preparing' || phase === 'planning') && recheck?.round === round && recheck.holds === undefined;
+  phaseTraits[phase].task === 'replan' && recheck?.round === round && recheck.holds === undefined;
 
 /** Approval requests and dashboard checkboxes both need the lines' effects. */
-export const needsEffects = ({ gated, kind }: Pick<Run, 'gated' | 'kind'>): boolean => gated === true || kind === 'drift';
+export const needsEffects = ({ gated, kind }: Pick<Run, 'gated' | 'kind'>): boolean => gated === true || isScan(kind);
 
 /** Only valid once the run has requested approval. */
 export const approvalRequestOf = (run: Run): NonNullable<Run['question']> => run.question as NonNullable<Run['question']>;
@@ -425,3 +427,12 @@ export function parseRunLine(item: Item): RunLine {
 }
 
 export const isCancelled = ({ stopping }: Pick<Run, 'stopping'>): boolean => stopping?.cause === 'cancelled';
+
+/** A control step was dead-lettered or failed permanently. */
+export const hasCrashed = ({ stopping }: Pick<Run, 'stopping'>): boolean => stopping?.cause === 'died';
+
+/** Whether the run tracks its pull request or branch, rather than a commit that a user chose (P6). */
+export const followsBranch = ({ intent }: Pick<Run, 'intent'>): boolean => intent === 'follow';
+
+/** Whether the run is an apply limited to the changes of one dashboard checkbox. */
+export const isDashboardRun = ({ options }: Pick<Run, 'options'>): boolean => options.ticked !== undefined;

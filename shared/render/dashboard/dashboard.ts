@@ -2,7 +2,7 @@
 
 import { codes } from '../../errors/codes.ts';
 import { rootMarker } from '../../model/dashboard/marker.ts';
-import type { RunKind } from '../../model/run/report.ts';
+import type { RunKind } from '../../model/run/run-kind.ts';
 import { type Row, type RowState, rowState } from '../../store/dashboard/row.ts';
 import { code, message, prose } from '../text/escape.ts';
 import { count, formatUtc, sentence } from '../text/labels.ts';

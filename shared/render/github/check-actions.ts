@@ -1,5 +1,6 @@
 import { formatButtonId } from '../../../events/check-button.ts';
 import type { RunReport } from '../../model/run/report.ts';
+import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { CheckAction } from '../../ports/code-host.ts';
 import { approvalRequestTag } from '../../store/approvals/approval-request.ts';
 import { offersChannel, shortDigest } from '../text/approval-text.ts';
@@ -22,4 +23,4 @@ export function checkActions(report: RunReport): readonly CheckAction[] {
 }
 
 export const linesBlockedByDrift = ({ kind, lines }: RunReport): string[] =>
-  kind === 'apply' ? lines.filter(({ problem }) => problem?.code === 'DRIFT_CHANGED').map(({ id }) => id) : [];
+  appliesPlan(kind) ? lines.filter(({ problem }) => problem?.code === 'DRIFT_CHANGED').map(({ id }) => id) : [];

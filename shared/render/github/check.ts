@@ -1,4 +1,6 @@
-import type { RunKind, RunReport } from '../../model/run/report.ts';
+import type { RunReport } from '../../model/run/report.ts';
+import type { RunKind } from '../../model/run/run-kind.ts';
+import { hasSeparateCheck } from '../../model/run/run-kind.ts';
 import type { CheckAction, CheckConclusion } from '../../ports/code-host.ts';
 import { asciiJson, code, jsonBlock, plain, prose } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
@@ -123,7 +125,7 @@ function stillManagedText(resources: number, scope: string, ofPullRequest: boole
 /** One check per plan and environment. The default plan name, `main`, is omitted. */
 export function checkName(plan: string, environment: string, kind?: RunKind): string {
   const parts = plan === 'main' ? ['lockkeeper', environment] : ['lockkeeper', plan, environment];
-  if (kind === 'prune') parts.push('prune');
+  if (kind && hasSeparateCheck(kind)) parts.push(kind);
   return parts.map((part) => plain(part, 60)).join(' / ');
 }
 

@@ -2,7 +2,8 @@ import { codes } from '../../errors/codes.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { Side } from '../../model/op/value.ts';
-import { isRemoval, type LineReport, type RunReport } from '../../model/run/report.ts';
+import type { LineReport, RunReport } from '../../model/run/report.ts';
+import { isRemoval } from '../../model/run/run-kind.ts';
 import { code, htmlCode, message, prose } from '../text/escape.ts';
 import {
   changeLabel,

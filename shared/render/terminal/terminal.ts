@@ -1,5 +1,6 @@
 import type { Problem } from '../../errors/error.ts';
-import { isRemoval, type LineReport, type RunReport } from '../../model/run/report.ts';
+import type { LineReport, RunReport } from '../../model/run/report.ts';
+import { isReadOnly, isRemoval } from '../../model/run/run-kind.ts';
 import { decisionTexts, resourceLabelsOf, shortDigest, stopText } from '../text/approval-text.ts';
 import { plain } from '../text/escape.ts';
 import {
@@ -114,7 +115,7 @@ const ownProblems = ({ problem, lines }: RunReport): readonly Problem[] =>
   problem ? everyProblem(problem).filter((one) => !lines.some((line) => isProblemOf(line, one))) : [];
 
 /** Plans and scans hold no lease, so they have no reliable resource count. */
-const managedText = ({ kind, managed }: RunReport): string => (kind === 'plan' || kind === 'drift' ? 'Run ' : `${count(managed, 'resource')} managed; run `);
+const managedText = ({ kind, managed }: RunReport): string => (isReadOnly(kind) ? 'Run ' : `${count(managed, 'resource')} managed; run `);
 
 function lineText(line: LineReport, report: RunReport, widest: number, paint: Painter, width: number): string[] {
   const { symbol, word, tone } = lineStyle(line, report);

@@ -1,5 +1,6 @@
 import type { Problem } from '../../errors/error.ts';
-import { isRemoval, type LineReport, type RunReport } from '../../model/run/report.ts';
+import type { LineReport, RunReport } from '../../model/run/report.ts';
+import { isReadOnly, isRemoval } from '../../model/run/run-kind.ts';
 import { blockingFreeze } from './approval-text.ts';
 import { plain } from './escape.ts';
 import { count, deletedResources, statusStyles } from './labels.ts';
@@ -23,11 +24,8 @@ export function outcomeOf(report: RunReport): Outcome {
   if (status === 'cancelled') return { glyph: '⛔', title: `${ofKind(report, 'Cancelled')}, ${appliedSummary(report)}` };
   if (status === 'expired') return { glyph: '⏭️', title: `${ofKind(report, expiryTitle(report))}, ${appliedSummary(report)}` };
   if (isUnapproved(report)) return { glyph: '⛔', title: `Refused without approval, ${appliedSummary(report)}` };
-  if (kind === 'plan') return planOutcome(report);
-  if (kind === 'drift') return scanOutcome(report);
-  if (kind === 'destroy') return destroyOutcome(report);
-  if (kind === 'recover') return recoverOutcome(report);
-  return kind === 'prune' ? pruneOutcome(report) : applyOutcome(report);
+  const byKind = { plan: planOutcome, apply: applyOutcome, destroy: destroyOutcome, prune: pruneOutcome, drift: scanOutcome, recover: recoverOutcome };
+  return byKind[kind](report);
 }
 
 function expiryTitle({ problem, decisions = [] }: RunReport): string {
@@ -42,7 +40,7 @@ export const isUnapproved = (report: RunReport): boolean => report.status === 'f
 export const waitsForManualStep = (report: RunReport): boolean => report.status === 'partial' && report.lines.some((line) => line.manual !== undefined);
 
 /** Manual steps can be confirmed only while the run is paused. */
-export const acceptsConfirmation = ({ kind, status }: RunReport): boolean => kind !== 'plan' && kind !== 'drift' && status === 'partial';
+export const acceptsConfirmation = ({ kind, status }: RunReport): boolean => !isReadOnly(kind) && status === 'partial';
 
 /** Failed or blocked lines, excluding those that are only blocked by a dependency. */
 export const failedLines = (report: RunReport): readonly LineReport[] =>

@@ -2,7 +2,8 @@
 import { z } from 'zod';
 import { codes } from '../../errors/codes.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import type { RunKind, RunReport, RunStatus } from '../../model/run/report.ts';
+import type { RunReport, RunStatus } from '../../model/run/report.ts';
+import type { RunKind } from '../../model/run/run-kind.ts';
 import { driftLabels, statusStyles } from './labels.ts';
 
 /** Exhaustive by type, because a missing value would be reported as corruption. */

@@ -1,5 +1,7 @@
 import type { Problem } from '../../errors/error.ts';
+import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
+import { isDashboardRun } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
 import { updateDashboardRequest } from '../../store/dashboard/request-store.ts';
@@ -16,11 +18,11 @@ import { rescanRow } from './rescan-row.ts';
 export async function finishDashboardRequest(ports: Ports, tick: DashboardRequest): Promise<void> {
   const run = tick.started === undefined ? undefined : await readRun(ports.table, tick.started);
   if (!run) return;
-  if (run.phase === 'awaiting' && tick.state === 'working') return void (await updateDashboardRequest(ports, tick, { state: 'done', started: run.id }));
-  if (run.phase !== 'done') return;
+  if (isAwaitingApproval(run) && tick.state === 'working') return void (await updateDashboardRequest(ports, tick, { state: 'done', started: run.id }));
+  if (!hasEnded(run)) return;
   const problem = await problemOfRun(ports, run);
   const state = run.outcome === 'complete' || run.outcome === 'partial' ? 'done' : run.outcome === 'expired' ? 'expired' : 'refused';
-  if (state !== 'done' && run.options.ticked) await rescanRow(ports, run);
+  if (state !== 'done' && isDashboardRun(run)) await rescanRow(ports, run);
   if (tick.state === state && problem === undefined) return;
   await updateDashboardRequest(ports, tick, { state, started: run.id, ...(problem ? { say: requestResultText(ports, tick, problem) } : {}) });
 }
@@ -39,6 +41,6 @@ async function problemOfRun({ table }: Pick<Ports, 'table'>, run: Run): Promise<
 
 /** Queues every dashboard request that started or approved the run. Idempotent. */
 export async function wakeDashboardRequests(ports: Pick<Ports, 'table' | 'queues'>, run: Pick<Run, 'id' | 'repository' | 'options' | 'board'>): Promise<void> {
-  if (run.options.ticked === undefined && !run.board) return;
+  if (!isDashboardRun(run) && !run.board) return;
   for (const { tick } of await readRequesters(ports.table, run)) await ports.queues.control({ format: 5, look: 'dashboard', tick, group: run.repository.id });
 }

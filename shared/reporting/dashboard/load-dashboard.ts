@@ -1,6 +1,7 @@
 import type { Policy } from '../../model/config/policy.ts';
 import { rescanDigest, rescanRun } from '../../model/dashboard/checkbox.ts';
 import { formatCheckboxMarker } from '../../model/dashboard/marker.ts';
+import { hasEnded } from '../../model/phase/phase.ts';
 import { runsFor } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { equal } from '../../ports/condition.ts';
@@ -53,7 +54,7 @@ const nameOf = ({ plan, environment, line }: Pick<Row, 'plan' | 'environment' | 
 async function withoutFinishedRun(ports: Ports, row: Row): Promise<Row> {
   if (!row.open) return row;
   const run = await readRun(ports.table, row.open.run);
-  if (run && run.phase !== 'done') return row;
+  if (run && !hasEnded(run)) return row;
   const { open: _open, ...rest } = row;
   await clearOpenRun(ports, row);
   return rest;

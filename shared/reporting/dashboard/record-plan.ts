@@ -1,6 +1,7 @@
 import { type Effect, isWrite } from '../../model/approval/effect.ts';
 import { storeEffects } from '../../model/approval/effects-document.ts';
 import type { Run, RunLine } from '../../model/run/run.ts';
+import { isDashboardRun } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { type Drift, isOlder, type Pending, type Source } from '../../store/dashboard/row.ts';
@@ -15,7 +16,7 @@ export async function recordPlanOnDashboard(ports: Ports, run: Run, lines: reado
   if (!isShownOnDashboard(run)) return;
   const fence = (await readHead(ports.table, runScope(run)))?.settled?.fence ?? 0;
   const source = { run: run.id, commit: run.commit, asOf: { fence, at: run.startedAt } };
-  if (run.options.ticked) return recordOpenRun(ports, run, 'asking');
+  if (isDashboardRun(run)) return recordOpenRun(ports, run, 'asking');
   const native = lines.filter(({ spec }) => spec.stack === undefined);
   await putPlanned(ports, run, rowAddressOf(run), native, source);
   for (const line of lines) if (line.spec.stack) await putPlanned(ports, run, { ...rowAddressOf(run), line: line.spec.id }, [line], source);

@@ -1,6 +1,8 @@
 import type { Code } from '../../errors/codes.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
+import { isDashboardRun } from '../../model/run/run.ts';
+import { appliesPlan, isReadOnly } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { AsOf } from '../../model/scan/scan-options.ts';
 import { mainScope } from '../../plan/scope.ts';
@@ -17,7 +19,7 @@ import { type StackRowResult, stackResultPatch } from './stack-result.ts';
 export const rowAddressOf = ({ repository, plan, environment }: Run) => ({ repository, plan: plan.name, environment });
 
 /** Scans and plan runs change nothing, so they are not shown as in progress. */
-export const isShownOnDashboard = ({ board, kind }: Pick<Run, 'board' | 'kind'>): boolean => board === true && kind !== 'plan' && kind !== 'drift';
+export const isShownOnDashboard = ({ board, kind }: Pick<Run, 'board' | 'kind'>): boolean => board === true && !isReadOnly(kind);
 
 /** Shows the run as running or paused in its rows. Idempotent. */
 export async function recordOpenRun(ports: DashboardPorts, run: Run, rests?: OpenRun['rests']): Promise<void> {
@@ -58,7 +60,7 @@ export async function recordRunEndOnDashboard(ports: DashboardPorts & Pick<Ports
   const asOf = { fence, at: report.finishedAt };
   const stacks = stacksIn(ports, report);
   const known = await rowsOf(ports, run);
-  const unknown = run.options.ticked || report.kind !== 'apply' ? [] : [...stacks.keys()].filter((line) => known.every((at) => at.line !== line));
+  const unknown = isDashboardRun(run) || !appliesPlan(report.kind) ? [] : [...stacks.keys()].filter((line) => known.every((at) => at.line !== line));
   for (const at of [...known, ...unknown.map((line) => ({ ...rowAddressOf(run), line }))]) {
     await updateRow(ports, at, (before) => {
       const { open, ...rest } = before;
@@ -88,7 +90,7 @@ export async function affectsDashboard(
   { board, scope, repository }: Run,
   { kind, status, ...report }: RunReport,
 ): Promise<boolean> {
-  if (kind === 'plan' || kind === 'drift') return false;
+  if (isReadOnly(kind)) return false;
   if (board || scope !== mainScope) return board === true;
   if (status !== 'failed' && !invalidatesRow({ kind, ...report }) && kind !== 'prune') return false;
   return (await table.get(issueKey(repository.id))) !== undefined;
@@ -101,13 +103,13 @@ function applyRunResult(before: RowContent, run: Run, report: RunReport, asOf: A
 function runResultPatch(before: RowContent, run: Run, report: RunReport, asOf: AsOf): RowPatch {
   const { status, kind } = report;
   const source = { run: run.id, commit: run.commit, asOf };
-  if (status === 'complete' && kind === 'apply') return { ...applied(before, run, report, source), lastFailed: undefined };
+  if (status === 'complete' && appliesPlan(kind)) return { ...applied(before, run, report, source), lastFailed: undefined };
   if (status === 'complete' && invalidatesRow(report)) return { ...resetRow, seen: source };
   if (status === 'complete' && kind === 'prune') return { lastFailed: undefined, orphans: undefined };
   if (status === 'complete' || status === 'partial') return { lastFailed: undefined };
   // A failed dashboard request does not invalidate the pending changes.
-  if (status === 'failed' && wroteNothing(report) && !failedOnDrift(report) && !run.options.ticked) return { failed: { ...source, ...failureOf(report) } };
-  const unsure = leftStateUnknown(report) || (failedOnDrift(report) && !run.options.ticked) ? { unsure: true as const } : {};
+  if (status === 'failed' && wroteNothing(report) && !failedOnDrift(report) && !isDashboardRun(run)) return { failed: { ...source, ...failureOf(report) } };
+  const unsure = leftStateUnknown(report) || (failedOnDrift(report) && !isDashboardRun(run)) ? { unsure: true as const } : {};
   if (status !== 'failed' && status !== 'fenced-out') return unsure;
   const { code } = failureOf(report);
   return { ...unsure, lastFailed: { run: run.id, status, code, at: report.finishedAt } };

@@ -1,5 +1,6 @@
-import { isRemoval, type RunReport } from '../../model/run/report.ts';
+import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
+import { isRemoval } from '../../model/run/run-kind.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { failedOnDrift, invalidatesRow, leftStateUnknown } from '../../store/dashboard/run-outcome.ts';
 import { affectsDashboard } from './record-run.ts';

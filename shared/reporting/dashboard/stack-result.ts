@@ -1,5 +1,7 @@
 import type { LineReport, RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
+import { isDashboardRun } from '../../model/run/run.ts';
+import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { Source } from '../../store/dashboard/row.ts';
 import { type RowPatch, resetRow } from '../../store/dashboard/row-patch.ts';
 import type { RowContent } from '../../store/dashboard/row-store.ts';
@@ -14,7 +16,7 @@ export interface StackRowResult {
 /** Updates a stack's row from its own line's result. A stack missing from the report keeps its data, unless the run invalidated all rows. */
 export function stackResultPatch(before: RowContent, run: Run, report: RunReport, source: Source, end: StackRowResult | undefined): RowPatch {
   if (report.status === 'complete' && invalidatesRow(report)) return { ...resetRow, seen: source };
-  if (!end || report.kind !== 'apply') return {};
+  if (!end || !appliesPlan(report.kind)) return {};
   const { status, problem } = end.line;
   const code = problem?.code ?? 'INTERNAL';
   switch (status) {
@@ -28,7 +30,7 @@ export function stackResultPatch(before: RowContent, run: Run, report: RunReport
     case 'error':
     case 'blocked':
       // A failed dashboard request does not invalidate the pending changes, and a failed dependency is reported in its own row.
-      return run.options.ticked || code === 'DEPENDENCY_BLOCKED' ? {} : { failed: { ...source, code, message: problem?.message ?? 'The run failed.' } };
+      return isDashboardRun(run) || code === 'DEPENDENCY_BLOCKED' ? {} : { failed: { ...source, code, message: problem?.message ?? 'The run failed.' } };
     default:
       return {};
   }

@@ -1,4 +1,5 @@
 import { effectsDigest, findPlanDocument } from '../../model/approval/plan-document.ts';
+import { isAwaitingApproval } from '../../model/phase/phase.ts';
 import { approvalRequestOf, type Run } from '../../model/run/run.ts';
 import { absent, all, lacks, present } from '../../ports/condition.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -27,7 +28,7 @@ export async function inheritCard(ports: Ports, run: Run): Promise<void> {
 
 /** Whether the older run still awaits approval for the same effects. */
 async function sameEffects(ports: Ports, run: Run, older: Run): Promise<boolean> {
-  if (!older.question || older.honoured?.q === older.question.q || older.phase !== 'awaiting') return false;
+  if (!older.question || older.honoured?.q === older.question.q || !isAwaitingApproval(older)) return false;
   const [now, before] = await Promise.all([approvalRequestOf(run), older.question].map(({ digest }) => findPlanDocument(ports.objects, digest)));
   if (!now?.document || !before?.document || now.document.kind !== before.document.kind) return false;
   return effectsDigest(now.document) === effectsDigest(before.document);

@@ -1,5 +1,6 @@
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
+import { followsBranch } from '../../model/run/run.ts';
 import { mergeCommentMarker, renderComment } from '../../render/github/comment.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readPublishedIds, savePublishedIds, tryPublish } from './published.ts';
@@ -11,7 +12,7 @@ import { withInstallationName } from './shown-by.ts';
  */
 export async function commentOnMergedPullRequest(ports: Ports, run: Run, report: RunReport): Promise<void> {
   const host = ports.codeHost.surfaces;
-  if (!host || run.pullRequest !== undefined || run.intent !== 'follow' || !hasRequestedApproval(run)) return;
+  if (!host || run.pullRequest !== undefined || !followsBranch(run) || !hasRequestedApproval(run)) return;
   const { told } = await readPublishedIds(ports, run);
   await tryPublish(ports, run, async () => {
     const pullRequest = await ports.codeHost.mergedPullRequest(run.repository, run.commit);

@@ -1,5 +1,8 @@
+import { isAwaitingApproval, isIdle } from '../../model/phase/phase.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run, RunLine } from '../../model/run/run.ts';
+import { isDashboardRun } from '../../model/run/run.ts';
+import { appliesPlan, hasSeparateCheck, initialKind, kindTraits } from '../../model/run/run-kind.ts';
 import { renderAfterMerge } from '../../render/github/after-merge.ts';
 import { checkName, MAX_CHECK_TEXT_BYTES, type OpenCheck, renderCheck, renderInProgress } from '../../render/github/check.ts';
 import { pruneCommentMarker, renderComment } from '../../render/github/comment.ts';
@@ -23,7 +26,7 @@ export async function publish(ports: Ports, run: Run, report: RunReport): Promis
   if (run.options.afterMerge) return showAfterMerge(ports, run, report);
   await showResultOnCard(ports, run, report);
   if (!isPublished(ports, run)) return;
-  if (run.options.ticked) return showDashboardRequest(ports, run, report);
+  if (isDashboardRun(run)) return showDashboardRequest(ports, run, report);
   if (report.kind === 'prune') return showPruned(ports, run, report);
   await commentOnMergedPullRequest(ports, run, report);
   const known = await readPublishedIds(ports, run);
@@ -34,7 +37,7 @@ export async function publish(ports: Ports, run: Run, report: RunReport): Promis
 
 /** Plans, recoveries, scans and runs of uncommitted plan files are not published to GitHub. */
 const isPublished = (ports: Ports, run: Run): boolean =>
-  ports.codeHost.surfaces !== undefined && run.intent !== 'plan' && run.intent !== 'recover' && run.intent !== 'drift' && run.plan.object === undefined;
+  ports.codeHost.surfaces !== undefined && kindTraits[initialKind(run.intent)].check !== 'none' && run.plan.object === undefined;
 
 /** Such runs post no comment and only complete a check they already started. */
 const hasNothingToReport = (report: RunReport): boolean =>
@@ -43,7 +46,7 @@ const hasNothingToReport = (report: RunReport): boolean =>
 /** Whether this run, or the run it retries, started the check and no other run has taken it over. */
 function ownsCheck(run: Run, { check }: PublishedIds): boolean {
   if (check?.commit === run.commit) return check.run === undefined || check.run === run.id || check.run === run.retryOf;
-  return run.kind === 'apply' || run.retryOf !== undefined;
+  return appliesPlan(run.kind) || run.retryOf !== undefined;
 }
 
 /** A prune posts its own comment, and its own check if it requires approval. The scope's comment and check are unchanged. */
@@ -102,14 +105,14 @@ async function showCheck(ports: Ports, run: Run, report: RunReport, known: Publi
 /** Branch protection accepts `neutral`, so the check of an apply that waits for a provider stays in progress. */
 function checkOfReport(ports: Ports, run: Run, report: RunReport, note?: string): ShownCheck {
   const { conclusion, ...shown } = renderCheck(withInstallationName(ports, report), note);
-  if (report.kind === 'apply' && report.status === 'partial' && !waitsForManualStep(report) && !hasOwnCheck(run)) return { ...shown, status: 'in_progress' };
+  if (appliesPlan(report.kind) && report.status === 'partial' && !waitsForManualStep(report) && !hasOwnCheck(run)) return { ...shown, status: 'in_progress' };
   // The commit can still be the pull request's head, or become it again.
-  const abandoned = report.status === 'superseded' && run.pullRequest !== undefined && run.kind === 'apply';
+  const abandoned = report.status === 'superseded' && run.pullRequest !== undefined && appliesPlan(run.kind);
   return { ...shown, status: 'completed', conclusion: abandoned ? 'cancelled' : conclusion };
 }
 
 /** Prunes and dashboard requests report under another name, and leave the environment's check alone. */
-const hasOwnCheck = (run: Run): boolean => run.kind === 'prune' || run.options.ticked !== undefined;
+const hasOwnCheck = (run: Run): boolean => hasSeparateCheck(run.kind) || isDashboardRun(run);
 
 /** Completes the check of a waiting run that was superseded, unless its successor has taken that check over. */
 export async function publishSuperseded(ports: Ports, run: Run, report: RunReport): Promise<void> {
@@ -144,7 +147,7 @@ export async function publishLockWaits(ports: Ports, run: Run, lines: readonly R
 /** Adds a note to a check in response to a button click. The run's next update replaces it. */
 export async function publishNote(ports: Ports, run: Run, note: string, check: number): Promise<void> {
   if (!isPublished(ports, run)) return;
-  const hasReport = run.phase === 'awaiting' || run.phase === 'waiting' || run.phase === 'done';
+  const hasReport = isAwaitingApproval(run) || isIdle(run);
   await tryPublish(ports, run, async () => {
     const fixed = { name: checkNameOf(run), commit: run.commit, externalId: run.id };
     const shown = hasReport
@@ -175,7 +178,7 @@ async function upsertCheck(ports: Ports, run: Run, shown: ShownCheck, { check: k
 
 /** Completes the check of a run that lost its lease, unless the new holder runs the same commit and so owns the check. */
 export async function publishFencedOut(ports: Ports, run: Run, report: RunReport, holder: string): Promise<void> {
-  if (!isPublished(ports, run) || (run.kind !== 'apply' && !run.gated)) return;
+  if (!isPublished(ports, run) || (!appliesPlan(run.kind) && !run.gated)) return;
   if ((await readRun(ports.table, holder))?.commit === run.commit) return;
   await endCheck(ports, run, report, {});
 }

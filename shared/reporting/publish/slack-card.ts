@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Code } from '../../errors/codes.ts';
 import { problemOf } from '../../errors/error.ts';
+import { hasEnded } from '../../model/phase/phase.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { approvalRequestOf, type Run } from '../../model/run/run.ts';
 import type { Chat, ChatMessage, ChatMessageRef } from '../../ports/chat.ts';
@@ -63,7 +64,7 @@ export async function refreshClickedCard(ports: Ports, run: Run, clicked: ChatMe
   if (known.channel === clicked.channel && known.ts === clicked.ts) {
     // mutation-point: slack.repair-card
     if (known.passedTo !== undefined) await refreshNewOwnersCard(ports, known);
-    return run.phase === 'done' ? repairCard(ports, run) : undefined;
+    return hasEnded(run) ? repairCard(ports, run) : undefined;
   }
   await trySlack(ports, run, () => chat.update(clicked, duplicateCard(blockIdOf(run, 'stray'))));
 }

@@ -3,8 +3,8 @@ import { isWrite, sortEffects } from '../../model/approval/effect.ts';
 import { type PlanDocument, type PlanDrift, type PlannedLine, planFormat, storePlan } from '../../model/approval/plan-document.ts';
 import { isKeep, type PlanValue } from '../../model/config/plan.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
-import { isRemoval } from '../../model/run/report.ts';
 import type { LineSpec, Run, RunLine } from '../../model/run/run.ts';
+import { isRemoval } from '../../model/run/run-kind.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readPlanState } from '../../store/runs/plan-state.ts';
 

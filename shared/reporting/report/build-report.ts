@@ -4,16 +4,19 @@ import { toolOutputAdvice } from '../../engine/stacks/diagnostics.ts';
 import type { Code } from '../../errors/codes.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
+import { isRollingBack } from '../../model/phase/phase.ts';
 import { cancelledHint } from '../../model/run/cancelled-hint.ts';
-import { isRemoval, type LineReport, type LineStatus, type ManualTodo, type RunReport, type RunStatus } from '../../model/run/report.ts';
+import type { LineReport, LineStatus, ManualTodo, RunReport, RunStatus } from '../../model/run/report.ts';
 import type { LineResult, Run, RunLine } from '../../model/run/run.ts';
+import { hasCrashed } from '../../model/run/run.ts';
+import { appliesPlan, isRemoval, kindOf } from '../../model/run/run-kind.ts';
 import { type LineDrift, mergeLineDrift } from './drift-of-lines.ts';
 
 /** Combines a line's apply result with its rollback result. */
 function mergedResult(line: RunLine): LineResult {
   const now = line.result ?? { status: 'skipped', changes: [], outputs: {} };
   const before = line.applied;
-  if (line.phase !== 'rolling-back' || !before) return now;
+  if (!isRollingBack(line) || !before) return now;
   const notes = { ...before.notes, ...now.notes };
   const left = now.kept ? { kept: now.kept } : {};
   if (now.status === 'rollback_failed') return { ...before, status: 'rollback_failed', notes, ...left, ...(now.problem ? { problem: now.problem } : {}) };
@@ -76,7 +79,7 @@ export function firstFailure(lines: readonly RunLine[]): { readonly line: string
 
 /** Derives the round's status from its stop cause and line results. */
 export function roundStatus(run: Run, lines: readonly RunLine[]): RunStatus {
-  if (run.stopping?.cause === 'died') return 'failed';
+  if (hasCrashed(run)) return 'failed';
   if (run.stopping?.cause === 'superseded' || run.stopping?.cause === 'cancelled') return run.stopping.cause;
   const results = lines.map(mergedResult);
   const failed = results.some((result) => hasFailed(result) || (isRemoval(run.kind) && result.status === 'skipped' && !result.moved));
@@ -88,7 +91,7 @@ export function roundStatus(run: Run, lines: readonly RunLine[]): RunStatus {
 export function mustRollBack(run: Run, lines: readonly RunLine[]): boolean {
   // A crash while entering rollback may already have moved results to `applied`.
   const statuses = lines.map((line) => (line.applied ?? line.result)?.status);
-  return run.kind === 'apply' && (statuses.includes('failed') || statuses.includes('blocked'));
+  return appliesPlan(run.kind) && (statuses.includes('failed') || statuses.includes('blocked'));
 }
 
 export interface ReportInput {
@@ -173,7 +176,7 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
   return {
     format: 1,
     run: run.id,
-    kind: run.kind ?? (run.intent === 'follow' ? 'apply' : run.intent),
+    kind: kindOf(run),
     status: input.status,
     round: run.round,
     repository: { id: run.repository.id, owner: run.repository.owner, name: run.repository.name },

@@ -1,5 +1,6 @@
-import { isRemoval, type ReportedApprovalRequest, type RunReport } from '../../model/run/report.ts';
+import type { ReportedApprovalRequest, RunReport } from '../../model/run/report.ts';
 import type { Run, RunLine } from '../../model/run/run.ts';
+import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { diffWithPreviousRequest } from '../../store/approvals/previous-request.ts';

@@ -1,4 +1,6 @@
+import { hasEnded, isAwaitingApproval, isIdle } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
+import { isDashboardRun } from '../../model/run/run.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { latestRuns } from '../runs/latest-runs.ts';
 import { readStaleRecords } from './stale-plans.ts';
@@ -21,7 +23,7 @@ export async function explainClosedRequest(store: Reads, repository: string, pre
 export async function explainClosedRequestInRun(store: Reads, run: Run, prefix: string): Promise<string | undefined> {
   if (run.question?.digest.startsWith(prefix)) {
     const name = short(run.question.digest);
-    return isPausedOrDone(run)
+    return isIdle(run)
       ? `Plan ${name} is no longer waiting for approval: run ${short(run.id)} has ended as ${run.outcome}.${supersededReason(run)}`
       : `Plan ${name} has already been decided: run ${short(run.id)} is running (${run.phase}).`;
   }
@@ -31,8 +33,6 @@ export async function explainClosedRequestInRun(store: Reads, run: Run, prefix: 
   return `Plan ${short(stop.approved)} became stale ${next}: run ${short(run.id)} is ${run.outcome ?? run.phase}.`;
 }
 
-const isPausedOrDone = ({ phase }: Pick<Run, 'phase'>): boolean => phase === 'done' || phase === 'waiting';
-
 function supersededReason({ outcome, problem, stopping }: Run): string {
   const why = problem ?? stopping?.problem;
   return outcome === 'superseded' && why ? ` ${why.message}` : '';
@@ -40,14 +40,14 @@ function supersededReason({ outcome, problem, stopping }: Run): string {
 
 export function nextStepHint(run: Pick<Run, 'id' | 'phase' | 'outcome' | 'options'>): string | undefined {
   const id = short(run.id);
-  if (run.phase === 'awaiting') return undefined;
-  if (run.phase !== 'done') return `Run \`lockkeeper cancel ${id}\` to stop the run before its next write.`;
+  if (isAwaitingApproval(run)) return undefined;
+  if (!hasEnded(run)) return `Run \`lockkeeper cancel ${id}\` to stop the run before its next write.`;
   switch (run.outcome) {
     case 'rejected':
     case 'expired':
     case 'cancelled':
     case 'failed':
-      return run.options.ticked ? 'Select the checkbox on the dashboard again.' : `Run \`lockkeeper retry ${id}\` to plan again and request a new approval.`;
+      return isDashboardRun(run) ? 'Select the checkbox on the dashboard again.' : `Run \`lockkeeper retry ${id}\` to plan again and request a new approval.`;
     case 'superseded':
     case 'stale':
       return 'Run `lockkeeper runs` to list pending approvals.';

@@ -1,5 +1,6 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Decision } from '../../model/approval/decision.ts';
+import { isAwaitingApproval } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { latestRuns } from '../runs/latest-runs.ts';
@@ -22,7 +23,7 @@ type Reads = Pick<BasePorts, 'table'>;
 const minPrefixLength = 12;
 
 export async function listPendingApprovals(store: Reads, repository: string): Promise<PendingApproval[]> {
-  return (await listOpenRequests(store, repository)).filter(({ run }) => run.phase === 'awaiting');
+  return (await listOpenRequests(store, repository)).filter(({ run }) => isAwaitingApproval(run));
 }
 
 /**

@@ -1,7 +1,8 @@
 import type { Code } from '../../errors/codes.ts';
 import type { CheckboxKind } from '../../model/dashboard/checkbox.ts';
 import type { ShownChange } from '../../model/op/op.ts';
-import type { RunKind, RunStatus } from '../../model/run/report.ts';
+import type { RunStatus } from '../../model/run/report.ts';
+import type { RunKind } from '../../model/run/run-kind.ts';
 import type { AsOf } from '../../model/scan/scan-options.ts';
 import type { Item } from '../../ports/table.ts';
 import { assertReadableItem, isRecord, isText } from '../../table/damaged.ts';

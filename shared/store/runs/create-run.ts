@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Run } from '../../model/run/run.ts';
+import { initialKind, isScan, kindTraits } from '../../model/run/run-kind.ts';
 import { absent } from '../../ports/condition.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { runKey } from '../../table/keys.ts';
@@ -30,13 +31,17 @@ export async function createRun(ports: Pick<BasePorts, 'table' | 'ids' | 'queues
   const startedAt = new Date(now).toISOString();
   const due = { status: 'open', since: startedAt };
   // Scans are frequent, so they are indexed separately from other runs.
-  const listed = { repo: run.repository.id, order: `${run.intent === 'drift' ? 'scan' : 'run'}#${startedAt}` };
-  const format = run.options.restore ? 5 : formatOf(run);
+  const listed = { repo: run.repository.id, order: `${isScan(run.intent) ? 'scan' : 'run'}#${startedAt}` };
+  const format = formatOf(run);
   const fixed = { ...run, item: 'run', format, id, phase: 'preparing', round: 1, startedAt, ttl: Math.floor(now / 1000) + runLifetime };
   await write(ports, runKey(id), (writeId) => ({ put: { ...fixed, ...due, ...listed, version: writeId } }), absent);
   await queueStep(ports, { id, repository: run.repository });
   return id;
 }
 
-const formatOf = ({ intent, options }: NewRun): number =>
-  intent === 'drift' || options.ticked ? 4 : options.afterMerge || options.undo !== undefined ? 3 : intent === 'prune' || intent === 'recover' ? 2 : 1;
+/** The lowest format that older versions either handle correctly or refuse. See `parseRun`. */
+function formatOf({ intent, options }: NewRun): number {
+  if (options.restore) return 5;
+  const ofOptions = options.ticked ? 4 : options.afterMerge || options.undo !== undefined ? 3 : 1;
+  return Math.max(ofOptions, kindTraits[initialKind(intent)].format);
+}

@@ -38,7 +38,7 @@ export function limitDeployWait(run: Run, result: LineResult, now: number): Line
 
 /** Starts polling and the deadline for a wait that an earlier version stored without them. */
 export async function addDeadlineToStoredWait(ports: BasePorts, run: Run): Promise<void> {
-  if (run.phase !== 'waiting' || run.deployWaits !== undefined) return;
+  if (run.deployWaits !== undefined) return;
   const now = ports.clock.now();
   const deployWaits = deployWaitsOf(run, await readLinesOfRound(ports.table, run), now);
   if (Object.keys(deployWaits).length > 0) await saveRun(ports, run, { deployWaits, since: new Date(now).toISOString() });

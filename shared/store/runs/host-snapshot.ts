@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
-import { isRemoval } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
+import { isRemoval } from '../../model/run/run-kind.ts';
 import { policyPath } from '../../policy/policy-file.ts';
 import type { CodeHost } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';

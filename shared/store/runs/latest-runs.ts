@@ -1,3 +1,4 @@
+import { hasEnded } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { readRun } from './run-store.ts';
@@ -16,7 +17,7 @@ const maxCheckedScans = 20;
 /** Eventually consistent; use for display only. */
 export async function runningScans({ table }: Pick<BasePorts, 'table'>, repository: string): Promise<readonly Pick<Run, 'plan' | 'environment' | 'board'>[]> {
   const listed = await table.list({ index: 'repo', partition: repository, prefix: 'scan#', newestFirst: true, limit: maxCheckedScans });
-  return (listed as unknown as readonly Run[]).filter(({ phase }) => phase !== 'done');
+  return (listed as unknown as readonly Run[]).filter((run) => !hasEnded(run));
 }
 
 async function listedRuns({ table }: Pick<BasePorts, 'table'>, repository: string, prefix: string): Promise<Run[]> {

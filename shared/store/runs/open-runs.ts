@@ -1,5 +1,7 @@
-import { isRemoval } from '../../model/run/report.ts';
+import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
+import { followsBranch } from '../../model/run/run.ts';
+import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../ledger/head.ts';
@@ -16,12 +18,12 @@ export function canSupersede(newer: Run, older: Run): boolean {
   const { ticked } = newer.options;
   if (ticked) return older.options.ticked?.box === ticked.box;
   // mutation-point: request.superseded-by
-  return !isRemoval(newer.kind) || newer.intent === 'follow' || newer.kind === older.kind;
+  return !isRemoval(newer.kind) || followsBranch(newer) || newer.kind === older.kind;
 }
 
 export async function otherOpenRuns(ports: Ports, run: Run, openRuns: readonly string[]): Promise<Run[]> {
   const others = await Promise.all(openRuns.filter((id) => id !== run.id).map((id) => readRun(ports.table, id)));
-  return others.flatMap((other) => (other && other.phase !== 'done' ? [other] : []));
+  return others.flatMap((other) => (other && !hasEnded(other) ? [other] : []));
 }
 
 /** A newer open run that supersedes this run. */
@@ -34,7 +36,7 @@ export async function newerOpenRun(ports: Ports, run: Run): Promise<Run | undefi
 export async function olderAwaitingRun(ports: Ports, run: Run): Promise<Run | undefined> {
   const head = await readHead(ports.table, runScope(run));
   const awaiting = (await otherOpenRuns(ports, run, head?.openRuns ?? [])).filter(
-    (other) => other.phase === 'awaiting' && isNewer(run, other) && canSupersede(run, other),
+    (other) => isAwaitingApproval(other) && isNewer(run, other) && canSupersede(run, other),
   );
   return awaiting.reduce<Run | undefined>((newest, other) => (newest && isNewer(newest, other) ? newest : other), undefined);
 }

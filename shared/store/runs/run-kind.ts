@@ -1,5 +1,5 @@
-import type { RunKind } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
+import type { RunKind } from '../../model/run/run-kind.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { saveRunOrRetry } from './run-store.ts';
 

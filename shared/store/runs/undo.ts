@@ -1,6 +1,8 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import { type Entry, isOneTimeEntry, isOrphan } from '../../model/ledger/entry.ts';
+import { hasEnded, isWaitingForEvent } from '../../model/phase/phase.ts';
 import type { Run, RunOptions } from '../../model/run/run.ts';
+import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { createRun, type NewRun } from './create-run.ts';
 
@@ -17,11 +19,11 @@ interface UndoOptions {
  */
 export function buildUndoRun(run: Run, { busy = 'wait', restore }: UndoOptions = {}): NewRun {
   const short = run.id.slice(0, 12);
-  if (run.phase !== 'done') {
-    const message = `Run ${short} cannot be undone because it has not ended (${run.phase === 'waiting' ? 'waiting for an event' : run.phase}).`;
+  if (!hasEnded(run)) {
+    const message = `Run ${short} cannot be undone because it has not ended (${isWaitingForEvent(run) ? 'waiting for an event' : run.phase}).`;
     throw new LockkeeperError({ code: 'RUN_NOT_OVER', message, hint: `Run \`lockkeeper cancel ${short}\` first.` });
   }
-  if (run.kind !== 'apply') {
+  if (!appliesPlan(run.kind)) {
     const message = `Run ${short} is a ${run.kind ?? run.intent} run and created nothing to undo.`;
     throw new LockkeeperError({ code: 'USAGE', message, hint: 'Run `lockkeeper runs` to find the id of an apply.' });
   }

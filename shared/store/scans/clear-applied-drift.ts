@@ -1,6 +1,8 @@
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
+import { isDashboardRun } from '../../model/run/run.ts';
+import { appliesPlan } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { inBatches } from '../../table/in-batches.ts';
@@ -13,7 +15,7 @@ import { updateDriftState } from './update-drift-state.ts';
  * Blocked, accepted and skipped lines keep their findings.
  */
 export async function clearAppliedDrift(ports: Ports, run: Run, report: RunReport, ledger: readonly LedgerLine[]): Promise<void> {
-  if (!run.watched || report.kind !== 'apply') return;
+  if (!run.watched || !appliesPlan(report.kind)) return;
   const scope = runScope(run);
   const clean = new Set(report.lines.filter((line) => isDone(line) && hasReadLiveState(ports, run, line)).map(({ id }) => id));
   const known = [...(await readDriftStates(ports.table, scope)).values()].filter((one) => clean.has(one.line) && hasFindings(one));
@@ -37,7 +39,7 @@ function hasReadLiveState({ registry }: Pick<Ports, 'registry'>, { options }: Ru
 
 /** A dashboard request changes only these addresses, so other drift on the same lines remains. Undefined for runs that cover whole lines. */
 async function approvedAddresses({ table }: Pick<Ports, 'table'>, run: Run): Promise<ReadonlySet<string> | undefined> {
-  if (!run.options.ticked) return undefined;
+  if (!isDashboardRun(run)) return undefined;
   const lines = await readLinesOfRound(table, run);
   return new Set(lines.flatMap(({ spec }) => (spec.approved ?? []).map(({ address }) => address)));
 }

@@ -8,8 +8,9 @@ import { verifyLedgerComplete } from '../../lifecycle/prepare/verify-ledger.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
-import { isRemoval } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
+import { followsBranch, isDashboardRun } from '../../model/run/run.ts';
+import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { type Head, saveHead } from '../../store/ledger/head.ts';
@@ -37,8 +38,8 @@ export const loadApprovedWork = (ports: Ports, run: Run): Promise<ApprovedWork |
   (isRemoval(run.kind) ? loadApprovedRemoval : loadApprovedApply)(ports, run);
 
 async function loadApprovedApply(ports: Ports, run: Run): Promise<ApprovedWork | undefined> {
-  const ticked = run.options.ticked ? await loadRequestedPlan(ports, run) : undefined;
-  const loaded = run.options.ticked ? ticked?.loaded : await loadPlanOrEndRun(ports, run);
+  const ticked = isDashboardRun(run) ? await loadRequestedPlan(ports, run) : undefined;
+  const loaded = isDashboardRun(run) ? ticked?.loaded : await loadPlanOrEndRun(ports, run);
   if (!loaded) return undefined;
   return {
     policy: loaded.policy,
@@ -47,7 +48,7 @@ async function loadApprovedApply(ports: Ports, run: Run): Promise<ApprovedWork |
     plan: (again, protects) => planForApproval(ports, again, loaded, protects, ticked && effectsByLine(ticked.effects)),
     async takeScope({ tenure, head, decided }) {
       // A manual run with no changes supersedes nothing. An event-driven run always defines the scope's desired state.
-      if (decided || run.intent === 'follow') await supersedeOlderRuns(ports, run);
+      if (decided || followsBranch(run)) await supersedeOlderRuns(ports, run);
       if (head.tombstone) await saveHead(ports, runScope(run), tenure, head, {}, ['tombstone']);
     },
     prepare(saved, tenure, approved) {

@@ -5,7 +5,7 @@ import { requestApprovalOutput } from '../../lifecycle/control/task-tokens.ts';
 import { approvalExpiredProblem, endAwaitingRun } from '../../lifecycle/finish/end-awaiting.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
-import { approvalRequestOf, type Run } from '../../model/run/run.ts';
+import { approvalRequestOf, isDashboardRun, type Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readDecisions } from '../../store/approvals/decision.ts';
 import { findActiveFreeze } from '../../store/freezes/active-freeze.ts';
@@ -37,7 +37,7 @@ export async function consumeApproval(
     // mutation-point: approval.freeze-after-consume
     if (await findActiveFreeze(ports, { ...run, protects })) return returnToAwaiting(ports, run, protects);
   }
-  if (consumed && !begun && run.options.ticked && consumed.decisions.length === 0) {
+  if (consumed && !begun && isDashboardRun(run) && consumed.decisions.length === 0) {
     // The environment became protected after the dashboard request, so approval is now required.
     if (protects.length > 0 && (run.protects ?? []).length === 0) return replanForApproval(ports, run);
     if (protects.length === 0 && !(await recheckDashboardRequest(ports, run, policy))) return undefined;

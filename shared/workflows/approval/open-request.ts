@@ -3,6 +3,7 @@ import { requestApprovalOutput } from '../../lifecycle/control/task-tokens.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { registerOpenRun, supersededProblem, supersedeOlderRuns } from '../../lifecycle/finish/supersede.ts';
 import { checkStillCurrent, type OutdatedVerdict } from '../../lifecycle/prepare/check-commit.ts';
+import { hasEnded } from '../../model/phase/phase.ts';
 import { approvalRequestOf, type Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { wakeDashboardRequests } from '../../reporting/dashboard/finish-request.ts';
@@ -54,7 +55,7 @@ export async function reopenForDecisions(ports: Ports, run: Run): Promise<boolea
 async function closeUnlessAwaiting(ports: Ports, run: Run): Promise<boolean> {
   const { q, digest } = approvalRequestOf(run);
   const now = await readRun(ports.table, run.id);
-  if (now && now.phase !== 'done' && now.question?.q === q && now.question.digest === digest && now.honoured?.q !== q) return true;
+  if (now && !hasEnded(now) && now.question?.q === q && now.question.digest === digest && now.honoured?.q !== q) return true;
   await closeApprovalRequest(ports, { q, digest, run: run.id });
   return false;
 }

@@ -5,7 +5,7 @@ import { approvalExpiredProblem, endAwaitingRun } from '../../lifecycle/finish/e
 import { supersededProblem } from '../../lifecycle/finish/supersede.ts';
 import { checkStillCurrent } from '../../lifecycle/prepare/check-commit.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
-import { approvalRequestOf, isCancelled, type Run } from '../../model/run/run.ts';
+import { approvalRequestOf, isCancelled, isDashboardRun, type Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { recordRequesterApprovals } from '../../reporting/dashboard/requesters.ts';
 import { publish } from '../../reporting/publish/publish.ts';
@@ -38,7 +38,7 @@ export async function processApprovalRequest(ports: Ports, parked: Run, task?: {
   if (parked.stopping) return endAwaitingRun(ports, parked, isCancelled(parked) ? 'cancelled' : parked.stopping.cause === 'died' ? 'failed' : 'superseded');
   // Create the request if a crash after the phase swap prevented it.
   if (!question) return (await publishApprovalRequest(ports, parked)) ? processApprovalRequest(ports, parked, task) : undefined;
-  if (parked.options.ticked) await recordRequesterApprovals(ports, parked, { q, digest });
+  if (isDashboardRun(parked)) await recordRequesterApprovals(ports, parked, { q, digest });
   const newer = await newerOpenRun(ports, parked);
   // mutation-point: request.newer-run
   if (newer) return endAwaitingRun(ports, parked, 'superseded', { problem: supersededProblem(newer) });

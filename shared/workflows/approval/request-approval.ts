@@ -5,7 +5,7 @@ import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { endRun } from '../../lifecycle/finish/end-run.ts';
 import { finalizeAs, hasApplied } from '../../lifecycle/finish/finalize-early.ts';
 import { findPlanDocument, type PlanDocument, wouldWrite } from '../../model/approval/plan-document.ts';
-import { isRechecking, type Run, type RunLine } from '../../model/run/run.ts';
+import { isDashboardRun, isRechecking, type Run, type RunLine } from '../../model/run/run.ts';
 import { recordPlanOnDashboard } from '../../reporting/dashboard/record-plan.ts';
 import { publish } from '../../reporting/publish/publish.ts';
 import { buildAndStorePlan } from '../../reporting/report/build-plan-document.ts';
@@ -59,7 +59,7 @@ async function requestApproval(
   // mutation-point: request.number
   const q = (run.question?.q ?? 0) + 1;
   // In an unprotected environment the dashboard request authorizes the run. The approval check validates it.
-  const needsNoApproval = !wouldWrite(document) || (run.options.ticked !== undefined && run.protects?.length === 0);
+  const needsNoApproval = !wouldWrite(document) || (isDashboardRun(run) && run.protects?.length === 0);
   const expiresAt = (needsNoApproval ? run.options.ticked?.expiresAt : undefined) ?? ports.clock.now() + (run.expiresMs ?? 0);
   const question = { q, digest, expiresAt };
   const step = freedStep(run);

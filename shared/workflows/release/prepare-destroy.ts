@@ -9,6 +9,7 @@ import { storeRemovalSecrets } from '../../lifecycle/prepare/store-secrets.ts';
 import { takeLease } from '../../lifecycle/prepare/take-lease.ts';
 import { verifyLedgerComplete } from '../../lifecycle/prepare/verify-ledger.ts';
 import type { Run } from '../../model/run/run.ts';
+import { followsBranch } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { dropNotes, type Head, readHead, saveHead } from '../../store/ledger/head.ts';
@@ -31,10 +32,10 @@ export async function prepareDestroy(ports: Ports, initial: Run): Promise<void> 
   const ledger = await readLedger(ports.table, scope);
   const gate = await removalGate(ports, initial, ledger);
   if (gate.is === 'asked') return prepareRemovalForApproval(ports, initial, 'destroy', ledger, gate);
-  if (initial.intent !== 'follow' && (await endIfFrozen(ports, { ...initial, kind: 'destroy' }))) return;
+  if (!followsBranch(initial) && (await endIfFrozen(ports, { ...initial, kind: 'destroy' }))) return;
   const problem = gate.is === 'refused' ? gate.problem : undefined;
   // A closed pull request ends its open runs even if the destroy is refused (P6). A refused manual destroy does not.
-  if (problem && initial.intent === 'follow') await supersedeOpenRuns(ports, initial, ((await readHead(ports.table, scope)) as Head).openRuns);
+  if (problem && followsBranch(initial)) await supersedeOpenRuns(ports, initial, ((await readHead(ports.table, scope)) as Head).openRuns);
   if (problem) return closeEarly(ports, { ...initial, kind: 'destroy' }, 'failed', problem.message, problem);
 
   const run = await setRunKind(ports, initial, 'destroy', held.tookOver);

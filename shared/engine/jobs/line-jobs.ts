@@ -1,0 +1,48 @@
+import type { LinePhase } from '../../model/phase/phase.ts';
+import type { JobOutcome, Run, RunLine } from '../../model/run/run.ts';
+import { isCancelled } from '../../model/run/run.ts';
+import { kindOf, type RunKind } from '../../model/run/run-kind.ts';
+import { opOf } from '../../runtime/line-call.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { runApplyJob } from '../apply/apply-job.ts';
+import { redeployLine } from '../redeploy/redeploy-job.ts';
+import { redeployRestored } from '../restore/redeploy.ts';
+import { applyStackLine } from '../stacks/apply.ts';
+import { hasBegunTool } from '../stacks/run.ts';
+import type { RunSecrets } from '../values/run-secrets.ts';
+import { runPlanJob } from './plan-job.ts';
+import { planRemovalLine } from './plan-removal.ts';
+import { runScanJob } from './scan-line.ts';
+import { runUndoJob } from './undo-job.ts';
+
+type LineJob = (ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets) => Promise<JobOutcome>;
+
+const applyLine: LineJob = (ports, run, line, secrets) => {
+  if (line.spec.redeploy) return redeployLine(ports, run, line, secrets);
+  return (opOf(ports, line.spec).stack ? applyStackLine : runApplyJob)(ports, run, line, secrets);
+};
+
+const undoLine: LineJob = (ports, run, line, secrets) => (line.spec.redeploy?.afterRestore ? redeployRestored : runUndoJob)(ports, run, line, secrets);
+
+/** Cancelling stops a removal, unlike a rollback (P1). A tool job that has already started must still be stopped and recorded. */
+const removeLine: LineJob = async (ports, run, line, secrets) => {
+  if (!isCancelled(run)) return undoLine(ports, run, line, secrets);
+  if (line.spec.stack && (await hasBegunTool(ports, run, line))) return runUndoJob(ports, run, line, secrets);
+  return { result: { changes: [], outputs: {}, status: 'skipped' } };
+};
+
+/** The worker's part of each run kind: the job that handles one line, by phase. */
+const lineJobs: Readonly<Record<RunKind, Partial<Record<LinePhase, LineJob>>>> = {
+  plan: { planning: runPlanJob },
+  apply: { planning: runPlanJob, applying: applyLine, 'rolling-back': undoLine },
+  destroy: { planning: planRemovalLine, applying: removeLine },
+  prune: { planning: planRemovalLine, applying: removeLine },
+  drift: { planning: runScanJob },
+  recover: {},
+};
+
+export const runLineJob: LineJob = (ports, run, line, secrets) => {
+  const job = lineJobs[kindOf(run)][line.phase];
+  if (!job) throw new Error(`${kindOf(run)} runs have no line job for phase ${line.phase}`);
+  return job(ports, run, line, secrets);
+};

@@ -1,0 +1,23 @@
+import type { Run } from '../../model/run/run.ts';
+import { publishLockWaits } from '../../reporting/publish/publish.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { completeLine, queueLines } from '../../store/runs/phase.ts';
+import { readLinesOfRound } from '../../store/runs/run-store.ts';
+
+/** Recovers from lost messages: repeats the completion step of finished lines and queues ready lines that have no live claim (P2). */
+export async function requeueOpenWork(ports: Ports, run: Run, open: readonly { line: string; after: readonly string[] }[]): Promise<void> {
+  const lines = (await readLinesOfRound(ports.table, run)).filter((line) => line.phase === run.phase);
+  await publishLockWaits(ports, run, lines);
+  const finished = lines.filter((line) => line.result !== undefined);
+  const holding = new Set(open.flatMap((work) => [work.line, ...work.after]));
+  // mutation-point: phase.repeat-tails
+  for (const line of finished.filter((one) => holding.has(one.spec.id))) await completeLine(ports, run, line);
+  const now = ports.clock.now();
+  const idle = new Set(lines.filter((line) => line.result === undefined && line.until + 2 * ports.timing.skew < now).map((line) => line.spec.id));
+  await queueLines(
+    ports,
+    run,
+    // mutation-point: phase.requeue-ready
+    open.filter((work) => work.after.length === 0 && idle.has(work.line)).map((work) => work.line),
+  );
+}

@@ -1,0 +1,40 @@
+import { isWaitOver } from '../lifecycle/control/poll-deployment.ts';
+import { releaseAndWake } from '../lifecycle/control/release.ts';
+import { resumeRun } from '../lifecycle/control/resume.ts';
+import { watchRedeploy } from '../lifecycle/control/watch-redeploy.ts';
+import { afterWait } from '../lifecycle/finish/end-run.ts';
+import { endWaiting } from '../lifecycle/finish/end-waiting.ts';
+import type { Run } from '../model/run/run.ts';
+import { isCancelled } from '../model/run/run.ts';
+import { wakeDashboardRequests } from '../reporting/dashboard/finish-request.ts';
+import { rescanFromStoredReport } from '../reporting/dashboard/rescan-after-run.ts';
+import { publishAfterOutage } from '../reporting/publish/publish-after-outage.ts';
+import { repairCard } from '../reporting/publish/slack-card.ts';
+import type { Ports } from '../runtime/ports.ts';
+import { closeApprovalRequest } from '../store/approvals/approval-request.ts';
+import { addDeadlineToStoredWait } from '../store/runs/deploy-wait.ts';
+
+/** Resumes a waiting run if it is due. Otherwise repeats the follow-up of its pause, which a crash may have interrupted. */
+export async function resumeIfDue(ports: Ports, run: Run): Promise<void> {
+  if (isCancelled(run)) return void (await endWaiting(ports, run, 'cancelled', run.stopping?.problem));
+  await repairCard(ports, run);
+  if (isResumeDue(ports, run) || (await isWaitOver(ports, run))) return void (await resumeRun(ports, run));
+  await afterWait(ports, run);
+  await publishAfterOutage(ports, run);
+  await addDeadlineToStoredWait(ports, run);
+}
+
+/** Completes cleanup that a crash may have interrupted after the run ended, or retries a failed destroy that is due. */
+export async function cleanUpEndedRun(ports: Ports, run: Run): Promise<void> {
+  if (run.question && run.honoured?.q !== run.question.q) await closeApprovalRequest(ports, { ...run.question, run: run.id });
+  await repairCard(ports, run);
+  if (isResumeDue(ports, run)) return void (await resumeRun(ports, run));
+  await releaseAndWake(ports, run);
+  await publishAfterOutage(ports, run);
+  await wakeDashboardRequests(ports, run);
+  await rescanFromStoredReport(ports, run);
+  await watchRedeploy(ports, run);
+}
+
+/** A provider's rate limit has ended, or a failed destroy is due for retry. */
+const isResumeDue = (ports: Ports, run: Run): boolean => run.resumeAt !== undefined && run.resumeAt <= ports.clock.now();

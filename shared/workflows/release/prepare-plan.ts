@@ -1,0 +1,45 @@
+import type { Problem } from '../../errors/error.ts';
+import { closeEarly } from '../../lifecycle/finish/close-early.ts';
+import { checkCommitAge } from '../../lifecycle/prepare/check-commit.ts';
+import { type LoadedPlan, loadPlanOrEndRun, protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
+import { prepareLines } from '../../lifecycle/prepare/prepare-lines.ts';
+import { validateRecreate } from '../../lifecycle/prepare/validate-recreate.ts';
+import { predecessorOf } from '../../lifecycle/transfer/predecessor.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { findActiveFreeze, frozenProblem } from '../../store/freezes/active-freeze.ts';
+import { readHead } from '../../store/ledger/head.ts';
+import { syncScanSchedules } from '../../store/scans/update-schedule.ts';
+import { scopeKey } from '../../table/keys.ts';
+
+/** A plan takes no lease. An outdated commit is planned with a warning. */
+export async function preparePlan(ports: Ports, run: Run): Promise<void> {
+  const loaded = await loadForRun(ports, run);
+  if (!loaded) return;
+  const head = await readHead(ports.table, runScope(run));
+  const age = head ? await checkCommitAge(ports, run, head) : undefined;
+  const stale: Problem[] = age?.is === 'stale' ? [{ code: 'STALE', message: age.why }] : [];
+  const predecessor = await predecessorOf(ports, run);
+  // Show the approvals that an apply would require.
+  const protects = protectedEnvironments(ports, run, loaded);
+  const freeze = await findActiveFreeze(ports, { ...run, protects });
+  const before = predecessor ? { predecessor: scopeKey(predecessor) } : {};
+  const protection = protects.length > 0 ? { protects } : {};
+  await prepareLines(ports, run, loaded, {
+    kind: 'plan',
+    warnings: [...loaded.warnings, ...stale, ...(freeze ? [frozenProblem(freeze)] : [])],
+    ...before,
+    ...protection,
+  });
+}
+
+/** Loads the plan and validates the run's options. Returns undefined if that ended the run. */
+export async function loadForRun(ports: Ports, run: Run): Promise<LoadedPlan | undefined> {
+  const loaded = await loadPlanOrEndRun(ports, run);
+  if (!loaded) return undefined;
+  await syncScanSchedules(ports, run.repository, loaded.policy);
+  const problem = await validateRecreate(ports, run, loaded.lines);
+  if (problem) await closeEarly(ports, run, 'failed', problem.message, problem);
+  return problem ? undefined : loaded;
+}

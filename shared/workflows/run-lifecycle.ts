@@ -1,0 +1,127 @@
+/**
+ * The life of a run: what the controller does in each phase, and what differs by run kind.
+ *
+ *     plan, scan          preparing → planning → settling → done
+ *     without approval    preparing → applying → settling → done
+ *     with approval       preparing → planning → awaiting → guarding → applying → settling → done
+ *
+ *     failed apply        applying → rolling-back → settling
+ *     stale plan          guarding or applying → preparing, in a new round
+ *     external event      settling → waiting → preparing (guarding if approved), in a new round
+ */
+
+import { requeueOpenWork } from '../lifecycle/control/open-work.ts';
+import type { StateMachineTask } from '../lifecycle/control/receive-task.ts';
+import { closeEarly } from '../lifecycle/finish/close-early.ts';
+import { failIfLedgerUnreadable } from '../lifecycle/finish/end-unreadable.ts';
+import { finalizePlan, finalizeRun } from '../lifecycle/finish/finalize.ts';
+import { verifyScopeReadable } from '../lifecycle/prepare/verify-ledger.ts';
+import type { Phase } from '../model/phase/phase.ts';
+import type { Run } from '../model/run/run.ts';
+import { hasCrashed, isCancelled, isRechecking } from '../model/run/run.ts';
+import { appliesPlan, initialKind, kindOf, type RunKind } from '../model/run/run-kind.ts';
+import { roundStatus } from '../reporting/report/build-report.ts';
+import type { Ports } from '../runtime/ports.ts';
+import { isStale } from '../store/approvals/stale-plans.ts';
+import { readOpenWork } from '../store/runs/phase.ts';
+import { freeStep, readLinesOfRound, saveRunOrRetry } from '../store/runs/run-store.ts';
+import { checkApprovalOrBreakGlass } from './approval/break-glass.ts';
+import { processApprovalRequest } from './approval/process-request.ts';
+import { resumeRecheck } from './approval/recheck.ts';
+import { replan } from './approval/replan.ts';
+import { finishPlanning } from './approval/request-approval.ts';
+import { cleanUpEndedRun, resumeIfDue } from './idle-steps.ts';
+import { recover } from './recover/recover.ts';
+import { prepareApply } from './release/prepare-apply.ts';
+import { prepareDestroy } from './release/prepare-destroy.ts';
+import { preparePlan } from './release/prepare-plan.ts';
+import { preparePrune } from './release/prepare-prune.ts';
+import { needsRollback, rollBack } from './release/rollback.ts';
+import { finalizeScan } from './scan/finalize-scan.ts';
+import { prepareScan } from './scan/prepare-scan.ts';
+
+type Step = (ports: Ports, run: Run, task?: StateMachineTask) => Promise<void>;
+
+/** The controller's part of a run kind. Its line jobs are in engine/jobs/line-jobs.ts, so that the worker's bundle has no controller code. */
+interface Workflow {
+  /** Starts a round: enters `planning` or `applying`, or ends the run. Checks made before taking the lease are repeated under it (P3). */
+  readonly prepare: Step;
+  /** Stores and publishes the round's result, then ends or pauses the run. */
+  readonly finalize: Step;
+}
+
+const workflows: Readonly<Record<RunKind, Workflow>> = {
+  // mutation-point: plan.read-only
+  plan: { prepare: inReadableScope(preparePlan), finalize: finalizePlan },
+  apply: { prepare: inReadableScope(prepareApply), finalize: finalizeRun },
+  destroy: { prepare: inReadableScope(prepareDestroy), finalize: finalizeRun },
+  prune: { prepare: inReadableScope(preparePrune), finalize: finalizeRun },
+  drift: { prepare: prepareScan, finalize: finalizeScan },
+  // A recovery has no line jobs and ends in its first step.
+  recover: { prepare: recover, finalize: finalizeRun },
+};
+
+/** The control step of each phase. Every step can be repeated after a crash. */
+export const phaseSteps: Readonly<Record<Phase, Step>> = {
+  preparing: unlessStopped((ports, run) => (isRechecking(run) ? resumeRecheck : workflows[initialKind(run.intent)].prepare)(ports, run)),
+  planning: afterAllLines(async (ports, run) => {
+    if (isCancelled(run)) return endCancelled(ports, run);
+    return run.gated ? finishPlanning(ports, run, await readLinesOfRound(ports.table, run)) : startFinalizing(ports, run);
+  }),
+  awaiting: (ports, run, task) => processApprovalRequest(ports, run, task?.step === 'ask' ? task : undefined),
+  guarding: unlessStopped(checkApprovalOrBreakGlass),
+  applying: afterAllLines(async (ports, run) => {
+    if (run.gated && !isCancelled(run) && (await isStaleWithoutFailure(ports, run))) return replan(ports, run);
+    if ((await needsRollback(ports, run)) && (await rollBack(ports, run))) return;
+    await startFinalizing(ports, run);
+  }),
+  'rolling-back': afterAllLines(startFinalizing),
+  settling: (ports, run) => workflows[kindOf(run)].finalize(ports, run),
+  waiting: resumeIfDue,
+  done: cleanUpEndedRun,
+};
+
+function inReadableScope(prepare: Step): Step {
+  return async (ports, run) => {
+    await verifyScopeReadable(ports, run);
+    await prepare(ports, run);
+  };
+}
+
+/** Wraps a step that precedes the round's line jobs, so that a cancelled or crashed run ends instead. */
+function unlessStopped(step: Step): Step {
+  return (ports, run) => {
+    if (isCancelled(run)) return endCancelled(ports, run);
+    return hasCrashed(run) ? endCrashedPrepare(ports, run) : failIfLedgerUnreadable(ports, run, () => step(ports, run));
+  };
+}
+
+/** Runs `next` once every line has a result, so no job can still be running (P1.4). Until then, requeues any lost work. */
+function afterAllLines(next: Step): Step {
+  return async (ports, run) => {
+    const open = await readOpenWork(ports, run);
+    // mutation-point: phase.done-check
+    if (open.length === 0) return next(ports, run);
+    await requeueOpenWork(ports, run, open);
+    await freeStep(ports, run);
+  };
+}
+
+async function startFinalizing(ports: Ports, run: Run): Promise<void> {
+  await phaseSteps.settling(ports, await saveRunOrRetry(ports, run, { phase: 'settling', since: new Date(ports.clock.now()).toISOString() }));
+}
+
+const endCancelled = (ports: Ports, run: Run): Promise<void> => closeEarly(ports, run, 'cancelled', 'The run was cancelled.', run.stopping?.problem);
+
+/** Rolls back earlier rounds, or ends the run if they created nothing (P1). Approved changes from earlier rounds are kept, as after any failed replan. */
+async function endCrashedPrepare(ports: Ports, run: Run): Promise<void> {
+  if (appliesPlan(run.kind) && !run.gated && (await rollBack(ports, run))) return;
+  await closeEarly(ports, run, 'failed', 'The run crashed while preparing.', run.problem);
+}
+
+/** A stale plan is replanned unless a line or an awaited event also failed (P7). */
+async function isStaleWithoutFailure(ports: Ports, run: Run): Promise<boolean> {
+  const status = roundStatus(run, await readLinesOfRound(ports.table, run));
+  // mutation-point: phase.failure-beats-stale
+  return (await isStale(ports, run)) && status !== 'failed' && status !== 'superseded';
+}
