@@ -1,6 +1,7 @@
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
-import { isRemoval, type RunReport, type RunStatus } from '../../../shared/model/run/report.ts';
+import type { RunReport, RunStatus } from '../../../shared/model/run/report.ts';
+import { isRemoval } from '../../../shared/model/run/run-kind.ts';
 import { approvalsText, blockingFreeze, expiresDuringFreeze, retryApprovalHint } from '../../../shared/render/text/approval-text.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';
 import { failedLines, waitsForManualStep } from '../../../shared/render/text/outcome.ts';

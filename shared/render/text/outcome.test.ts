@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { changeOf, lineOf, reportOf } from '../../../test/support/reports/report.ts';
-import type { LineStatus, RunKind, RunReport, RunStatus } from '../../model/run/report.ts';
+import type { LineStatus, RunReport, RunStatus } from '../../model/run/report.ts';
+import type { RunKind } from '../../model/run/run-kind.ts';
 import { outcomeOf } from './outcome.ts';
 
 const withLines = (...statuses: LineStatus[]): Partial<RunReport> => ({ lines: statuses.map((status, at) => lineOf(`line-${at}`, { status })) });

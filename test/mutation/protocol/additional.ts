@@ -17,7 +17,7 @@ export const additionalMutants: readonly ProtocolMutant[] = [
     breaks: 'I7',
     caughtBy: { scenario: 'approval' },
   },
-  { name: 'a plan run applies changes', edits: [skip('plan.read-only')], breaks: 'I4', caughtBy: { scenario: 'plan' } },
+  { name: 'a plan run applies changes', edits: [replace('plan.read-only', '$_($target)', '{{apply.prepare}}')], breaks: 'I4', caughtBy: { scenario: 'plan' } },
   {
     name: 'an unmanaged resource is adopted without permission',
     edits: [setCondition('adopt.needs-permission', 'true')],
