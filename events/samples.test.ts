@@ -57,20 +57,20 @@ const foreign = {
   'slack-block-actions': blockActions,
 };
 
-describe('samples of the messages that cross a boundary', () => {
+describe('sample messages', () => {
   it.each(Object.entries(strict))('%s parses to itself', (name, schema) => {
     expect(schema.parse(sample(name))).toEqual(sample(name));
   });
 
-  it.each(Object.entries(strict))('%s with a key nobody knows is refused', (name, schema) => {
+  it.each(Object.entries(strict))('%s rejects an unknown key', (name, schema) => {
     expect(schema.safeParse({ ...(sample(name) as object), surprise: 1 }).success).toBe(false);
   });
 
-  it.each(Object.entries(strict))('%s of a newer format is refused', (name, schema) => {
+  it.each(Object.entries(strict))('%s rejects a newer format', (name, schema) => {
     expect(schema.safeParse({ ...(sample(name) as object), format: 99 }).success).toBe(false);
   });
 
-  it.each(Object.entries(foreign))('%s parses, whatever else its sender adds to it', (name, schema) => {
+  it.each(Object.entries(foreign))('%s tolerates extra fields', (name, schema) => {
     expect(schema.safeParse({ ...(sample(name) as object), surprise: 1 }).success).toBe(true);
   });
 

@@ -18,7 +18,7 @@ describe('the allow-list', () => {
     ['acme/storefront2', false],
     ['*/storefront', false],
     ['129626', false],
-  ])('%j lets acme/storefront in: %s', (text, allowed) => {
+  ])('%j allows acme/storefront: %s', (text, allowed) => {
     expect(allowList(text)(storefront)).toBe(allowed);
   });
 });

@@ -9,7 +9,7 @@ import { handler } from './handler.ts';
 let secret = 'a secret of the webhook';
 const body = readFileSync(new URL('../../events/samples/github-pull-request.json', import.meta.url), 'utf8');
 
-/** AWS as far as the webhook uses it: what was asked, by operation. */
+/** Requests received by the fake AWS endpoint. */
 const asked: { operation: string; input: Record<string, unknown> }[] = [];
 const answers: Record<string, (input: Record<string, unknown>) => object> = {
   GetSecretValue: () => ({ SecretString: secret }),
@@ -57,7 +57,7 @@ function deliver(signedWith = secret) {
   return handler({ headers, body, isBase64Encoded: false } as unknown as APIGatewayProxyEventV2, {} as Context);
 }
 
-it('reads its secret once, and then answers with one put and one message a delivery', async () => {
+it('reads its secret once, then makes one put and one send per delivery', async () => {
   const written = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   expect((await deliver()).statusCode).toBe(202);
   expect((await deliver()).statusCode).toBe(202);

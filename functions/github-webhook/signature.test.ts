@@ -14,7 +14,7 @@ describe('the signature of a delivery', () => {
     expect(isSignedBy(documented.secret, Buffer.from(documented.body), documented.header)).toBe(true);
   });
 
-  it('is over the raw bytes, not over text: bytes that are no UTF-8 verify', () => {
+  it('covers the raw bytes, including invalid UTF-8', () => {
     const bytes = Buffer.from([0x7b, 0xff, 0xfe, 0x7d]);
     const header = `sha256=${createHmac('sha256', 'k').update(bytes).digest('hex')}`;
     expect(isSignedBy('k', bytes, header)).toBe(true);
@@ -33,7 +33,7 @@ describe('the signature of a delivery', () => {
     expect(isSignedBy(documented.secret, Buffer.from(documented.body), header)).toBe(false);
   });
 
-  it('refuses to work with an empty secret, with which anybody could sign [SEC-59]', () => {
+  it('throws for an empty secret [SEC-59]', () => {
     const forged = `sha256=${createHmac('sha256', '').update('x').digest('hex')}`;
     expect(() => isSignedBy('', Buffer.from('x'), forged)).toThrow('empty');
   });

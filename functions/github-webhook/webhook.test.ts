@@ -67,15 +67,15 @@ const changed = (text: string, change: (payload: Record<string, Record<string, u
   change(payload);
   return JSON.stringify(payload);
 };
-/** The sample of a comment with another text, author or place. */
+/** The sample comment payload with overrides. */
 const comment = (change: (comment: Record<string, unknown>) => object, more: object = {}) => {
   const payload = JSON.parse(sample('github-issue-comment'));
   return JSON.stringify({ ...payload, comment: change(payload.comment), ...more });
 };
 const touched = () => [table.calls.length, queues.sent.length];
 
-describe('a delivery that starts something', () => {
-  it('is recorded and queued with two calls, then answered 202 with the intake [SEC-5]', async () => {
+describe('an accepted delivery', () => {
+  it('is stored and queued in two calls, and returns 202 with the event id [SEC-5]', async () => {
     const answer = await send();
 
     expect(answer.statusCode).toBe(202);
@@ -85,7 +85,7 @@ describe('a delivery that starts something', () => {
     expect(lines).toHaveLength(1);
   });
 
-  it('leaves an item that the controller can parse, due from now on', async () => {
+  it('stores a valid item that is due immediately', async () => {
     await send();
 
     const { pk: _pk, sk: _sk, ...item } = table.peek(`RUN#${inboundEventId(delivery)}`, 'META') ?? { pk: '', sk: '' };
@@ -107,7 +107,7 @@ describe('a delivery that starts something', () => {
     expect(inboundEvent.parse(item).repository).toEqual({ id: '1296269', owner: 'acme', name: 'storefront', defaultBranch: 'main' });
   });
 
-  it('keeps of a deployment what the controller needs, and no query of its address', async () => {
+  it('stores a deployment without the URL’s query', async () => {
     await send({ body: sample('github-deployment-status'), event: 'deployment_status' });
 
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
@@ -120,7 +120,7 @@ describe('a delivery that starts something', () => {
     });
   });
 
-  it('keeps that a pull request goes to another branch, in a format that older code hands back', async () => {
+  it('stores a base branch change in a newer format', async () => {
     expect((await send({ body: sample('github-pull-request-edited') })).statusCode).toBe(202);
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
     expect(inboundEvent.safeParse(item).error).toBeUndefined();
@@ -130,7 +130,7 @@ describe('a delivery that starts something', () => {
   it.each([
     ['another repository', { id: 7 }],
     ['a fork that is gone', null],
-  ])('says that the head lies in a fork: %s', async (_, repo) => {
+  ])('detects a fork: %s', async (_, repo) => {
     await send({
       body: changed(pullRequest, (payload) => {
         (payload['pull_request']?.['head'] as Record<string, unknown>)['repo'] = repo;
@@ -149,7 +149,7 @@ describe('a delivery that starts something', () => {
     ],
     ['"Re-run all checks"', 'check_suite', 'github-check-suite', { suite: { sha: '6dcb09b5b57875f334f61aebed695e2e4193db5e' } }],
     ['a comment that asks for a retry, without its text', 'issue_comment', 'github-issue-comment', { comment: { pullRequest: 42, id: 1 } }],
-  ])('keeps of %s what the controller needs, in the newer format', async (_, event, name, kept) => {
+  ])('stores the required fields of %s in a newer format', async (_, event, name, kept) => {
     expect((await send({ body: sample(name), event })).statusCode).toBe(202);
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
     expect(inboundEvent.safeParse(item).error).toBeUndefined();
@@ -160,7 +160,7 @@ describe('a delivery that starts something', () => {
   it.each([
     ['an edit', (body: string) => body],
     ['an edit that emptied it', (body: string) => body.replace('"body": "<!-- lockkeeper:dashboard v=\\"1\\" -->\\r\\n**0 pending**"', '"body": ""')],
-  ])('keeps of %s of the dashboard that it was, and nothing of its text', async (_, change) => {
+  ])('stores %s of the dashboard without its body', async (_, change) => {
     const body = change(sample('github-issues'));
     expect((await send({ body, event: 'issues' })).statusCode).toBe(202);
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
@@ -169,7 +169,7 @@ describe('a delivery that starts something', () => {
     expect(JSON.stringify(item)).not.toContain('pending');
   });
 
-  it.each(['/lockkeeper retry', '  /lockkeeper retry  ', '/lockkeeper  retry\r\nplease'])('listens to the comment %j', async (body) => {
+  it.each(['/lockkeeper retry', '  /lockkeeper retry  ', '/lockkeeper  retry\r\nplease'])('accepts the comment %j', async (body) => {
     expect((await send({ body: comment((one) => ({ ...one, body })), event: 'issue_comment' })).statusCode).toBe(202);
   });
 
@@ -178,7 +178,7 @@ describe('a delivery that starts something', () => {
     ['  /lockkeeper  reconcile\tenv \r\nplease', { verb: 'reconcile', line: 'env' }],
     ['/lockkeeper accept env until 7d the vendor  asked', { verb: 'accept', line: 'env', until: '7d', reason: 'the vendor asked' }],
     ['/lockkeeper accept env for ever', { verb: 'accept', line: 'env', reason: 'for ever' }],
-  ])('hears in the comment %j what is said about a line, in a format that older code hands back', async (body, said) => {
+  ])('parses the line command %j and stores it in a newer format', async (body, said) => {
     expect((await send({ body: comment((one) => ({ ...one, body })), event: 'issue_comment' })).statusCode).toBe(202);
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
     expect(inboundEvent.safeParse(item).error).toBeUndefined();
@@ -189,7 +189,7 @@ describe('a delivery that starts something', () => {
     ['a:3f2a9c81e4d0Vb3x_Q', { verb: 'approve', digest: '3f2a9c81e4d0', question: 'Vb3x_Q' }],
     ['r:3f2a9c81e4d0Vb3x_Q', { verb: 'reject', digest: '3f2a9c81e4d0', question: 'Vb3x_Q' }],
     ['reconcile', { verb: 'reconcile' }],
-  ])('keeps of the pressed button %s what it says and on which check [SEC-85]', async (identifier, pressed) => {
+  ])('stores the clicked button %s and its check [SEC-85]', async (identifier, pressed) => {
     const body = sample('github-check-run-pressed').replace('a:3f2a9c81e4d0Vb3x_Q', identifier);
     expect((await send({ body, event: 'check_run' })).statusCode).toBe(202);
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
@@ -201,7 +201,7 @@ describe('a delivery that starts something', () => {
     ['/lockkeeper withdraw 3f2a9c81e4d0', { verb: 'withdraw', of: '3f2a9c81e4d0' }],
     ['/lockkeeper cancel 91c122b75469\r\nbecause', { verb: 'cancel', of: '91c122b75469' }],
     ['/lockkeeper  undo 91c122b75469', { verb: 'undo', of: '91c122b75469' }],
-  ])('hears the wish in the comment %j, in a format that older code hands back', async (text, wished) => {
+  ])('parses the run command %j and stores it in a newer format', async (text, wished) => {
     const body = comment((one) => ({ ...one, body: text }), { issue: { number: 42, state: 'closed', pull_request: {} } });
     expect((await send({ body, event: 'issue_comment' })).statusCode).toBe(202);
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
@@ -214,7 +214,7 @@ describe('a delivery that starts something', () => {
     ['/lockkeeper approve 3f2a9c81e4d0', { verdict: 'approve', digest: '3f2a9c81e4d0' }],
     ['/lockkeeper  reject 3f2a9c81\r\nbecause', { verdict: 'reject', digest: '3f2a9c81' }],
     ['/lockkeeper approve', { verdict: 'approve', digest: '(none)' }],
-  ])('hears the answer in the comment %j, on a merged pull request too', async (text, answered) => {
+  ])('parses the decision %j, also on a merged pull request', async (text, answered) => {
     const body = comment((one) => ({ ...one, body: text }), { issue: { number: 42, state: 'closed', pull_request: {} } });
     expect((await send({ body, event: 'issue_comment' })).statusCode).toBe(202);
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
@@ -227,7 +227,7 @@ describe('a delivery that starts something', () => {
     expect((await send({ base64: true })).statusCode).toBe(202);
   });
 
-  it('delivered again writes nothing new and is queued again without a look', async () => {
+  it('is queued again on redelivery, without a read or a new item', async () => {
     await send();
     const first = table.items();
     table.calls.length = 0;
@@ -240,21 +240,21 @@ describe('a delivery that starts something', () => {
     expect(queues.sent[1]).toEqual(queues.sent[0]);
   });
 
-  it('whose record got no answer is put once more, and there is one intake', async () => {
+  it('retries the put after a lost response and stores one event', async () => {
     table.faults.loseAnswer(() => true, 'done');
     expect((await send()).statusCode).toBe(202);
     expect(table.items()).toHaveLength(1);
     expect(queues.sent).toHaveLength(1);
   });
 
-  it('is answered 503 when the table stays silent, and nothing is queued', async () => {
+  it('returns 503 and queues nothing if DynamoDB does not respond', async () => {
     table.faults.loseAnswer(() => true, 'never', 2);
     expect((await send()).statusCode).toBe(503);
     expect(queues.sent).toHaveLength(0);
     expect(lines.map((line) => line.level)).toEqual(['error']);
   });
 
-  it('that died between record and queue stays due, and its redelivery is queued', async () => {
+  it('stays due after a crash before queuing, and is queued on redelivery', async () => {
     queues.faults.fail(() => true, new Error('the queue is away'));
     expect((await send()).statusCode).toBe(503);
     expect(await table.table.list({ index: 'due', partition: 'recorded' })).toHaveLength(1);
@@ -265,7 +265,7 @@ describe('a delivery that starts something', () => {
   });
 });
 
-describe('a delivery that starts nothing', () => {
+describe('an ignored or rejected delivery', () => {
   const tooLarge = ' '.repeat(MAX_BODY_BYTES + 1);
   const notAllowed = 'other/repository';
   const wrong = signed('something else');
@@ -349,25 +349,25 @@ describe('a delivery that starts nothing', () => {
     expect(lines[0]?.fields['status']).toBe(status);
   });
 
-  it('takes a body of exactly the limit', async () => {
+  it('accepts a body of exactly the size limit', async () => {
     const body = pullRequest + ' '.repeat(MAX_BODY_BYTES - Buffer.byteLength(pullRequest));
     expect((await send({ body })).statusCode).toBe(202);
   });
 
-  it('never says in its log what the secret is or what signature it expected [SEC-58]', async () => {
+  it('never logs the secret or the expected signature [SEC-58]', async () => {
     await send({ signature: wrong });
     expect(JSON.stringify(lines)).not.toContain(secret);
     expect(JSON.stringify(lines)).not.toContain(signed(pullRequest).slice(7));
   });
 
-  it('answers 503 while its secret cannot be read, and stores nothing', async () => {
+  it('returns 503 and stores nothing if the secret cannot be read', async () => {
     const answer = await send({ secret: () => Promise.reject(new Error('no secret today')) });
     expect(answer.statusCode).toBe(503);
     expect(touched()).toEqual([0, 0]);
   });
 });
 
-describe('every payload that GitHub is known to have sent', () => {
+describe('a recorded GitHub payload', () => {
   const definitions: { name: string; examples: object[] }[] = createRequire(import.meta.url)('@octokit/webhooks-examples');
   const examples = definitions.flatMap(({ name, examples }) => examples.map((payload, at) => ({ name, at, payload })));
 
@@ -378,7 +378,7 @@ describe('every payload that GitHub is known to have sent', () => {
     expect(table.items()).toMatchObject([{ format: 8, mergeGroup: { sha: payload.merge_group.head_sha, branch: expect.toSatisfy(isQueueBranch) } }]);
   });
 
-  it('is answered below 500, and what it leaves parses', async () => {
+  it('returns a status below 500 and stores only valid items', async () => {
     expect(examples.length).toBeGreaterThan(300);
     const seen = new Map<number, number>();
     for (const { name, at, payload } of examples) {

@@ -11,7 +11,7 @@ const canary = 'canary-in-a-message-4711';
 const wake = { format: 1, run: 'r-1', group: '7101' } as const;
 const line = { ...wake, round: 1, phase: 'applying', line: 'a' } as const;
 
-/** What one body makes of a job: whether its message comes back, and what was said of it. */
+/** Runs a job on one message body. Returns whether it will be retried, and the log. */
 async function handled(which: 'control' | 'lines' | 'dead', body: string, { broken }: { broken?: Error } = {}) {
   const bench = openWorkbench();
   const handBack = async (): Promise<void> => undefined;
@@ -37,33 +37,33 @@ async function handled(which: 'control' | 'lines' | 'dead', body: string, { brok
   return { back: batchItemFailures.length > 0, errors: bench.logged.filter(({ level }) => level === 'error'), bench };
 }
 
-describe('a message that nobody can read', () => {
-  it.each(['control', 'lines', 'dead'] as const)('is kept in the queue %s, and the log says which one, why, and what to do', async (which) => {
+describe('an unreadable message', () => {
+  it.each(['control', 'lines', 'dead'] as const)('stays in the %s queue and is logged with the cause and a hint', async (which) => {
     const { back, errors } = await handled(which, `{"format": 1, "run": "${canary}"`);
     expect(back).toBe(true);
     expect(errors).toEqual([
       {
         level: 'error',
-        message: 'a message cannot be read',
+        message: 'cannot parse the queue message',
         fields: {
           messageId: 'm-7',
           queue: 'control',
           receives: 3,
           code: 'MESSAGE_UNREADABLE',
-          why: 'The message is no JSON.',
-          hint: expect.stringContaining('deploy the version that sent it'),
+          why: 'The queue message is not valid JSON.',
+          hint: expect.stringContaining('Deploy the version that sent it'),
         },
       },
     ]);
   });
 
-  it('is told where it is wrong, and nothing of what stands there is repeated (I1)', async () => {
+  it('is logged with the invalid fields but not their values (I1)', async () => {
     const { errors } = await handled('lines', JSON.stringify({ ...line, round: canary, [canary]: canary }));
-    expect(errors[0]?.fields?.['why']).toBe('The message is of no format that this version knows: round (invalid_type), as a whole (unrecognized_keys).');
+    expect(errors[0]?.fields?.['why']).toBe('This version does not support the queue message’s format: round (invalid_type), body (unrecognized_keys).');
     expect(JSON.stringify(errors)).not.toContain(canary);
   });
 
-  it('is told of also where the function has no world to work in', async () => {
+  it('is logged even if the ports cannot be created', async () => {
     const { back, errors } = await handled('control', JSON.stringify(wake), { broken: new Error('the variable TABLE_NAME is not set') });
     expect(back).toBe(true);
     expect(errors.map(({ fields }) => fields)).toMatchObject([{ run: 'r-1', code: 'INTERNAL', why: 'the variable TABLE_NAME is not set' }]);
@@ -71,7 +71,7 @@ describe('a message that nobody can read', () => {
 });
 
 describe('a job that fails', () => {
-  it('says of which run and line, and hides what its world knows as secret (I1)', async () => {
+  it('logs the run and line, with secrets masked (I1)', async () => {
     const bench = openWorkbench();
     const world = bench.world();
     world.redactor.register(canary);
@@ -84,11 +84,11 @@ describe('a job that fails', () => {
     const { batchItemFailures } = await job({ Records: [recordOf({ queue: 'lines', message: line, at: 0 }, 1, 'm-1')] } as SQSEvent, {} as Context);
     expect(batchItemFailures).toHaveLength(1);
     expect(bench.logged).toMatchObject([
-      { level: 'error', message: 'a job failed: its message comes again', fields: { run: 'r-1', line: 'a', why: 'the store said [REDACTED]' } },
+      { level: 'error', message: 'job failed; the message will be retried', fields: { run: 'r-1', line: 'a', why: 'the store said [REDACTED]' } },
     ]);
   });
 
-  it('and only has to come again is handed back, and is no failure to tell of', async () => {
+  it('with RetryLater is requeued without an error log', async () => {
     const bench = openWorkbench();
     const world = bench.world();
     const table = { ...world.table, get: () => Promise.reject(new RetryLater('somebody is at it', 7)) };

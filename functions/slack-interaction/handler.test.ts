@@ -30,7 +30,7 @@ afterAll(async () => {
   await aws.stop();
 });
 
-/** As AWS answers: the client compares the digest of a message with its own. */
+/** The SQS client verifies the message digest in the response. */
 function answerOf(operation: string, input: Record<string, unknown>): object {
   if (operation === 'GetSecretValue') return { SecretString: JSON.stringify({ botToken, signingSecret }) };
   if (operation === 'SendMessage') return { MessageId: 'm-1', MD5OfMessageBody: createHash('md5').update(String(input['MessageBody'])).digest('hex') };
@@ -49,7 +49,7 @@ const click = (secret = signingSecret) =>
     {} as Context,
   );
 
-it('reads its secret once, and then answers with one put and one message a click', async () => {
+it('reads its secret once, then makes one put and one send per click', async () => {
   const written = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   expect((await click()).statusCode).toBe(200);
   expect((await click()).statusCode).toBe(200);

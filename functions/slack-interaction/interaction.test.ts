@@ -52,7 +52,7 @@ function open({ setUp = true, lose = 0, full = false }: { setUp?: boolean; lose?
 const forged = (request: SlackRequest, headers: Record<string, string>): APIGatewayProxyEventV2 =>
   eventOf({ ...request, headers: { ...request.headers, ...headers } });
 
-test('a click is recorded and queued: two calls, and an empty answer', async () => {
+test('a click is stored and queued in two calls, with an empty response', async () => {
   const { take, click, calls, memory, sent } = open();
   expect(await take(eventOf(click()))).toBe(200);
   expect(calls).toEqual(['put', 'send']);
@@ -68,7 +68,7 @@ test('a click is recorded and queued: two calls, and an empty answer', async () 
   expect(sent).toEqual([{ format: 1, run: item?.['id'], group: '7101' }]);
 });
 
-test('what lets anybody answer in Slack is neither stored nor logged', async () => {
+test('the response URL is neither stored nor logged', async () => {
   const { take, click, memory, logged } = open();
   const request = click();
   expect(decodeURIComponent(request.body)).toContain('responseurlsecret');
@@ -76,7 +76,7 @@ test('what lets anybody answer in Slack is neither stored nor logged', async () 
   expect(JSON.stringify([memory.items(), logged])).not.toMatch(/responseurl|hooks\.slack|trigger|verification-token|v0=/);
 });
 
-test('a body that comes as base64 is signed as the bytes it was', async () => {
+test('a base64 body is verified after decoding', async () => {
   const { take, click } = open();
   const { headers, body } = click();
   expect(await take({ ...eventOf({ headers, body: Buffer.from(body).toString('base64') }), isBase64Encoded: true })).toBe(200);
@@ -95,7 +95,7 @@ test.each<[string, (request: SlackRequest) => APIGatewayProxyEventV2]>([
   expect(calls).toEqual([]);
 });
 
-test('a request is taken for five minutes, either way, and no longer', async () => {
+test('the timestamp must be within five minutes of now', async () => {
   const old = open();
   const request = old.click();
   old.clock.advance(300_000);
@@ -109,7 +109,7 @@ test('a request is taken for five minutes, either way, and no longer', async () 
   expect([older.calls, early.calls]).toEqual([[], []]);
 });
 
-test('the very same request a second time is answered and not queued (I10) [SEC-62]', async () => {
+test('a duplicate request is acknowledged but not queued (I10) [SEC-62]', async () => {
   const { take, click, sent, calls } = open();
   const request = click();
   await take(eventOf(request));
@@ -118,7 +118,7 @@ test('the very same request a second time is answered and not queued (I10) [SEC-
   expect(calls).toEqual(['put', 'send', 'put']);
 });
 
-test('told once more with a signature of its own, a click is still one (I10)', async () => {
+test('a redelivered click with a new signature is stored once (I10)', async () => {
   const { take, click, sent, clock } = open();
   const payload = approve();
   await take(eventOf(click(payload)));
@@ -127,14 +127,14 @@ test('told once more with a signature of its own, a click is still one (I10)', a
   expect(sent).toHaveLength(1);
 });
 
-test('a put whose answer was lost is sent again, and queued', async () => {
+test('a put is retried after a lost response, and the click is queued', async () => {
   const { take, click, calls, memory } = open({ lose: 1 });
   expect(await take(eventOf(click()))).toBe(200);
   expect(calls).toEqual(['put', 'put', 'send']);
   expect(memory.items()).toHaveLength(1);
 });
 
-test('where it cannot be recorded or queued, Slack tells whoever clicked', async () => {
+test('a storage or queue failure returns an error to Slack', async () => {
   const silent = open({ lose: 2 });
   expect(await silent.take(eventOf(silent.click()))).toBe(503);
   const full = open({ full: true });
@@ -147,13 +147,13 @@ test.each<[string, object]>([
   ['a button whose value is none of ours', approve({ value: '{}' })],
   ['a digest that is none', approve({ value: JSON.stringify({ repository: '7101', ...question, digest: 'b' }) })],
   ['a dialog', { type: 'view_submission', team: { id: 'T0000ACME' }, user: { id: 'U0000ROBIN' } }],
-])('%s is answered and forgotten', async (_what, payload) => {
+])('%s is acknowledged and ignored', async (_what, payload) => {
   const { take, click, calls } = open();
   expect(await take(eventOf(click(payload)))).toBe(200);
   expect(calls).toEqual([]);
 });
 
-test('a body without a payload, or too large, or where nobody has set up Slack, is refused', async () => {
+test('a request is refused if it has no payload, is too large, or Slack is not configured', async () => {
   const { take, clock, calls } = open();
   const empty = signed({}, secret, clock.now());
   expect(await take(eventOf({ ...empty, body: 'x'.repeat(MAX_BODY_BYTES + 1) }))).toBe(413);
@@ -162,7 +162,7 @@ test('a body without a payload, or too large, or where nobody has set up Slack, 
   expect([calls, bare.calls]).toEqual([[], []]);
 });
 
-test('a button that is named as something every object has is none of a card’s', async () => {
+test('an action id that matches an Object.prototype property is ignored', async () => {
   const { take, click, memory, sent } = open();
   for (const action_id of ['constructor', '__proto__', 'toString', 'lockkeeper-approve ']) expect(await take(eventOf(click(approve({ action_id }))))).toBe(200);
   expect({ items: memory.items(), sent }).toEqual({ items: [], sent: [] });

@@ -28,21 +28,21 @@ const refusal = (lines: string, context = pullRequest, head = ''): LockkeeperErr
 
 const redirect = (id: string, more: string) => `  - { id: ${id}, adapter: clerk, op: redirect_allow, ${more} }\n`;
 
-describe('the active lines', () => {
-  it('are those of the environment and those of every environment', () => {
+describe('active lines', () => {
+  it('include lines for this environment and unrestricted lines', () => {
     const lines = redirect('a', 'url: x') + redirect('b', 'url: x, environments: [production]') + redirect('c', 'url: x, environments: [preview]');
 
     expect(activate(lines).map((line) => line.id)).toEqual(['a', 'c']);
     expect(activate(lines, production).map((line) => line.id)).toEqual(['a', 'b']);
   });
 
-  it('stand after what they need, in file order otherwise', () => {
+  it('follow their dependencies, then file order', () => {
     const lines = redirect('z', 'url: { from: m.id }, depends_on: [k]') + redirect('m', 'url: x') + redirect('k', 'url: x') + redirect('a', 'url: x');
 
     expect(activate(lines).map((line) => line.id)).toEqual(['k', 'm', 'z', 'a']);
   });
 
-  it('know what they need and which secrets they name, sorted and each once', () => {
+  it('list their dependencies and secrets, sorted and unique', () => {
     const lines =
       redirect('b', 'url: x') +
       redirect('a', 'url: x') +
@@ -53,7 +53,7 @@ describe('the active lines', () => {
     expect(web?.secrets).toEqual(['env://X', 'env://Y']);
   });
 
-  it('have every variable filled in, in values and secret addresses alone', () => {
+  it('have variables interpolated only in values and secret addresses', () => {
     const lines = `  - id: w
     adapter: vercel
     op: env
@@ -76,7 +76,7 @@ describe('the active lines', () => {
     expect(web?.secrets).toEqual(['env://KEY_preview']);
   });
 
-  it('make a text with outputs in it need their lines, and read nothing of it again (R1.21, R1.23)', () => {
+  it('depend on outputs referenced in strings, which are parsed only once (R1.21, R1.23)', () => {
     const [, web] = activate(
       `${redirect('a', 'url: x')}  - { id: w, adapter: vercel, op: env, values: { A: "https://\${ctx.git.branch}.\${lines.a.id}/\${lines.a.id}?\${ctx.pr.number}" } }\n`,
       { ...pullRequest, branch: '${lines.a.id}' },
@@ -91,13 +91,13 @@ describe('the active lines', () => {
     });
   });
 
-  it('have a `${` that is only text where `$${` is written', () => {
+  it('treat `$${` as a literal `${`', () => {
     const [line] = activate(redirect('a', 'url: "$${HOME} $$${x} ${ctx.env} $${"'));
 
     expect(line?.params['url']).toBe('${HOME} $${x} preview ${');
   });
 
-  it('never read again what was filled in', () => {
+  it('do not interpolate substituted values again', () => {
     const [line] = activate(redirect('a', 'url: "${ctx.git.branch}"'), { ...pullRequest, branch: '${ctx.git.sha}' });
 
     expect(line?.params['url']).toBe('${ctx.git.sha}');
@@ -112,7 +112,7 @@ describe('the active lines', () => {
 });
 
 describe('a run', () => {
-  it('for an environment that is not declared is refused with those that are', () => {
+  it('for an undeclared environment is refused with the valid names', () => {
     const error = refusal(redirect('a', 'url: x'), { ...pullRequest, environment: 'prodction' });
 
     expect(error.code).toBe('ENV_UNKNOWN');
@@ -123,7 +123,7 @@ describe('a run', () => {
   it.each([
     ['a reference', 'url: { from: a.id }', 7, 63],
     ['depends_on', 'url: x, depends_on: [a]', 7, 71],
-  ])('is refused where %s names a line that the environment leaves out', (_, more, line, column) => {
+  ])('is refused if %s refers to a line excluded from the environment', (_, more, line, column) => {
     const error = refusal(redirect('a', 'url: x, environments: [production]') + redirect('b', more));
 
     expect(error.code).toBe('REF_FILTERED');
@@ -131,15 +131,15 @@ describe('a run', () => {
     expect(error.message).toContain('`a`, which does not run in `preview`');
   });
 
-  it('is refused where a pull request’s number is asked for outside a pull request', () => {
+  it('is refused if it uses the pull request number outside a pull request', () => {
     const error = refusal(redirect('a', 'url: "pr-${ctx.pr.number}"'), production);
 
     expect(error.code).toBe('CTX_NULL');
     expect(error.problem.at).toEqual({ file: 'release.plan.yaml', line: 6, column: 55 });
-    expect(error.message).toContain('`${ctx.pr.number}` has no value in this release');
+    expect(error.message).toContain('`${ctx.pr.number}` has no value in this run');
   });
 
-  it('is refused where what is filled in is nothing the op takes', () => {
+  it('is refused if an interpolated value is invalid for the op', () => {
     const error = refusal(
       '  - { id: w, adapter: vercel, op: env, target: "${ctx.env}" }\n',
       { ...pullRequest, environment: 'staging' },
@@ -148,10 +148,10 @@ describe('a run', () => {
 
     expect(error.code).toBe('PARAM_INVALID');
     expect(error.problem.at).toEqual({ file: 'release.plan.yaml', line: 7, column: 48 });
-    expect(error.message).toContain('takes `preview`, `production` or `development`');
+    expect(error.message).toContain('must be `preview`, `production` or `development`');
   });
 
-  it('is refused with everything that is wrong, the first in front', () => {
+  it('reports the first error and lists all of them', () => {
     const error = refusal(redirect('a', 'url: "${ctx.pr.number}"') + redirect('b', 'url: "${ctx.pr.number}"'), production);
 
     expect(error.message).toContain('line `a`');
@@ -174,7 +174,7 @@ describe('a plan of ten thousand lines', () => {
     return lines;
   };
 
-  it('is ordered where each line needs the next, however long the chain', () => {
+  it('is ordered even as a single dependency chain', () => {
     const active = activate(chain(0, 10_000, 1));
 
     expect(active).toHaveLength(10_000);

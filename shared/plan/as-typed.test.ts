@@ -68,7 +68,7 @@ describe('an unquoted value', () => {
   });
 
   it.each([
-    ['body: { id: 12345678901234567890 }', 'too long to be kept exactly'],
+    ['body: { id: 12345678901234567890 }', 'too large to represent exactly'],
     ['body: { id: .nan }', 'not a finite number'],
     ['idempotency_key: false', 'idempotency_key'],
   ])('is refused in %s', (param, message) => {

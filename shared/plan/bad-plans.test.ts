@@ -3,10 +3,10 @@ import type { Code } from '../errors/codes.ts';
 import { readPlan } from './read.ts';
 import { sampleRegistry } from './sample-registry.ts';
 
-/** A bad plan file, and the one problem it has: code, line, column, and the part of the message that says what to write. */
+/** An invalid plan file and its single expected problem. */
 type BadPlan = readonly [title: string, text: string | Uint8Array, code: Code, line: number, column: number, message: string];
 
-/** Five lines before `body`: its first line is line 6. */
+/** `body` starts at line 6. */
 const withLines = (body: string) => `version: 1
 providers:
   neon: { project: shop }
@@ -14,7 +14,7 @@ providers:
 changes:
 ${body}`;
 
-/** A line `db`, and one `web` whose \`values\` hold `entry`, on line 13 from column 7. */
+/** Defines lines `db` and `web`. `entry` goes into the `values` of `web`, at line 13, column 7. */
 const withValue = (entry: string) =>
   withLines(`  - id: db
     adapter: neon
@@ -31,8 +31,8 @@ const utf8 = (text: string) => new TextEncoder().encode(text);
 const files: readonly BadPlan[] = [
   ['is empty', '', 'PLAN_INVALID', 1, 1, 'start it with `version: 1`'],
   ['holds comments alone', '# nothing yet\n', 'PLAN_INVALID', 1, 1, 'start it with `version: 1`'],
-  ['is a list', '- version: 1\n', 'PLAN_INVALID', 1, 1, 'a plan file is a map, not a list'],
-  ['is one word', '\nhello\n', 'PLAN_INVALID', 2, 1, 'a plan file is a map, not text'],
+  ['is a list', '- version: 1\n', 'PLAN_INVALID', 1, 1, 'a plan file must be a map, not a list'],
+  ['is one word', '\nhello\n', 'PLAN_INVALID', 2, 1, 'a plan file must be a map, not text'],
   ['is larger than 4 MiB', `version: 1\n#${'x'.repeat(4 * 1024 * 1024)}`, 'PLAN_TOO_LARGE', 1, 1, 'split it'],
   ['is UTF-16', new Uint8Array([0xff, 0xfe, 0x76, 0x00]), 'PLAN_PARSE', 1, 1, 'save it as UTF-8'],
   ['holds a byte that is not UTF-8', new Uint8Array([...utf8('version: 1\nid: é'), 0xc3, 0x28]), 'PLAN_PARSE', 2, 6, 'save the file as UTF-8'],
@@ -42,23 +42,23 @@ const files: readonly BadPlan[] = [
   ['asks for YAML 1.1', '%YAML 1.1\n---\nversion: 1\nchanges: []\n', 'PLAN_PARSE', 1, 1, '%YAML 1.2'],
   ['is indented with tabs', 'version: 1\nchanges:\n\t- id: db\n', 'PLAN_PARSE', 3, 1, 'indent with spaces'],
   ['forgets to close a quote', 'version: 1\nchanges: []\nnote: "half\nmore: 1\n', 'PLAN_PARSE', 3, 7, 'never closed'],
-  ['forgets to close a bracket', 'version: 1\nchanges: [\n', 'PLAN_PARSE', 3, 1, 'brackets close'],
+  ['forgets to close a bracket', 'version: 1\nchanges: [\n', 'PLAN_PARSE', 3, 1, 'close all brackets'],
   ['writes two values on a line', 'version: 1\nnote: a: b\nchanges: []\n', 'PLAN_PARSE', 2, 7, 'put it in quotes'],
   ['starts a value with @', 'version: 1\nnote: @home\nchanges: []\n', 'PLAN_PARSE', 2, 7, 'put the value in quotes'],
   ['escapes what cannot be escaped', 'version: 1\nnote: "\\q"\nchanges: []\n', 'PLAN_PARSE', 2, 8, 'double the backslash'],
-  ['indents one key differently', 'version: 1\nproviders:\n  neon: {}\n vercel: {}\nchanges: []\n', 'PLAN_PARSE', 4, 1, 'the indentation does not fit'],
-  ['puts its version in quotes', 'version: "1"\nchanges: []\n', 'PLAN_INVALID', 1, 10, '`version` takes `1` without the quotes'],
-  ['says a key twice', 'version: 1\nchanges: []\nversion: 1\n', 'PLAN_PARSE', 3, 1, '`version` stands twice'],
-  ['has an unknown tag', withValue('A: !vault x'), 'PLAN_PARSE', 13, 10, 'this tag is not known here'],
+  ['indents one key differently', 'version: 1\nproviders:\n  neon: {}\n vercel: {}\nchanges: []\n', 'PLAN_PARSE', 4, 1, 'wrong indentation'],
+  ['puts its version in quotes', 'version: "1"\nchanges: []\n', 'PLAN_INVALID', 1, 10, '`version` must be `1` without the quotes'],
+  ['says a key twice', 'version: 1\nchanges: []\nversion: 1\n', 'PLAN_PARSE', 3, 1, 'duplicate key `version`'],
+  ['has an unknown tag', withValue('A: !vault x'), 'PLAN_PARSE', 13, 10, 'this tag is unknown'],
   ['nests 65 lists', `version: 1\nchanges: []\nx: ${'['.repeat(65)}${']'.repeat(65)}\n`, 'PLAN_PARSE', 3, 67, '64 levels'],
   ['nests without end', `version: 1\nx: ${'['.repeat(100_000)}`, 'PLAN_PARSE', 2, 67, '64 levels'],
 ];
 
 const aliases: readonly BadPlan[] = [
-  ['names no anchor', withValue('A: *nobody'), 'PLAN_PARSE', 13, 10, '`*nobody` names no anchor above it'],
+  ['names no anchor', withValue('A: *nobody'), 'PLAN_PARSE', 13, 10, '`*nobody` has no matching anchor above it'],
   ['stands inside its own anchor', 'version: 1\nchanges: &all [ *all ]\n', 'PLAN_PARSE', 2, 17, 'inside its own anchor'],
   ['is merged though it is no map', withValue('<<: [1]'), 'PLAN_PARSE', 13, 11, '`<<` merges maps'],
-  // 1,007 values stand before the first alias, and each alias makes 1,002: the 498th passes 500,000.
+  // 1,007 values precede the first alias and each alias adds 1,002, so the 498th exceeds 500,000.
   [
     'is written a thousand times',
     `version: 1\na: &a [${'x,'.repeat(1000)}]\nb: &b [${'*a,'.repeat(1000)}]\nchanges: []\n`,
@@ -74,7 +74,7 @@ const aliases: readonly BadPlan[] = [
     'PLAN_PARSE',
     65,
     20,
-    '64 levels deep, aliases followed',
+    '64 levels deep after expanding aliases',
   ],
   [
     'repeats a long text',
@@ -88,24 +88,31 @@ const aliases: readonly BadPlan[] = [
 
 const shape: readonly BadPlan[] = [
   ['has no version', 'changes: []\n', 'PLAN_INVALID', 1, 1, '`version` is missing: write `1`'],
-  ['has another version', 'version: "1"\nchanges: []\n', 'PLAN_INVALID', 1, 10, '`version` takes `1`'],
+  ['has another version', 'version: "1"\nchanges: []\n', 'PLAN_INVALID', 1, 10, '`version` must be `1`'],
   ['has no changes', 'version: 1\n', 'PLAN_INVALID', 1, 1, '`changes` is missing: write a list'],
   ['has changes without content', 'version: 1\nchanges:\n', 'PLAN_INVALID', 2, 9, '`changes` is missing: write a list'],
-  ['has a map of changes', 'version: 1\nchanges:\n  db: {}\n', 'PLAN_INVALID', 3, 3, '`changes` takes a list, not a map'],
+  ['has a map of changes', 'version: 1\nchanges:\n  db: {}\n', 'PLAN_INVALID', 3, 3, '`changes` must be a list, not a map'],
   ['misspells a top-level key', 'version: 1\nenviroments: [preview]\nchanges: []\n', 'PLAN_INVALID', 2, 1, 'did you mean `environments`?'],
   ['declares its environments as text', 'version: 1\nenvironments: preview\nchanges: []\n', 'PLAN_INVALID', 2, 15, 'write `environments: [preview]`'],
   ['declares no environment', 'version: 1\nenvironments: []\nchanges: []\n', 'PLAN_INVALID', 2, 15, '`environments` is empty'],
   ['declares an environment without a name', 'version: 1\nenvironments: [preview, ""]\nchanges: []\n', 'PLAN_INVALID', 2, 25, '`environments.1` is empty'],
-  ['has a provider block that is text', 'version: 1\nproviders:\n  neon: shop\nchanges: []\n', 'PLAN_INVALID', 3, 9, '`providers.neon` takes a map, not text'],
+  [
+    'has a provider block that is text',
+    'version: 1\nproviders:\n  neon: shop\nchanges: []\n',
+    'PLAN_INVALID',
+    3,
+    9,
+    '`providers.neon` must be a map, not text',
+  ],
   ['calls a key __proto__', 'version: 1\n__proto__: {}\nchanges: []\n', 'PLAN_INVALID', 2, 1, 'choose another name'],
-  ['has a list for a key', 'version: 1\n? [a]\n: 1\nchanges: []\n', 'PLAN_INVALID', 2, 3, 'a key is text'],
+  ['has a list for a key', 'version: 1\n? [a]\n: 1\nchanges: []\n', 'PLAN_INVALID', 2, 3, 'a key must be text'],
 ];
 
 const lines: readonly BadPlan[] = [
-  ['is text', withLines('  - hello\n'), 'PLAN_INVALID', 6, 5, 'entry 1 of `changes`: this takes a map, not text'],
+  ['is text', withLines('  - hello\n'), 'PLAN_INVALID', 6, 5, 'entry 1 of `changes`: this must be a map, not text'],
   ['has no id', withLines('  - adapter: neon\n    op: branch\n'), 'PLAN_INVALID', 6, 5, '`id` is missing: write text'],
   ['has an id with capitals', withLines('  - id: Db\n    adapter: neon\n    op: branch\n'), 'PLAN_INVALID', 6, 9, 'lower-case letters'],
-  ['has a number for an id', withLines('  - id: 7\n    adapter: neon\n    op: branch\n'), 'PLAN_INVALID', 6, 9, '`id` takes text, not a number'],
+  ['has a number for an id', withLines('  - id: 7\n    adapter: neon\n    op: branch\n'), 'PLAN_INVALID', 6, 9, '`id` must be text, not a number'],
   ['has no op', withLines('  - id: db\n    adapter: neon\n'), 'PLAN_INVALID', 6, 5, '`op` is missing'],
   ['has an empty adapter', withLines('  - id: db\n    adapter: ""\n    op: branch\n'), 'PLAN_INVALID', 7, 14, '`adapter` is empty'],
   [
@@ -114,7 +121,7 @@ const lines: readonly BadPlan[] = [
     'PLAN_INVALID',
     9,
     9,
-    'is taken by the line at 6:5',
+    'is already used by the line at 6:5',
   ],
   [
     'gives its environments as text',
@@ -156,9 +163,9 @@ const lines: readonly BadPlan[] = [
 
 const values: readonly BadPlan[] = [
   ['is nothing', withValue('A:'), 'PLAN_INVALID', 13, 9, '`A` has no value'],
-  ['is longer than any variable', withValue(`A: ${'x'.repeat(65_537)}`), 'PLAN_INVALID', 13, 10, '65536 are allowed'],
+  ['is longer than any variable', withValue(`A: ${'x'.repeat(65_537)}`), 'PLAN_INVALID', 13, 10, 'the limit is 65536'],
   ['holds NUL', withValue('A: "a\\0b"'), 'PLAN_INVALID', 13, 10, 'NUL'],
-  ['holds half a surrogate pair', withValue('A: "\\ud800"'), 'PLAN_INVALID', 13, 10, 'half a surrogate pair'],
+  ['holds an unpaired surrogate', withValue('A: "\\ud800"'), 'PLAN_INVALID', 13, 10, 'an unpaired surrogate'],
   ['refers to a line that is not there', withValue('A: { from: dbb.host }'), 'REF_UNKNOWN', 13, 18, 'did you mean `db`?'],
   ['refers to a line and no output', withValue('A: { from: db }'), 'REF_UNKNOWN', 13, 18, 'write `{ from: line.output }`'],
   [
@@ -170,24 +177,24 @@ const values: readonly BadPlan[] = [
     'use `db.branch_id`, `db.connection_string` or `db.host`',
   ],
   ['refers by number', withValue('A: { from: 5 }'), 'PLAN_INVALID', 13, 18, '`from` takes text, not a number'],
-  ['has a key beside from', withValue('A: { from: db.host, default: x }'), 'PLAN_INVALID', 13, 27, '`default` stands beside `from`'],
-  ['has a key beside secret', withValue('A: { cache: 1, secret: env://A }'), 'PLAN_INVALID', 13, 12, '`cache` stands beside `secret`'],
-  ['has a key beside keep', withValue('A: { keep: true, secret: [a] }'), 'PLAN_INVALID', 13, 24, '`secret` stands beside `keep`'],
+  ['has a key beside from', withValue('A: { from: db.host, default: x }'), 'PLAN_INVALID', 13, 27, '`default` cannot be combined with `from`'],
+  ['has a key beside secret', withValue('A: { cache: 1, secret: env://A }'), 'PLAN_INVALID', 13, 12, '`cache` cannot be combined with `secret`'],
+  ['has a key beside keep', withValue('A: { keep: true, secret: [a] }'), 'PLAN_INVALID', 13, 24, '`secret` cannot be combined with `keep`'],
   ['keeps with yes', withValue('A: { keep: yes }'), 'PLAN_INVALID', 13, 18, 'write `{ keep: true }`'],
   ['keeps with false', withValue('A: { keep: false }'), 'PLAN_INVALID', 13, 18, 'not `false`'],
   ['names a secret in a scheme nobody knows', withValue('A: { secret: vault://x }'), 'PLAN_INVALID', 13, 20, 'no secret source `vault://`'],
   ['names a secret of another scheme in another form', withValue('A: { secret: op://v }'), 'PLAN_INVALID', 13, 20, 'write `op://vault/item/field`'],
   ['names a variable that cannot be one', withValue('A: { secret: "env://A B" }'), 'PLAN_INVALID', 13, 20, 'write `env://NAME`'],
   ['names a secret without a scheme', withValue('A: { secret: STRIPE_KEY }'), 'PLAN_INVALID', 13, 20, 'write `{ secret: env://NAME }`'],
-  ['fills in a reference', withValue('A: { from: "db.${ctx.env}" }'), 'CTX_NULL', 13, 18, 'not filled in in a reference'],
-  ['fills a secret with something unknown', withValue('A: { secret: "env://${ctx.name}" }'), 'CTX_NULL', 13, 20, '`${ctx.name}` is not known'],
+  ['fills in a reference', withValue('A: { from: "db.${ctx.env}" }'), 'CTX_NULL', 13, 18, 'not supported in a reference'],
+  ['fills a secret with something unknown', withValue('A: { secret: "env://${ctx.name}" }'), 'CTX_NULL', 13, 20, 'unknown placeholder `${ctx.name}`'],
   ['fills in with capitals', withValue('A: "${ctx.Scope}"'), 'CTX_NULL', 13, 10, 'did you mean `${ctx.scope}`?'],
   ['fills in with digits', withValue('A: "${ctx.env2}"'), 'CTX_NULL', 13, 10, 'did you mean `${ctx.env}`?'],
-  ['fills in from the environment', withValue('A: "${env.HOME}"'), 'CTX_NULL', 13, 10, '`${env.HOME}` is not known: a secret is a whole value'],
+  ['fills in from the environment', withValue('A: "${env.HOME}"'), 'CTX_NULL', 13, 10, 'unknown placeholder `${env.HOME}`: secrets cannot be interpolated'],
   ['fills in a secret', withValue('A: "postgres://${secret:env://PW}@h"'), 'CTX_NULL', 13, 10, 'write `{ secret: env://PW }`'],
   ['fills in what nobody knows', withValue('A: "${pr}"'), 'CTX_NULL', 13, 10, 'write `${ctx.env}`, `${ctx.scope}`'],
   ['names a line without its prefix', withValue('A: "${db.host}"'), 'CTX_NULL', 13, 10, '`${lines.<id>.<output>}`'],
-  ['names a line and no output', withValue('A: "${lines.db}"'), 'CTX_NULL', 13, 10, '`${lines.db}` is not known'],
+  ['names a line and no output', withValue('A: "${lines.db}"'), 'CTX_NULL', 13, 10, 'unknown placeholder `${lines.db}`'],
   ['names in a text a line that is not there', withValue('A: "https://${lines.dbb.host}/x"'), 'REF_UNKNOWN', 13, 10, 'did you mean `db`?'],
   ['names in a text an output that is not there', withValue('A: "https://${lines.db.hots}/x"'), 'REF_OUTPUT_UNKNOWN', 13, 10, 'did you mean `host`?'],
   ['names in a text its own line', withValue('A: "https://${lines.web.preview_url}/x"'), 'REF_CYCLE', 9, 5, 'web → web'],
@@ -197,13 +204,13 @@ const values: readonly BadPlan[] = [
     'CTX_NULL',
     13,
     20,
-    'not filled in in the address of a secret',
+    'not supported in the address of a secret',
   ],
   ['is a literal secret with an output in it', withValue('A_TOKEN: "${lines.db.host}"'), 'SECRET_LITERAL', 13, 16, '`A_TOKEN` looks like a secret'],
   ['fills in with spaces', withValue('A: "${ ctx.env }"'), 'CTX_NULL', 13, 10, 'did you mean `${ctx.env}`?'],
-  ['fills in nothing', withValue('A: "${}"'), 'CTX_NULL', 13, 10, '`${}` is not known'],
-  ['never closes a variable', withValue('A: "a ${ctx.env"'), 'CTX_NULL', 13, 10, 'never closed'],
-  ['fills in a key', withValue('"A_${ctx.env}": x'), 'CTX_NULL', 13, 7, 'write the key out'],
+  ['fills in nothing', withValue('A: "${}"'), 'CTX_NULL', 13, 10, 'unknown placeholder `${}`'],
+  ['never closes a variable', withValue('A: "a ${ctx.env"'), 'CTX_NULL', 13, 10, 'no closing brace'],
+  ['fills in a key', withValue('"A_${ctx.env}": x'), 'CTX_NULL', 13, 7, 'use a literal key'],
   ['is a literal key', withValue('STRIPE_KEY: sk_live_1'), 'SECRET_LITERAL', 13, 19, 'write `{ secret: env://NAME }`'],
   ['is a literal secret in small letters', withValue('client_secret: abc'), 'SECRET_LITERAL', 13, 22, '`client_secret` looks like a secret'],
   ['is a literal token in mixed case', withValue('Api_Token: abc'), 'SECRET_LITERAL', 13, 18, '`Api_Token` looks like a secret'],
@@ -213,8 +220,8 @@ const values: readonly BadPlan[] = [
   ['is a literal API key', withValue('API_KEY: x'), 'SECRET_LITERAL', 13, 16, '`API_KEY` looks like a secret'],
   ['is a literal private key', withValue('JWT_PRIVATE: x'), 'SECRET_LITERAL', 13, 20, '`JWT_PRIVATE` looks like a secret'],
   ['is a secret filled in from the context', withValue('A_TOKEN: "${ctx.scope}"'), 'SECRET_LITERAL', 13, 16, '`A_TOKEN` looks like a secret'],
-  ['is pasted from a pending reference', withValue('A: "(pending ← db.host)"'), 'PLAN_INVALID', 13, 10, 'how a plan shows a value'],
-  ['is pasted from a secret', withValue('A: (secret ← env://A)'), 'PLAN_INVALID', 13, 10, 'how a plan shows a value'],
+  ['is pasted from a pending reference', withValue('A: "(pending ← db.host)"'), 'PLAN_INVALID', 13, 10, 'copied from plan output'],
+  ['is pasted from a secret', withValue('A: (secret ← env://A)'), 'PLAN_INVALID', 13, 10, 'copied from plan output'],
   ['is pasted from a hidden value', withValue('A: (secret)'), 'PLAN_INVALID', 13, 10, '`(secret)`'],
   ['is pasted from a sensitive output', withValue('A: "(sensitive ← db.connection_string)"'), 'PLAN_INVALID', 13, 10, '`(sensitive ←`'],
   ['is pasted in the old pending form', withValue('A: <pending:db.host>'), 'PLAN_INVALID', 13, 10, '`<pending:`'],
@@ -270,7 +277,7 @@ const opsAndBlocks: readonly BadPlan[] = [
     'PARAM_INVALID',
     9,
     11,
-    '`name` takes text, not true or false',
+    '`name` must be text, not true or false',
   ],
   [
     'gives a target that does not exist',
@@ -278,17 +285,17 @@ const opsAndBlocks: readonly BadPlan[] = [
     'PARAM_INVALID',
     9,
     13,
-    'takes `preview`, `production` or `development` (did you mean `production`?)',
+    'must be `preview`, `production` or `development` (did you mean `production`?)',
   ],
   ['gives a map for a value', withValue('A: { frm: db.host }'), 'PARAM_INVALID', 13, 12, 'did you mean `from`?'],
-  ['misspells a variable of an op', withValue('9A: x'), 'PARAM_INVALID', 13, 7, 'no digit first'],
+  ['misspells a variable of an op', withValue('9A: x'), 'PARAM_INVALID', 13, 7, 'do not start with a digit'],
   [
     'refers where no reference is taken',
     withLines('  - { id: db, adapter: neon, op: branch }\n  - { id: w, adapter: vercel, op: env, target: { from: db.host } }\n'),
     'PARAM_INVALID',
     7,
     48,
-    '`target` takes `preview`, `production` or `development`',
+    '`target` must be `preview`, `production` or `development`',
   ],
   ['misses a block', 'version: 1\nchanges:\n  - id: db\n    adapter: neon\n    op: branch\n', 'PLAN_INVALID', 4, 14, '`project` is missing'],
   ['misspells a key of a block', 'version: 1\nproviders:\n  vercel: { project: p, tea: x }\nchanges: []\n', 'PLAN_INVALID', 3, 25, 'did you mean `team`?'],
@@ -316,17 +323,17 @@ const opsAndBlocks: readonly BadPlan[] = [
     'PARAM_INVALID',
     7,
     48,
-    '`target` takes `preview`, `production` or `development`',
+    '`target` must be `preview`, `production` or `development`',
   ],
-  ['escapes in a block', 'version: 1\nproviders:\n  netlify: { site: "a$${b" }\nchanges: []\n', 'CTX_NULL', 3, 20, 'is not read in a provider block'],
-  ['fills in a block', 'version: 1\nproviders:\n  netlify: { site: "${ctx.env}" }\nchanges: []\n', 'CTX_NULL', 3, 20, 'not filled in in a provider block'],
+  ['escapes in a block', 'version: 1\nproviders:\n  netlify: { site: "a$${b" }\nchanges: []\n', 'CTX_NULL', 3, 20, 'is not supported in a provider block'],
+  ['fills in a block', 'version: 1\nproviders:\n  netlify: { site: "${ctx.env}" }\nchanges: []\n', 'CTX_NULL', 3, 20, 'not supported in a provider block'],
   [
     'refers out of a block',
     'version: 1\nproviders:\n  netlify: { site: { from: db.host } }\nchanges: []\n',
     'PLAN_INVALID',
     3,
     28,
-    'no meaning in a provider block',
+    'not supported in a provider block',
   ],
 ];
 
@@ -338,7 +345,7 @@ describe.each([
   ['a value that', values],
   ['a line or block that', opsAndBlocks],
 ] as const)('%s', (_, table) => {
-  it.each(table)('%s is refused with a place and a remedy (R1.15, R1.22)', (_title, text, code, line, column, message) => {
+  it.each(table)('%s is rejected with a position and a fix (R1.15, R1.22)', (_title, text, code, line, column, message) => {
     const { plan, problems } = readPlan(text, 'release.plan.yaml', sampleRegistry);
 
     expect(plan).toBeUndefined();

@@ -30,7 +30,7 @@ changes:
   - { id: r, adapter: clerk, op: redirect_allow, url: { from: web.preview_url } }
 `;
 
-/** What a plan must give for any input: a plan or problems, each with a known code and a place inside the file. */
+/** Any input must yield a plan, or problems with known codes and positions inside the file. */
 function judge(input: string | Uint8Array): void {
   const { plan, problems } = readPlan(input, 'f', sampleRegistry);
 
@@ -50,12 +50,12 @@ function judge(input: string | Uint8Array): void {
   }
 }
 
-describe('the reader of plan files', () => {
-  it('answers with problems, and never throws, for any bytes [SEC-37]', () => {
+describe('the plan parser', () => {
+  it('never throws for arbitrary bytes [SEC-37]', () => {
     fc.assert(fc.property(fc.uint8Array({ maxLength: 400 }), judge), { numRuns: 500 });
   });
 
-  it('never throws for any text of YAML’s own characters', () => {
+  it('never throws for arbitrary YAML punctuation', () => {
     const yaml = fc.string({ unit: fc.constantFrom(...'-?:,[]{}#&*!|>\'"%@`<>=~ \n\t\\$ab01.ø'), maxLength: 120 });
     fc.assert(fc.property(yaml, judge), { numRuns: 2000 });
     fc.assert(
@@ -94,7 +94,7 @@ describe('the reader of plan files', () => {
     );
   });
 
-  it('reads every text as what is meant, or refuses it with a place, and never reads again what was filled in', () => {
+  it('interpolates any string exactly once, or rejects it with a position', () => {
     const piece = fc.constantFrom(
       '${ctx.scope}',
       '${lines.db.host}',
@@ -133,7 +133,7 @@ describe('the reader of plan files', () => {
     );
   });
 
-  it('never throws for any JSON in any place of the file', () => {
+  it('never throws for arbitrary JSON at any path', () => {
     const place = fc.constantFrom('version', 'environments', 'providers', 'receipts', 'changes', 'else');
     const lineKey = fc.constantFrom('id', 'adapter', 'op', 'environments', 'depends_on', 'values', 'target', 'from');
     fc.assert(

@@ -6,17 +6,17 @@ type Json = { readonly [key: string]: Json } & readonly Json[];
 const schema = planJsonSchema(sampleRegistry) as unknown as Json;
 
 describe('the JSON Schema of the plan file', () => {
-  it('is one of draft 2020-12', () => {
+  it('uses draft 2020-12', () => {
     expect(schema['$schema']).toBe('https://json-schema.org/draft/2020-12/schema');
   });
 
-  it('takes no other top-level keys, and asks for version and changes', () => {
+  it('requires version and changes, and rejects unknown top-level keys', () => {
     expect(schema['additionalProperties']).toBe(false);
     expect(Object.keys(schema['properties'] ?? {})).toEqual(['version', 'environments', 'providers', 'rollback', 'receipts', 'changes']);
     expect(schema['required']).toEqual(['version', 'changes']);
   });
 
-  it('holds a line of a known op to that op’s parameters and the keys of every line', () => {
+  it('restricts a known op to its parameters and the common keys', () => {
     const rule = schema['$defs']?.['line']?.['allOf']?.find((one) => JSON.stringify(one['if']).includes('"redirect_allow"'));
     const line = schema['$defs']?.['clerk.redirect_allow'];
 
@@ -30,18 +30,18 @@ describe('the JSON Schema of the plan file', () => {
     expect(line?.['required']).toEqual(['url']);
   });
 
-  it('holds a provider block of a known adapter to its keys', () => {
+  it('restricts a known adapter’s provider block to its keys', () => {
     expect(schema['properties']?.['providers']?.['properties']?.['neon']).toMatchObject({ required: ['project'], additionalProperties: false });
   });
 
-  it('refers to nothing it does not define', () => {
+  it('has no dangling references', () => {
     const named = [...JSON.stringify(schema).matchAll(/"\$ref":"#\/\$defs\/([^"]+)"/g)].map((match) => match[1]);
 
     expect(named.length).toBeGreaterThan(10);
     expect(named.filter((name) => schema['$defs']?.[name ?? ''] === undefined)).toEqual([]);
   });
 
-  it('has patterns for secret-looking names, pasted text and unknown variables that match as the reader judges', () => {
+  it('agrees with the parser on secret names, pasted placeholders and unknown variables', () => {
     const value = schema['$defs']?.['value']?.['anyOf'];
     const [text, map] = [value?.[0], value?.at(-1)];
     const patterns = text?.['not']?.['anyOf']?.map((one) => new RegExp(String(one['pattern']))) ?? [];
@@ -55,7 +55,7 @@ describe('the JSON Schema of the plan file', () => {
     expect(['a_key', 'DB_PASSWORD', 'KEY', 'KEYS'].map((name) => secretName.test(name))).toEqual([true, true, false, false]);
   });
 
-  it('can be made without ops, for a file whose adapters are not known', () => {
+  it('can be generated without a registry', () => {
     expect(planJsonSchema()).not.toHaveProperty('$defs.line.allOf');
   });
 });

@@ -5,19 +5,19 @@ import { formatCycle, orderLines } from './order.ts';
 const orderOf = (needs: Record<string, readonly string[]>) => orderLines(new Map(Object.entries(needs)));
 
 describe('the order of lines', () => {
-  it('is that of the file where nothing is needed', () => {
+  it('follows the file if there are no dependencies', () => {
     expect(orderOf({ c: [], a: [], b: [] })).toEqual({ ids: ['c', 'a', 'b'], circles: [] });
   });
 
-  it('goes depth first, and by id among what one line needs', () => {
+  it('is depth first, with dependencies sorted by id', () => {
     expect(orderOf({ top: ['left', 'right'], right: ['base'], left: ['base'], base: [] }).ids).toEqual(['base', 'left', 'right', 'top']);
   });
 
-  it('passes over needs that are not there', () => {
+  it('ignores unknown dependencies', () => {
     expect(orderOf({ a: ['gone'] })).toEqual({ ids: ['a'], circles: [] });
   });
 
-  it('puts each line after what it needs, whatever the graph without circles', () => {
+  it('puts dependencies first in any acyclic graph', () => {
     const graphs = fc.array(fc.array(fc.nat(30), { maxLength: 4 }), { minLength: 1, maxLength: 30 });
     fc.assert(
       fc.property(graphs, (rows) => {
@@ -32,12 +32,12 @@ describe('the order of lines', () => {
   });
 });
 
-describe('a circle of lines', () => {
-  it('is found where a line needs itself', () => {
+describe('a dependency cycle', () => {
+  it('is found if a line depends on itself', () => {
     expect(orderOf({ a: ['a'] }).circles).toEqual([['a']]);
   });
 
-  it('is told once for each set of lines that turns in it', () => {
+  it('is reported once per set of lines', () => {
     expect(orderOf({ a: ['b'], b: ['c'], c: ['a', 'b'], x: ['y'], y: ['x', 'a'] }).circles).toEqual([
       ['a', 'b', 'c'],
       ['x', 'y'],
@@ -50,7 +50,7 @@ describe('a circle of lines', () => {
     expect(orderLines(needs).circles.map((circle) => circle.length)).toEqual([10_000]);
   });
 
-  it('is printed as a path back to its start, a long one with its middle counted', () => {
+  it('is printed as a path, abbreviated if long', () => {
     expect(formatCycle(['a', 'b'])).toBe('a → b → a');
     expect(formatCycle(Array.from({ length: 100 }, (_, index) => `l${index}`))).toBe('l0 → l1 → l2 → l3 → l4 → l5 → l6 → l7 → … 90 more … → l98 → l99 → l0');
   });

@@ -13,7 +13,7 @@ const planOf = (text: string | Uint8Array) => {
   return { plan, warnings };
 };
 
-/** As people wrote plans for the format before Lockkeeper: receipts, anchors, merges, every value form, filters, both kinds of need. */
+/** A plan in the format that predates Lockkeeper, with receipts, anchors, merges, all value forms, filters and dependencies. */
 const established = `# yaml-language-server: $schema=./release.plan.schema.json
 version: 1
 environments: [preview, production]
@@ -61,7 +61,7 @@ changes:
     url: { from: env.preview_url }
 `;
 
-describe('a plan file written for the format before', () => {
+describe('a plan file that predates Lockkeeper', () => {
   it('reads unchanged, with one warning for its anchors and one for its receipts', () => {
     const { plan, warnings } = planOf(established);
 
@@ -89,7 +89,7 @@ describe('a plan file written for the format before', () => {
     expect(plan.lines[0]?.environments).toBeUndefined();
   });
 
-  it('merges maps, the keys written out winning', () => {
+  it('merges maps, with explicit keys taking precedence', () => {
     const { plan } = planOf(established);
     const values = plan.lines[2]?.params['values'] as Record<string, unknown>;
 
@@ -98,7 +98,7 @@ describe('a plan file written for the format before', () => {
     expect(values['DEBUG']).toBe(false);
   });
 
-  it('answers for the place of a merged value with the place that spells it out', () => {
+  it('locates a merged value at its definition', () => {
     const { plan } = planOf(established);
 
     expect(plan.positionOf(['changes', 2, 'values', 'DATABASE_URL'])).toMatchObject({ line: 24, column: 21 });
@@ -120,7 +120,7 @@ describe('a plan file', () => {
     expect(plan).toMatchObject({ environments: ['preview', 'production'], providers: {}, lines: [] });
   });
 
-  it('is known by the SHA-256 of its bytes, comments included', () => {
+  it('is identified by the SHA-256 of its bytes, including comments', () => {
     const text = '# note\nversion: 1\nchanges: []\n';
 
     expect(planOf(text).plan.hash).toBe(createHash('sha256').update(text).digest('hex'));
@@ -142,7 +142,7 @@ describe('a plan file', () => {
     expect(planOf(`version: 1\nreceipts: ${receipts}\nchanges: []\n`).warnings.map(({ code }) => code)).toEqual(['RECEIPTS_IGNORED']);
   });
 
-  it('keeps blocks of adapters that come in a later version', () => {
+  it('keeps provider blocks of reserved adapters', () => {
     const { plan } = planOf('version: 1\nproviders:\n  netlify: { site: s }\nchanges: []\n');
 
     expect(plan.providers).toEqual({ netlify: { site: 's' } });
@@ -169,12 +169,12 @@ describe('a plan file', () => {
     ['a dollar sign without a brace', 'PRICE: "$5 {net}"'],
     ['text that mentions pending', 'A: "is (pending ← review)"'],
     ['every variable', 'A: "${ctx.env} ${ctx.scope} ${ctx.git.branch} ${ctx.git.sha} ${ctx.git.short_sha} ${ctx.pr.number}"'],
-  ])('takes %s', (_, entry) => {
+  ])('accepts %s', (_, entry) => {
     planOf(withLines(`  - { id: db, adapter: neon, op: branch }\n  - id: w\n    adapter: vercel\n    op: env\n    values:\n      ${entry}\n`));
   });
 });
 
-describe('the mistakes of a plan file', () => {
+describe('plan file errors', () => {
   const text = `version: 2
 providers:
   neon: { projct: shop }
@@ -195,7 +195,7 @@ changes:
       D: { from: Db.nothing }
 `;
 
-  it('are told all at once, in the order of the file, each once', () => {
+  it('are reported together, once each, in file order', () => {
     const { plan, problems } = readPlan(text, 'release.plan.yaml', sampleRegistry);
 
     expect(plan).toBeUndefined();
@@ -213,16 +213,16 @@ changes:
     ]);
   });
 
-  it('are told of a line whose id is misspelt, too', () => {
+  it('are also reported for a line with an invalid id', () => {
     const text = withLines('  - { id: Db, adapter: neon, op: brunch }\n  - { id: Db, adapter: neon, op: branch, depends_on: [web] }\n');
     const { problems } = readPlan(text, 'release.plan.yaml', sampleRegistry);
 
     expect(problems.map(({ code, message }) => `${code} ${message}`)).toEqual([
-      expect.stringMatching(/PLAN_INVALID line `Db`: .*an id is lower-case letters/),
+      expect.stringMatching(/PLAN_INVALID line `Db`: .*an id must start with a letter/),
       expect.stringMatching(/OP_UNKNOWN line `Db`: there is no op `neon.brunch`/),
-      expect.stringMatching(/PLAN_INVALID line `Db`: .*an id is lower-case letters/),
-      expect.stringMatching(/PLAN_INVALID the id `Db` is taken/),
-      expect.stringMatching(/REF_UNKNOWN line `Db`: no line is called `web`/),
+      expect.stringMatching(/PLAN_INVALID line `Db`: .*an id must start with a letter/),
+      expect.stringMatching(/PLAN_INVALID the id `Db` is already used/),
+      expect.stringMatching(/REF_UNKNOWN line `Db`: refers to unknown line `web`/),
     ]);
   });
 
@@ -244,7 +244,7 @@ changes:
     expect(problems).toHaveLength(500);
   });
 
-  it('cut and escape the names they quote', () => {
+  it('truncate and escape quoted names', () => {
     const { problems } = parsePlan(`version: 1\nchanges: []\n"${'x'.repeat(500)}": 1\n"a\\u001b[31m": 1\n`, 'f');
 
     expect(problems[0]?.message.length).toBeLessThan(250);

@@ -14,20 +14,20 @@ function resolved(form: Params[string]): Value {
 }
 const text = (...parts: (string | { from: string })[]) => resolved({ from: 'as it is written', parts });
 
-describe('a text with outputs in it', () => {
-  it('is the text with each of them in its place, whatever they look like (R1.33)', () => {
+describe('a string that references outputs', () => {
+  it('substitutes each output verbatim (R1.33)', () => {
     const value = text('https://', { from: 'db.host' }, ':', { from: 'db.port' }, '/${ctx.env}');
     expect(value).toMatchObject({ kind: 'known', value: 'https://h.example:5432/${ctx.env}', sensitive: false });
     expect(sideOf(value)).toEqual({ state: 'literal', value: 'https://h.example:5432/${ctx.env}' });
   });
 
-  it('is as sensitive as what stands in it, and shown by how it is written', () => {
+  it('inherits their sensitivity and is displayed as its template', () => {
     const value = text('postgres://u:', { from: 'db.token' }, '@h');
     expect(value).toMatchObject({ kind: 'known', value: 'postgres://u:token-of-db@h', sensitive: true });
     expect(sideOf(value)).toEqual({ state: 'sensitive', ref: 'as it is written' });
   });
 
-  it('is pending while one of them is, and says which; what is known of it is approved as what it was', () => {
+  it('is pending on an unknown output, and binds known outputs to the approval', () => {
     const value = text({ from: 'db.host' }, '-', { from: 'web.url' }, '-', { from: 'db.token' });
     expect(value).toMatchObject({ kind: 'pending', ref: 'as it is written', sensitive: true });
     expect(pendingIn(value)).toEqual(['web.url']);

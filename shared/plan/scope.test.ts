@@ -9,13 +9,13 @@ describe('a scope (R1.17)', () => {
     expect(scopeName({ pullRequest: 42, branch: 'main', defaultBranch: 'main' })).toBe('pr-42');
   });
 
-  it('is main on the default branch alone, whatever that is called', () => {
+  it('is main only on the default branch, regardless of its name', () => {
     expect(branch('trunk', 'trunk')).toBe('main');
     expect(branch('main', 'trunk')).toBe('branch-main');
     expect(branch('master', 'main')).toBe('branch-master');
   });
 
-  it('is main on no branch where the default branch is not known', () => {
+  it('is never main if the default branch is unknown', () => {
     expect(scopeName({ pullRequest: undefined, branch: 'main', defaultBranch: undefined })).toBe('branch-main');
   });
 
@@ -29,7 +29,7 @@ describe('a scope (R1.17)', () => {
     expect(branch(name)).toBe(scope);
   });
 
-  it('tells whose it is, whatever the branch is called: the clean-up goes by that', () => {
+  it('maps back to its owner for any branch name', () => {
     expect([scopeOwner('main'), scopeOwner('pr-42')]).toEqual(['default branch', { pullRequest: 42 }]);
     fc.assert(
       fc.property(fc.string({ minLength: 1, unit: 'grapheme' }), (name) => {
@@ -38,11 +38,11 @@ describe('a scope (R1.17)', () => {
     );
   });
 
-  it.each(['', 'pr-0', 'pr-7x', 'branch-', 'branch-a/b', 'branch-~2f', 'branch-~FF', 'master'])('%j is nobody’s', (name) => {
+  it.each(['', 'pr-0', 'pr-7x', 'branch-', 'branch-a/b', 'branch-~2f', 'branch-~FF', 'master'])('%j has no owner', (name) => {
     expect(scopeOwner(name)).toBeUndefined();
   });
 
-  it('is never shared by two branches, and holds nothing that needs escaping', () => {
+  it('is unique per branch and needs no escaping', () => {
     const names = fc.string({ minLength: 1, unit: 'grapheme' });
     fc.assert(
       fc.property(names, names, (one, other) => {

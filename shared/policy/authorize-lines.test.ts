@@ -19,16 +19,16 @@ const denied = (policy: ReturnType<typeof policyOf>, one: Partial<ActiveLine>, e
   authorizeLines(policy, environment, [line(one)]).map(({ message }) => message);
 
 describe('secrets', () => {
-  it('are allowed under any name of the environment, where nothing is said', () => {
+  it('allow any env:// name by default', () => {
     expect(denied(policyOf(), { secrets: ['env://A', 'env://_b2'] })).toEqual([]);
   });
 
-  it.each(['env://preview/KEY', 'env://../preview/KEY', 'env://', 'env://2A', 'vault://a/b', 'A'])('are never %s, which no source takes', (reference) => {
+  it.each(['env://preview/KEY', 'env://../preview/KEY', 'env://', 'env://2A', 'vault://a/b', 'A'])('reject the invalid address %s', (reference) => {
     expect(denied(policyOf(), { secrets: [reference] })).toEqual([expect.stringMatching(/^line `web`: .*env:\/\/NAME/)]);
     expect(denied(inProduction({ secrets: ['env://*'] }), { secrets: [reference] })).toHaveLength(1);
   });
 
-  it('of another source lie under the environment’s own name, or are listed', () => {
+  it('from other sources must be listed or under the environment’s prefix', () => {
     const own = ['aws-sm://lockkeeper/production/KEY', 'ssm:///lockkeeper/production/KEY'];
     const others = ['aws-sm://app/key#field', 'ssm://app', 'doppler://shop/dev/KEY', 'op://vault/an item/field'];
 
@@ -39,28 +39,28 @@ describe('secrets', () => {
   });
 
   it.each(['aws-sm://lockkeeper/sealing-key', 'aws-sm://lockkeeper/preview/KEY', 'ssm:///lockkeeper/preview/KEY', 'ssm://lockkeeper/x'])(
-    'are never %s, whatever is listed',
+    'never allow %s, even if listed',
     (reference) => {
       const policy = inProduction({ secrets: ['aws-sm://*', 'ssm://*', reference] });
-      expect(denied(policy, { secrets: [reference] })).toEqual([expect.stringContaining('no policy can allow that')]);
+      expect(denied(policy, { secrets: [reference] })).toEqual([expect.stringContaining('no policy can allow it')]);
     },
   );
 
-  it('are those of the list where there is one, and the message says which those are and where to add one', () => {
+  it('are limited to the allow-list, which the error shows', () => {
     const policy = inProduction({ secrets: ['env://STRIPE_*', 'env://DATABASE_URL'] });
 
     expect(denied(policy, { secrets: ['env://DATABASE_URL', 'env://STRIPE_KEY'] })).toEqual([]);
     expect(denied(policy, { secrets: ['env://STRIPE', 'env://X'] })).toEqual([
-      'line `web`: the secret `env://STRIPE` may not be used in `production`, allowed there: `env://STRIPE_*` and `env://DATABASE_URL`; add it to `environments.production.secrets` of lockkeeper.yaml',
+      'line `web`: the secret `env://STRIPE` may not be used in `production` (allowed: `env://STRIPE_*` and `env://DATABASE_URL`); add it to `environments.production.secrets` in lockkeeper.yaml',
       expect.stringContaining('`env://X`'),
     ]);
   });
 
-  it('are none where the list is empty', () => {
-    expect(denied(inProduction({ secrets: [] }), { secrets: ['env://A'] })).toEqual([expect.stringContaining('none is allowed there')]);
+  it('are all denied by an empty list', () => {
+    expect(denied(inProduction({ secrets: [] }), { secrets: ['env://A'] })).toEqual([expect.stringContaining('allowed: none')]);
   });
 
-  it('of another environment are not held to this one’s list', () => {
+  it('are not limited by another environment’s list', () => {
     expect(denied(inProduction({ secrets: [] }), { secrets: ['env://A'] }, 'preview')).toEqual([]);
   });
 });
@@ -69,22 +69,22 @@ describe('credentials', () => {
   const using = (policy: ReturnType<typeof policyOf>, variables: readonly string[], one: Partial<ActiveLine> = {}) =>
     authorizeLines(policy, 'production', [line(one)], () => variables).map(({ message }) => message);
 
-  it('are those of every adapter where nothing is said', () => {
+  it('are unrestricted by default', () => {
     expect(using(policyOf(), ['VERCEL_TOKEN'])).toEqual([]);
   });
 
-  it('are those of the list where there is one, and the message says where to add one', () => {
+  it('are limited to the allow-list, which the error names', () => {
     const policy = inProduction({ credentials: ['NEON_*', 'CLERK_SECRET_KEY'] });
 
     expect(using(policy, ['NEON_API_KEY', 'CLERK_SECRET_KEY'])).toEqual([]);
     expect(using(policy, ['VERCEL_TOKEN', 'VERCEL_TOKEN'])).toEqual([
-      'line `web`: the credential `VERCEL_TOKEN` may not be used in `production`, allowed there: `NEON_*` and `CLERK_SECRET_KEY`; add it to `environments.production.credentials` of lockkeeper.yaml',
+      'line `web`: the credential `VERCEL_TOKEN` may not be used in `production` (allowed: `NEON_*` and `CLERK_SECRET_KEY`); add it to `environments.production.credentials` in lockkeeper.yaml',
     ]);
-    expect(using(inProduction({ credentials: [] }), ['VERCEL_TOKEN'])).toEqual([expect.stringContaining('none is allowed there')]);
+    expect(using(inProduction({ credentials: [] }), ['VERCEL_TOKEN'])).toEqual([expect.stringContaining('allowed: none')]);
     expect(using(policy, [])).toEqual([]);
   });
 
-  it('that a provider block names stand in the list, or are secrets as any other', () => {
+  it('named in a provider block count as secrets unless listed', () => {
     const named = { credentials: ['STATUS_TOKEN'] };
 
     expect(using(inProduction({ secrets: [] }), ['STATUS_TOKEN'], named)).toEqual([expect.stringContaining('the secret `env://STATUS_TOKEN`')]);
@@ -97,32 +97,32 @@ describe('credentials', () => {
 describe('provider blocks', () => {
   const policy = inProduction({ providers: { vercel: [{ project: 'shop', team: 'acme' }, { project: 'docs' }], clerk: [{}] } });
 
-  it('are free where nothing is said', () => {
+  it('are unrestricted by default', () => {
     expect(denied(policyOf(), { provider: { project: 'anything' } })).toEqual([]);
   });
 
-  it('must hold one of the blocks of their adapter, and may hold more', () => {
+  it('must match an allowed block and may have extra keys', () => {
     expect(denied(policy, { provider: { project: 'shop', team: 'acme', region: 'fra1' } })).toEqual([]);
     expect(denied(policy, { provider: { project: 'docs' } })).toEqual([]);
     expect(denied(policy, { adapter: 'clerk', provider: {} })).toEqual([]);
   });
 
-  it('are refused with what they must hold', () => {
+  it('are refused with the allowed blocks', () => {
     const message =
-      'line `web`: the provider block of `vercel` may not be used in `production`: it must hold `{"project":"shop","team":"acme"}` or `{"project":"docs"}`, by `environments.production.providers` of lockkeeper.yaml';
+      'line `web`: the provider block of `vercel` may not be used in `production`: it must match `{"project":"shop","team":"acme"}` or `{"project":"docs"}`; see `environments.production.providers` in lockkeeper.yaml';
 
     expect(denied(policy, { provider: { project: 'shop' } })).toEqual([message]);
     expect(denied(policy, { provider: { project: 'shop', team: 'other' } })).toEqual([message]);
     expect(denied(policy, { provider: {} })).toEqual([message]);
   });
 
-  it('of an adapter that is not named are refused, whatever the adapter is called', () => {
+  it('of any unlisted adapter are refused', () => {
     expect(denied(policy, { adapter: 'neon', provider: { project: 'shop' } })).toEqual([expect.stringContaining('the adapter `neon` may not be used')]);
     expect(denied(policy, { adapter: 'constructor' })).toEqual([expect.stringContaining('the adapter `constructor` may not be used')]);
     expect(denied(inProduction({ providers: {} }), {})).toHaveLength(1);
   });
 
-  it('are compared at any depth: maps by the keys asked for, lists and values as they are', () => {
+  it('are compared deeply: maps partially, lists and scalars exactly', () => {
     const nested = inProduction({ providers: { vercel: [{ a: { b: 1 }, tags: ['x', 'y'], on: true }] } });
     const provider = { a: { b: 1, c: 2 }, tags: ['x', 'y'], on: true };
 
@@ -139,13 +139,13 @@ describe('hosts of http lines', () => {
   const http = (base_url: string): Partial<ActiveLine> => ({ adapter: 'http', params: { api: 'status' }, provider: { status: { base_url } } });
   const policy = inProduction({ http_hosts: ['api.example.com', 'api.example.com:8443'] });
 
-  it('are none where nothing is said', () => {
+  it('are all denied by default', () => {
     expect(denied(policyOf(), http('https://api.example.com'))).toEqual([
-      'line `web`: the host `api.example.com` may not be reached from `production`, none is allowed there; add it to `environments.production.http_hosts` of lockkeeper.yaml',
+      'line `web`: the host `api.example.com` may not be reached from `production` (allowed: none); add it to `environments.production.http_hosts` in lockkeeper.yaml',
     ]);
   });
 
-  it('are those of the list, by name and port', () => {
+  it('must match the allow-list by name and port', () => {
     expect(denied(policy, http('https://api.example.com/v1'))).toEqual([]);
     expect(denied(policy, http('https://API.example.com:443'))).toEqual([]);
     expect(denied(policy, http('https://api.example.com:8443/v1'))).toEqual([]);
@@ -158,19 +158,19 @@ describe('hosts of http lines', () => {
     'https://api.example.com:9000',
     'https://evil.test/api.example.com',
     'https://evil.test\\@api.example.com',
-  ])('are not %s', (address) => {
+  ])('do not match %s', (address) => {
     expect(denied(policy, http(address))).toEqual([expect.stringContaining('may not be reached')]);
   });
 
   it.each(['http://169.254.169.254', 'https://localhost:8080', 'http://0x7f.1', 'http://2130706433', 'http://[::1]', 'https://10.0.0.1', 'http://①②⑦.0.0.1'])(
-    'are never %s, though a list has it [SEC-25]',
+    'never allow %s, even if listed [SEC-25]',
     (address) => {
       const listed = inProduction({ http_hosts: [new URL(address).host] });
-      expect(denied(listed, http(address))).toEqual([expect.stringMatching(/only public addresses are reached, whatever the policy says$/)]);
+      expect(denied(listed, http(address))).toEqual([expect.stringMatching(/is not a public address \(.+\): no policy can allow it$/)]);
     },
   );
 
-  it('are sent no credential that the list of secrets does not have', () => {
+  it('receive only credentials that the secrets list allows', () => {
     const strict = inProduction({ http_hosts: ['api.example.com'], secrets: ['env://STATUS_*'] });
     const sends = (variable: string) => denied(strict, { ...http('https://api.example.com'), credentials: [variable] });
     expect(sends('STATUS_TOKEN')).toEqual([]);
@@ -184,13 +184,13 @@ describe('hosts of http lines', () => {
     ['of a block that is not there', { api: 'toString' }, {}],
     ['of no API', {}, { status: { base_url: 'https://api.example.com' } }],
     ['that another line gives', { api: { from: 'a.b' } }, { status: { base_url: 'https://api.example.com' } }],
-  ] as const)('%s cannot be told, and are refused', (_, params, provider) => {
-    expect(denied(policy, { adapter: 'http', params, provider })).toEqual([expect.stringContaining('cannot be told before it runs')]);
+  ] as const)('%s cannot be determined and are refused', (_, params, provider) => {
+    expect(denied(policy, { adapter: 'http', params, provider })).toEqual([expect.stringContaining('cannot be checked before the run')]);
   });
 });
 
 describe('the lines of a run', () => {
-  it('are all judged: every refusal is POLICY_DENIED and names its line', () => {
+  it('are all checked, and each POLICY_DENIED names its line', () => {
     const policy = inProduction({ secrets: [], providers: { neon: [{ project: 'shop' }] } });
     const problems = authorizeLines(policy, 'production', [
       line({ id: 'db', adapter: 'neon', provider: { project: 'shop' } }),

@@ -25,7 +25,7 @@ environments:
     http_hosts: [a.example.com]
 `;
 
-/** What a policy must give for any input: a policy or problems, each with its one code and a place inside the file. */
+/** Any input must yield a policy, or POLICY_INVALID problems with positions inside the file. */
 function judge(input: string | Uint8Array): void {
   const { policy, problems } = readPolicy(input, 'f');
 
@@ -44,16 +44,16 @@ function judge(input: string | Uint8Array): void {
   expect(runsFor(policy, { kind: 'pull_request' }).map(({ environment }) => environment)).not.toContain('production');
 }
 
-describe('the reader of policy files', () => {
-  it('takes the sample', () => {
+describe('the policy parser', () => {
+  it('accepts the sample', () => {
     expect(readPolicy(sample, 'f').problems).toEqual([]);
   });
 
-  it('answers with problems, and never throws, for any bytes', () => {
+  it('never throws for arbitrary bytes', () => {
     fc.assert(fc.property(fc.uint8Array({ maxLength: 400 }), judge), { numRuns: 500 });
   });
 
-  it('never throws for any text of YAML’s own characters', () => {
+  it('never throws for arbitrary YAML punctuation', () => {
     const yaml = fc.string({ unit: fc.constantFrom(...'-?:,[]{}#&*!|>\'"%@`<>=~ \n\t\\$ab01.ø'), maxLength: 120 });
     fc.assert(fc.property(yaml, judge), { numRuns: 1000 });
     fc.assert(
@@ -70,7 +70,7 @@ describe('the reader of policy files', () => {
     );
   });
 
-  it('never throws for any JSON in any place of the file', () => {
+  it('never throws for arbitrary JSON at any path', () => {
     const place = fc.constantFrom('version', 'stack', 'plans', 'events', 'environments', 'else');
     const key = fc.constantFrom('protected', 'approvers', 'expires', 'secrets', 'providers', 'http_hosts', 'from');
     fc.assert(

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { policyJsonSchema } from './json-schema.ts';
 import { policySchema } from './schema.ts';
 
-/** The JSON Schema read back into a judge, so that what an editor takes can be held against what the reader takes. */
+/** A validator built from the JSON Schema, to compare an editor's result with the parser's. */
 const editor = z.fromJSONSchema(policyJsonSchema() as Parameters<typeof z.fromJSONSchema>[0]);
 
 const whole = {
@@ -34,7 +34,6 @@ const whole = {
   },
 };
 
-/** Every way to the leaves and maps of a value. */
 function places(value: unknown, path: readonly (string | number)[] = []): (readonly (string | number)[])[] {
   const inside = Array.isArray(value) ? [...value.entries()] : typeof value === 'object' && value !== null ? Object.entries(value) : [];
   return [path, ...inside.flatMap(([key, item]) => places(item, [...path, key]))];
@@ -48,7 +47,7 @@ function withAt(value: unknown, [step, ...rest]: readonly (string | number)[], w
 }
 
 describe('the JSON Schema of the policy file', () => {
-  it('is one of draft 2020-12 that takes the keys of the schema and no others', () => {
+  it('uses draft 2020-12 and rejects unknown keys', () => {
     const schema = policyJsonSchema() as { readonly [key: string]: object };
 
     expect(schema['$schema']).toBe('https://json-schema.org/draft/2020-12/schema');
@@ -57,7 +56,7 @@ describe('the JSON Schema of the policy file', () => {
     expect(schema['required']).toEqual(['version']);
   });
 
-  it('says something about every key', () => {
+  it('describes every key', () => {
     const silent: string[] = [];
     const walk = (node: unknown, name: string): void => {
       if (typeof node !== 'object' || node === null) return;
@@ -69,13 +68,13 @@ describe('the JSON Schema of the policy file', () => {
     expect(silent).toEqual([]);
   });
 
-  it('takes what the reader takes', () => {
+  it('accepts what the parser accepts', () => {
     expect(policySchema.safeParse(whole).success).toBe(true);
     expect(editor.safeParse(whole).success).toBe(true);
     expect(editor.safeParse({ version: 1 }).success).toBe(true);
   });
 
-  it('agrees with the reader on each place of the file, whatever stands there', () => {
+  it('agrees with the parser for any value at any path', () => {
     const values = [null, true, 7, '', 'text', '@', '/a/../b.yaml', 'env://A', '12h', [], ['x', 'x y'], {}, { else: 1 }, [{}]];
     const judged = places(whole).flatMap((path) => values.map((value) => ({ path, value, file: withAt(whole, path, value) })));
     const verdicts = judged.map(({ path, value, file }) => ({

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { matchesGlob } from './name-glob.ts';
 
-describe('a pattern for names', () => {
+describe('a name glob', () => {
   it.each([
     ['env://A', 'env://A', true],
     ['env://A', 'env://AB', false],
@@ -21,7 +21,7 @@ describe('a pattern for names', () => {
     expect(matchesGlob(pattern, name)).toBe(matches);
   });
 
-  it('matches as the regular expression does that `*` stands for', () => {
+  it('agrees with the equivalent regular expression', () => {
     const letters = fc.string({ unit: fc.constantFrom('a', 'b'), maxLength: 12 });
     const pattern = fc.string({ unit: fc.constantFrom('a', 'b', '*'), maxLength: 8 });
     fc.assert(
@@ -32,7 +32,7 @@ describe('a pattern for names', () => {
     );
   });
 
-  it('is answered at once for a pattern of many stars and a long name that fits only nearly', () => {
+  it('avoids exponential backtracking on a near match with many stars', () => {
     expect(matchesGlob('*a'.repeat(60), `${'a'.repeat(20_000)}b`)).toBe(false);
   });
 });

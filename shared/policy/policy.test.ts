@@ -27,22 +27,22 @@ function policyFrom(text: string): Policy {
 describe('without a file', () => {
   const policy = policyOf();
 
-  it('pull requests touch preview, and pushes to the default branch touch production, with the plan called main', () => {
+  it('the main plan applies to preview on pull requests and to production on push', () => {
     expect(runsFor(policy, pullRequest)).toEqual([{ plan: 'main', path: 'release.plan.yaml', environment: 'preview' }]);
     expect(runsFor(policy, push('trunk'))).toEqual([{ plan: 'main', path: 'release.plan.yaml', environment: 'production' }]);
   });
 
-  it('a push to another branch touches nothing', () => {
+  it('a push to another branch starts nothing', () => {
     expect(runsFor(policy, push('main'))).toEqual([]);
   });
 
-  it('production alone is protected, and whoever maintains the repository decides within a day', () => {
+  it('only production is protected, maintainers approve, and requests expire in a day', () => {
     expect(['production', 'preview', 'Production', 'constructor'].map((name) => isProtected(policy, name))).toEqual([true, false, false, false]);
     expect(approversOf(policy, 'production')).toBeUndefined();
     expect(expiresOf(policy, 'production')).toBe(24 * hour);
   });
 
-  it('no host may be reached, secrets and provider blocks are free, and no stack is named', () => {
+  it('no host is allowed, secrets and provider blocks are unrestricted, and no stack is set', () => {
     expect(environmentPolicy(policy, 'preview')).toEqual({
       protected: false,
       required: 1,
@@ -59,8 +59,8 @@ describe('without a file', () => {
   });
 });
 
-describe('a file that says nothing', () => {
-  it('is the policy without a file', () => {
+describe('a file with no settings', () => {
+  it('equals the default policy', () => {
     expect(policyFrom('')).toEqual(policyOf());
   });
 });
@@ -84,7 +84,7 @@ environments: { qa: {}, staging: {} }
     ]);
   });
 
-  it('asks a plan’s own events first, then those of the file, then the defaults', () => {
+  it('prefers a plan’s events, then top-level events, then the defaults', () => {
     expect(runsFor(policy, push('trunk'))).toEqual([
       { plan: 'shop', path: 'shop/release.plan.yaml', environment: 'production' },
       { plan: 'billing', path: 'billing/release.plan.yml', environment: 'staging' },
@@ -93,7 +93,7 @@ environments: { qa: {}, staging: {} }
   });
 });
 
-describe('a file that speaks of environments', () => {
+describe('a file that configures environments', () => {
   const policy = policyFrom(`
 stack: releases
 environments:
@@ -101,25 +101,25 @@ environments:
   production: { protected: false, expires: 14d, approvers: [{ github: ada }] }
 `);
 
-  it('protects what it says, and production whatever it says, with a warning', () => {
+  it('sets protection, but warns and keeps production protected', () => {
     const { warnings } = readPolicy('version: 1\nenvironments: { production: { protected: false } }\n', 'f');
 
     expect(['staging', 'production', 'preview'].map((name) => isProtected(policy, name))).toEqual([true, true, false]);
     expect(warnings).toMatchObject([{ code: 'POLICY_DOUBTFUL', at: { line: 2, column: 42 } }]);
   });
 
-  it('keeps questions open as long as it says, and names approvers and stack', () => {
+  it('sets the expiry, approvers and stack', () => {
     expect([expiresOf(policy, 'staging'), expiresOf(policy, 'production')]).toEqual([1.5 * hour, 14 * 24 * hour]);
     expect(approversOf(policy, 'production')).toEqual([{ github: 'ada' }]);
     expect(approversOf(policy, 'staging')).toBeUndefined();
     expect(policy.stack).toBe('releases');
   });
 
-  it('gets a warning for a name that is nearly production, whose approvers would never be asked', () => {
+  it('warns about a name that resembles production', () => {
     const { policy: read, warnings } = readPolicy('version: 1\nenvironments:\n  Production: { approvers: [{ github: ada }] }\n', 'f');
 
     expect(warnings).toMatchObject([{ code: 'POLICY_DOUBTFUL', at: { line: 3, column: 3 } }]);
-    expect(warnings[0]?.message).toContain('nearly called `production`');
+    expect(warnings[0]?.message).toContain('do not apply to `production`');
     expect(read && approversOf(read, 'production')).toBeUndefined();
   });
 
@@ -135,7 +135,7 @@ environments:
   });
 });
 
-describe('a file that says who decides', () => {
+describe('a file that lists approvers', () => {
   const policy = policyFrom(`
 checks: always
 environments:
@@ -152,13 +152,13 @@ environments:
     drift: { enabled: true, schedule: 6h, ignore: [{ line: db, reason: set by its owner }], show: ['aws_instance#tags["a.b"]'] }
 `);
 
-  it('lists people and teams apart, and where a team stands alone nobody else decides', () => {
+  it('separates users from teams, and a team alone disables the maintainer default', () => {
     expect(approversOf(policy, 'production')).toEqual([{ github: 'ada', slack: 'U024BE7LH' }]);
     expect([teamsOf(policy, 'production'), teamsOf(policy, 'preview')]).toEqual([['acme/releases'], []]);
     expect(approversOf(policy, 'staging')).toEqual([]);
   });
 
-  it('names how many, whether one’s own counts, where it is asked and how long a lease stands', () => {
+  it('sets required approvals, self-approval, the Slack channel and the lease duration', () => {
     expect(environmentPolicy(policy, 'production')).toMatchObject({
       required: 2,
       allowSelf: true,
@@ -176,12 +176,12 @@ environments:
     expect(policy.checks).toBe('always');
   });
 
-  it('knows a person by their Slack member id, and nobody by another', () => {
+  it('maps only listed Slack member ids to users', () => {
     expect(loginForSlackMember(policy, 'U024BE7LH')).toBe('ada');
     expect([loginForSlackMember(policy, 'U024BE7L'), loginForSlackMember(policyOf(), 'U024BE7LH')]).toEqual([undefined, undefined]);
   });
 
-  it('gets a warning for what it says of decisions where nobody is asked', () => {
+  it('warns about approval settings in an unprotected environment', () => {
     const { warnings } = readPolicy('version: 1\nenvironments:\n  qa: { required: 2 }\n  test: { recheck: true }\n', 'f');
 
     expect(warnings.map(({ code, message }) => [code, message.includes('add `protected: true`')])).toEqual([
@@ -191,7 +191,7 @@ environments:
   });
 });
 
-describe('looking again after the decision (R4.16)', () => {
+describe('recheck after approval (R4.16)', () => {
   it.each([
     ['', false],
     ['ci_only: true', true],
@@ -205,7 +205,7 @@ describe('looking again after the decision (R4.16)', () => {
     expect(requiresRecheck(policyFrom(`environments: { production: { ${said} } }`), ['production'])).toBe(wanted);
   });
 
-  it('is done for a run of several environments when one of them asks for it', () => {
+  it('applies if any of the run’s environments requires it', () => {
     const policy = policyFrom('environments: { production: { recheck: false }, staging: { protected: true, recheck: true } }');
 
     expect(requiresRecheck(policy, ['production', 'staging'])).toBe(true);
@@ -213,7 +213,7 @@ describe('looking again after the decision (R4.16)', () => {
   });
 });
 
-describe('the person behind an AWS principal', () => {
+describe('the user for an AWS principal', () => {
   const policy = policyFrom(`
 environments:
   staging:
@@ -222,12 +222,12 @@ environments:
     approvers: [{ github: bob, aws: 'arn:aws:iam::111122223333:user/bob' }, { github: ada, aws: 'arn:aws:iam::111122223333:role/sso/Ada' }]
 `);
 
-  it('is whom any environment maps it to', () => {
+  it('comes from a mapping in any environment', () => {
     expect(loginForPrincipal(policy, 'arn:aws:iam::111122223333:user/bob')).toBe('bob');
     expect(loginForPrincipal(policy, 'arn:aws:sts::111122223333:assumed-role/Ada/ada@example.com')).toBe('ada');
   });
 
-  it('is nobody for a principal that is not mapped, in whatever way it looks like one', () => {
+  it('is undefined for an unmapped principal, however similar', () => {
     const strangers = [
       'arn:aws:iam::111122223333:user/eve',
       'arn:aws:iam::444455556666:user/bob',

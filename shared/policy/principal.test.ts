@@ -4,7 +4,7 @@ import { matchesPrincipal, principalPattern } from './principal.ts';
 const account = '111122223333';
 const session = `arn:aws:sts::${account}:assumed-role/release/ada@example.com`;
 
-describe('an AWS principal that policy names', () => {
+describe('an AWS principal in the policy', () => {
   it.each([
     ['a user', `arn:aws:iam::${account}:user/ada`],
     ['a user under a path', `arn:aws:iam::${account}:user/eu/releases/ada`],
@@ -32,14 +32,14 @@ describe('an AWS principal that policy names', () => {
     expect(arn).not.toMatch(principalPattern);
   });
 
-  it('is a caller of exactly its name, or any session of the role', () => {
+  it('matches the exact caller, or any session of a role', () => {
     expect(matchesPrincipal(session, session)).toBe(true);
     expect(matchesPrincipal(`arn:aws:iam::${account}:role/release`, session)).toBe(true);
     expect(matchesPrincipal(`arn:aws:iam::${account}:role/team/release`, session)).toBe(true);
     expect(matchesPrincipal(`arn:aws:iam::${account}:user/eu/ada`, `arn:aws:iam::${account}:user/eu/ada`)).toBe(true);
   });
 
-  it('is nobody else: no other session, role, user, kind or account', () => {
+  it('matches no other session, role, user, type or account', () => {
     expect(matchesPrincipal(session, `${session}2`)).toBe(false);
     expect(matchesPrincipal(`arn:aws:iam::${account}:role/releas`, session)).toBe(false);
     expect(matchesPrincipal(`arn:aws:iam::${account}:user/release`, session)).toBe(false);
@@ -48,7 +48,7 @@ describe('an AWS principal that policy names', () => {
     expect(matchesPrincipal(`arn:aws:iam::444455556666:role/release`, session)).toBe(false);
   });
 
-  it('is not a role by itself: nobody calls as one', () => {
+  it('never matches a role ARN as the caller', () => {
     const role = `arn:aws:iam::${account}:role/release`;
     expect(matchesPrincipal(role, role)).toBe(false);
   });

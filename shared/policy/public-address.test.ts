@@ -7,7 +7,7 @@ describe('an address is refused', () => {
     ['10.1.2.3', 'private'],
     ['172.31.255.255', 'private'],
     ['192.168.0.1', 'private'],
-    ['100.64.0.1', 'shared by a carrier'],
+    ['100.64.0.1', 'carrier-grade NAT'],
     ['169.254.169.254', 'link-local'],
     ['168.63.129.16', 'cloud metadata'],
     ['0.0.0.0', 'this host'],
@@ -25,9 +25,9 @@ describe('an address is refused', () => {
     ['2001:db8::1', 'documentation'],
     ['fd00:ec2::254', 'private'],
     ['fe80::1', 'link-local'],
-    ['fe80::1%eth0', 'no address'],
+    ['fe80::1%eth0', 'invalid'],
     ['ff02::1', 'multicast'],
-    ['not an address', 'no address'],
+    ['not an address', 'invalid'],
   ])('%s: %s', (address, kind) => {
     expect(nonPublicKind(address)).toBe(kind);
   });
@@ -40,7 +40,7 @@ describe('an address is refused', () => {
   );
 });
 
-describe('a host is told by its spelling, where that tells', () => {
+describe('a non-public host is recognized without DNS', () => {
   test.each([
     'http://0x7f.1',
     'http://017700000001',
@@ -61,7 +61,7 @@ describe('a host is told by its spelling, where that tells', () => {
     expect(nonPublicHostKind(new URL(address).hostname)).toBeTypeOf('string');
   });
 
-  test('a name is not judged before it is resolved', () => {
+  test('other names are left to DNS resolution', () => {
     expect(nonPublicHostKind('api.example.com')).toBeUndefined();
     expect(nonPublicHostKind('localhost.example.com')).toBeUndefined();
   });

@@ -8,7 +8,7 @@ const golden = 'lk1.5d716bdc.BwcHBwcHBwcHBwcH._olUCyshvjVaMrexvq3dhpcYMcEB5A';
 const key = encryptionKey('a'.repeat(64), randomBytes);
 const unreadable = expect.objectContaining({ code: 'SEAL_UNREADABLE' });
 
-test('what was sealed opens again, whatever it is', () => {
+test('any text survives encryption and decryption', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'grapheme' }), fc.string(), (text, place) => {
       expect(decrypt(key, encrypt(key, text, place), place)).toBe(text);
@@ -16,24 +16,24 @@ test('what was sealed opens again, whatever it is', () => {
   );
 });
 
-test('two seals of one text differ', () => {
+test('encrypting the same text twice gives different results', () => {
   expect(encrypt(key, 'x', 'run')).not.toBe(encrypt(key, 'x', 'run'));
 });
 
-test('the format is frozen: a text sealed by the first version opens', () => {
+test('a value encrypted by the first version still decrypts', () => {
   const fixed = encryptionKey('a'.repeat(64), (count) => new Uint8Array(count).fill(7));
   expect(encrypt(fixed, 'golden', 'run-1')).toBe(golden);
   expect(decrypt(key, golden, 'run-1')).toBe('golden');
 });
 
-test('it opens neither in another place nor under another key, and the message names both keys [SEC-113]', () => {
+test('decryption fails with other associated data or another key, and names both keys [SEC-113]', () => {
   const sealed = encrypt(key, 'x', 'run-1');
   expect(() => decrypt(key, sealed, 'run-2')).toThrow(unreadable);
   const other = encryptionKey('b'.repeat(64), randomBytes);
-  expect(() => decrypt(other, sealed, 'run-1')).toThrow(new RegExp(`under key ${key.id}.*is ${other.id}`));
+  expect(() => decrypt(other, sealed, 'run-1')).toThrow(new RegExp(`with key ${key.id}.*is ${other.id}`));
 });
 
-test('a sealed text that was changed anywhere does not open', () => {
+test('any modification makes decryption fail', () => {
   const sealed = encrypt(key, 'a longer text to be sealed', 'run-1');
   const [format, id, nonce, body] = sealed.split('.') as [string, string, string, string];
   const flipped = (text: string) => (text.startsWith('A') ? 'B' : 'A') + text.slice(1);

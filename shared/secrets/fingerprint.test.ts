@@ -5,12 +5,12 @@ import { fingerprintKey } from './keys.ts';
 const key = fingerprintKey('a'.repeat(64));
 const other = fingerprintKey('b'.repeat(64));
 
-test('the same text under the same key is the same, another text is different', () => {
+test('fingerprints with one key are equal only for equal text', () => {
   expect(compareFingerprints(fingerprint(key, 'x'), fingerprint(key, 'x'))).toBe('same');
   expect(compareFingerprints(fingerprint(key, 'x'), fingerprint(key, 'y'))).toBe('different');
 });
 
-test('under another key even the same text is not comparable, never different', () => {
+test('fingerprints with different keys are not comparable', () => {
   expect(compareFingerprints(fingerprint(key, 'x'), fingerprint(other, 'x'))).toBe('not-comparable');
 });
 

@@ -16,19 +16,19 @@ test('one secret gives unrelated keys for the two uses', () => {
   expect(fingerprintKey(secret).id).not.toBe(encryptionKey(secret, zeros).id);
 });
 
-test('the key counts, not how the secret is wrapped nor what id is written beside it', () => {
+test('the key does not depend on the secret’s JSON wrapper or stored id', () => {
   const plain = fingerprintKey(secret);
   expect(fingerprintKey(`${secret}\n`)).toEqual(plain);
   expect(fingerprintKey(JSON.stringify({ id: '1', key: secret }))).toEqual(plain);
   expect(fingerprintKey(JSON.stringify({ id: '1', key: secret.replace('0', '1') })).id).not.toBe(plain.id);
 });
 
-test('a key that somebody typed is refused', () => {
+test('a short secret is refused', () => {
   expect(() => fingerprintKey('hunter2')).toThrow(expect.objectContaining({ code: 'KEY_INVALID' }));
   expect(() => encryptionKey('{"id":"1","key":""}', zeros)).toThrow(expect.objectContaining({ code: 'KEY_INVALID' }));
 });
 
-test('a run has a key of its own, made of the stack key and a salt of 24 bytes: neither alone gives it', () => {
+test('a run’s key depends on both the installation’s key and a 24-byte salt', () => {
   let count = 0;
   const stack = encryptionKey(secret, (length) => new Uint8Array(length).fill(++count));
   const salts = [freshSalt(stack), freshSalt(stack)] as const;

@@ -13,7 +13,7 @@ test.each([
   expect(parseReference(text)).toEqual(reference);
 });
 
-describe('what is no reference', () => {
+describe('an invalid reference', () => {
   test.each([
     'STRIPE_KEY',
     'env://',
@@ -36,15 +36,15 @@ describe('what is no reference', () => {
     expect(parseReference(text)).toBeUndefined();
   });
 
-  test('names the sources that exist and where each works, and tells nothing of the text but its scheme', () => {
+  test('lists the supported sources and quotes only the scheme', () => {
     const told = describeInvalidReference('vault://hush/hush');
     expect(told).toMatch(
-      /no secret source `vault:\/\/`.*env:\/\/NAME.*aws-sm:\/\/id#KEY.*ssm:\/\/name.*on a terminal also `doppler:\/\/project\/config\/NAME` and `op:\/\/vault\/item\/field`/,
+      /no secret source `vault:\/\/`.*env:\/\/NAME.*aws-sm:\/\/id#KEY.*ssm:\/\/name.*local runs also support `doppler:\/\/project\/config\/NAME` and `op:\/\/vault\/item\/field`/,
     );
     expect([told, describeInvalidReference('hush'), describeInvalidReference('doppler://hush')].join()).not.toContain('hush');
   });
 
-  test('of a known scheme is told the form of that scheme', () => {
+  test('with a known scheme shows that scheme’s syntax', () => {
     expect(describeInvalidReference('doppler://a/b')).toContain('`doppler://project/config/NAME`');
   });
 });

@@ -10,19 +10,19 @@ import type { SecretSource } from './source.ts';
 const key = encryptionKey('a'.repeat(64), randomBytes);
 const set: SecretSet = { references: { 'env://A': 'value-of-a' }, failures: { 'env://B': 'B is not set' }, credentials: { NEON_API_KEY: 'neon-credential' } };
 
-test('a set opens for its run alone', () => {
+test('a set decrypts only for its run', () => {
   const sealed = encryptSecretSet(key, 'run-1', set);
   expect(decryptSecretSet(key, 'run-1', sealed, createRedactor())).toEqual(set);
   expect(() => decryptSecretSet(key, 'run-2', sealed, createRedactor())).toThrow(expect.objectContaining({ code: 'SEAL_UNREADABLE' }));
 });
 
-test('opening a set registers its values, and not the reasons of its failures', () => {
+test('decrypting registers the values for redaction, but not the failure reasons', () => {
   const redactor = createRedactor();
   decryptSecretSet(key, 'run-1', encryptSecretSet(key, 'run-1', set), redactor);
   expect(redactor.mask('value-of-a neon-credential; B is not set')).toBe('[REDACTED] [REDACTED]; B is not set');
 });
 
-test('a sealed set shows no value', () => {
+test('an encrypted set reveals no value', () => {
   const redactor = createRedactor();
   for (const value of ['value-of-a', 'neon-credential']) redactor.register(value);
   expect(redactor.contains(encryptSecretSet(key, 'run-1', set))).toBe(false);
@@ -33,7 +33,7 @@ test('a set of another shape is unreadable', () => {
   expect(() => decryptSecretSet(key, 'run-1', sealed, createRedactor())).toThrow(expect.objectContaining({ code: 'SEAL_UNREADABLE' }));
 });
 
-test('resolving asks once a name, keeps reasons, leaves missing credentials out and registers what it found (R1.31, R1.32)', async () => {
+test('resolves each name once, keeps failure reasons, omits missing credentials and registers values (R1.31, R1.32)', async () => {
   const asked: string[] = [];
   const known: Record<string, string> = { A: 'value-of-a', NEON_API_KEY: 'neon-credential' };
   const source: SecretSource = {
@@ -51,7 +51,7 @@ test('resolving asks once a name, keeps reasons, leaves missing credentials out 
   expect(redactor.contains('value-of-a')).toBe(true);
 });
 
-test('a source that does not answer is a reason for its references, and stops the run where a credential is wanted (R1.32)', async () => {
+test('an unavailable source fails its references, and throws for a credential (R1.32)', async () => {
   const away: SecretSource = {
     resolve: async () => {
       throw new LockkeeperError({ code: 'STORE_UNREACHABLE', message: 'reading the secret failed.' });
@@ -62,7 +62,7 @@ test('a source that does not answer is a reason for its references, and stops th
   await expect(resolveSecretSet(away, 'preview', [], ['NEON_API_KEY'], createRedactor())).rejects.toMatchObject({ code: 'STORE_UNREACHABLE' });
 });
 
-test('a few are asked for at once, and never all', async () => {
+test('resolves with limited concurrency', async () => {
   let [asking, most] = [0, 0];
   const busy: SecretSource = {
     resolve: async () => {

@@ -70,6 +70,8 @@ function pastedSyntax(issue: Issue, value: unknown): string | undefined {
 
 function unknownKey(key: string, path: readonly PropertyKey[], check: SchemaCheck): Problem {
   const known = [...knownKeys(check.schema, path), ...(path.length === 0 ? (check.extraKeys ?? []) : [])];
+  if (known.includes(key))
+    return problem(`${check.opening}${quoted(key)} cannot be combined with the other keys here: remove it`, [...path, key], 'key', check);
   const instead = known.length === 0 ? 'remove it; no keys are allowed here' : `valid keys are ${listed(known)}`;
   return problem(`${check.opening}unknown key ${quoted(key)}${didYouMean(key, known)}: ${instead}`, [...path, key], 'key', check);
 }
@@ -106,7 +108,8 @@ function describeIssue(issue: Issue, path: readonly PropertyKey[], value: unknow
   if (typeof value === 'string' && typeof last === 'string' && issue.code === 'invalid_type' && issue.expected === 'array') {
     return `must be a list: write \`${last}: [${value.length <= 40 ? value : '…'}]\``;
   }
-  const not = absent ? '' : `, not ${describeType(value)}`;
+  const isFraction = issue.code === 'invalid_type' && issue.expected === 'int' && typeof value === 'number';
+  const not = absent ? '' : `, not ${isFraction ? 'a fraction' : describeType(value)}`;
   const asIn = (opening: string): string => {
     const example = exampleAt(schema, path);
     return example === undefined ? '' : `${opening}${quoted(example)}`;

@@ -24,7 +24,7 @@ beforeEach(() => {
   bench.code.commit(commitOf('main'), 'lockkeeper.yaml', JSON.stringify(policy));
 });
 
-/** Records a command as the terminal does and queues it; `id` is new each time. */
+/** Stores and queues a CLI command with a new id. */
 async function record(change: Partial<CommandRecord> = {}): Promise<string> {
   const world = bench.world();
   const now = new Date(bench.clock.now()).toISOString();
@@ -60,8 +60,8 @@ async function answered(change: Partial<CommandRecord> = {}): Promise<CommandRec
   return answerOf(id);
 }
 
-describe('a command through the stack', () => {
-  it('becomes a run under the repository’s number, in the name of the person behind the principal, and is answered with it', async () => {
+describe('a command sent to an installation', () => {
+  it('creates a run with the repository id and the mapped user, and returns its id', async () => {
     const { run, status, since } = await answered();
     expect({ status, since }).toEqual({ status: 'done', since: undefined });
     expect(await bench.run(String(run))).toMatchObject({
@@ -75,7 +75,7 @@ describe('a command through the stack', () => {
     expect(bench.provider.names()).toEqual(['x=1']);
   });
 
-  it('told twice, and with the answer lost, starts one run (I10)', async () => {
+  it('starts one run despite a duplicate message and a lost response (I10)', async () => {
     const id = await record();
     await bench.world().queues.control({ format: 1, run: id, group: repository.id });
     bench.memory.faults.loseAnswer((call) => call.op === 'write' && call.key.pk === `COMMAND#${id}`, 'done', 2);
@@ -98,7 +98,7 @@ describe('a command through the stack', () => {
     expect((await bench.run(String(run))).plan).toMatchObject({ name: 'billing', path: 'billing/release.plan.yaml' });
   });
 
-  it('takes an older commit of the branch, and no commit that is not on it [SEC-92]', async () => {
+  it('accepts an older commit on the branch and refuses one that is not on it [SEC-92]', async () => {
     bench.code.tips.set('feat-7', commitOf('two'));
     bench.code.history.push(commitOf('one'), commitOf('two'));
     expect((await answered()).problem).toBeUndefined();
@@ -107,14 +107,14 @@ describe('a command through the stack', () => {
     expect((await answered()).problem).toMatchObject({ code: 'COMMIT_NOT_PUSHED' });
   });
 
-  it('says with the next event which repository goes by a name', async () => {
+  it('can look up a repository by name after its next event', async () => {
     expect(await knownRepository(bench.memory.table, 'Acme', 'Storefront')).toBeUndefined();
     await answered();
     expect(await knownRepository(bench.memory.table, 'Acme', 'Storefront')).toEqual(repository);
   });
 });
 
-describe('a command is answered with why there is no run, and nothing is done', () => {
+describe('a refused command stores the reason and changes nothing', () => {
   it.each<[string, string, Partial<CommandRecord>]>([
     ['APPROVER_NOT_A_PERSON', 'the principal is mapped to nobody', { person: { principal: 'arn:aws:sts::111122223333:assumed-role/guests/eve', name: 'ada' } }],
     ['APPROVER_NOT_A_PERSON', 'the principal is somebody else', { person: { principal: ada, name: 'grace' } }],
@@ -129,13 +129,13 @@ describe('a command is answered with why there is no run, and nothing is done', 
     expect(bench.memory.items().filter((item) => item['item'] === 'run')).toEqual([]);
   });
 
-  it('POLICY_INVALID: a mistake in the policy of the default branch stops commands too [SEC-94]', async () => {
+  it('POLICY_INVALID: the default branch’s policy is invalid [SEC-94]', async () => {
     bench.code.commit(commitOf('main'), 'lockkeeper.yaml', 'version: 2');
     expect((await answered()).problem?.code).toBe('POLICY_INVALID');
   });
 });
 
-test('a plan needs no person: it writes nothing', async () => {
+test('a plan does not require a mapped user', async () => {
   const { run } = await answered({ intent: 'plan', person: { principal: 'arn:aws:sts::111122223333:assumed-role/guests/eve' } });
   expect(await bench.run(String(run))).toMatchObject({ kind: 'plan', outcome: 'complete' });
   expect(bench.provider.names()).toEqual([]);
@@ -145,7 +145,7 @@ describe('a drift read', () => {
   beforeEach(() => bench.code.commit(commitOf('main'), 'release.plan.yaml', planOf([{ id: 'a', things: { x: '1' } }])));
   const eve = { principal: 'arn:aws:sts::111122223333:assumed-role/guests/eve', name: 'ada' };
 
-  it('is a scan of what the default branch releases, whatever is checked out, by nobody who is not that person (R2.3, I4)', async () => {
+  it('scans the default branch regardless of the checkout, and ignores a claimed user name (R2.3, I4)', async () => {
     const { run } = await answered({ intent: 'drift', branch: 'feat-7', commit: commitOf('one'), person: eve, only: 'a' });
     const scan = await bench.run(String(run));
     expect(scan).toMatchObject({ kind: 'drift', outcome: 'complete', scope: 'main', branch: 'main', commit: commitOf('main') });
@@ -154,9 +154,9 @@ describe('a drift read', () => {
     expect(bench.provider.names()).toEqual([]);
   });
 
-  it('starts one scan, however often its message comes (P6, I10)', async () => {
+  it('starts one scan despite duplicate messages (P6, I10)', async () => {
     const first = await answered({ intent: 'drift' });
-    // The answer was lost: the message comes again to a command that nobody has answered.
+    // Simulate a redelivery after the result write was lost.
     await bench.memory.table.write(commandKey(first.id), { set: { status: 'recorded' }, remove: ['run'] }, { is: 'present' });
     await bench.world().queues.control({ format: 1, run: first.id, group: first.repository.id });
     await bench.quiet();
@@ -165,7 +165,7 @@ describe('a drift read', () => {
     expect((await answered({ intent: 'drift' })).run).not.toBe(first.run);
   });
 
-  it('of a file that is no plan of the policy, or without a default branch, is answered with why', async () => {
+  it('reports an unlisted plan file or a missing default branch', async () => {
     expect((await answered({ intent: 'drift', path: 'other.plan.yaml' })).problem).toMatchObject({ code: 'PLAN_MISSING' });
     bench.code.tips.delete('main');
     expect((await answered({ intent: 'drift' })).problem?.code).toBe('NOT_FOUND');
@@ -173,7 +173,7 @@ describe('a drift read', () => {
 });
 
 describe('a command on a pull request', () => {
-  it('planned, leaves the pull request’s comment and check as they are', async () => {
+  it('does not change the comment or check when it only plans', async () => {
     const { run } = await answered({ intent: 'plan', pullRequest: 7 });
     expect(await bench.run(String(run))).toMatchObject({ kind: 'plan', outcome: 'complete' });
     expect([bench.code.comments.size, bench.code.checks.size]).toEqual([0, 0]);
@@ -181,7 +181,7 @@ describe('a command on a pull request', () => {
     expect([bench.code.comments.size, bench.code.checks.size]).toEqual([1, 1]);
   });
 
-  it('follows it: its head is applied, in its own scope, on its own branch', async () => {
+  it('applies the head commit in the pull request’s scope and branch', async () => {
     const { run } = await answered({ pullRequest: 7, branch: 'what the terminal believes' });
     expect(await bench.run(String(run))).toMatchObject({ scope: 'pr-7', branch: 'feat-7', intent: 'follow', outcome: 'complete' });
   });
@@ -196,14 +196,14 @@ describe('a command on a pull request', () => {
   });
 });
 
-test('a retry through the stack is a new run in the name of whoever asks', async () => {
+test('a retry creates a new run attributed to the caller', async () => {
   const first = await answered();
   const { run } = await answered({ intent: 'retry', again: String(first.run) });
   expect(run).not.toBe(first.run);
   expect(await bench.run(String(run))).toMatchObject({ outcome: 'complete', triggeredBy: 'ada' });
 });
 
-test('a host that cannot be asked is asked again; a command that dies is answered', async () => {
+test('GitHub failures are retried, and a dead-lettered command gets a result', async () => {
   const id = await record();
   bench.code.onAsk = () => {
     throw new Error('the host is down');

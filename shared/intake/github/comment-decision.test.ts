@@ -10,7 +10,7 @@ import { readDecisions } from '../../store/approvals/decision.ts';
 
 const changes = [{ id: 'a', things: { x: '1' } }];
 
-/** A run for production that asks on the pull request it was merged from; ada may decide and not push, lou may push and not decide. */
+/** A production run awaiting approval on its merged pull request. ada is an approver without write access, and lou is the opposite. */
 async function asked(required = 1): Promise<{ bench: Workbench; run: Run }> {
   const bench = openWorkbench('deployed');
   knowPeople(bench, ['ada', 'bob'], ['ada', 'bob'], required);
@@ -22,7 +22,7 @@ async function asked(required = 1): Promise<{ bench: Workbench; run: Run }> {
 
 let comments = 0;
 
-/** Somebody writes a comment, and the host tells of it; `written`: what the host says of it afterwards. */
+/** Delivers a comment event. `written` overrides the comment that GitHub returns. */
 async function comment(
   bench: Workbench,
   login: string,
@@ -47,8 +47,8 @@ async function comment(
 const digestOf = (run: Run) => run.question?.digest.slice(0, 12) as string;
 const answers = (bench: Workbench) => [...bench.code.comments].filter(([key]) => key.includes('answer to')).map(([, body]) => body);
 
-describe('a comment that answers a question', () => {
-  test('of somebody who may decide counts, whether they may push or not', async () => {
+describe('a decision comment', () => {
+  test('from an approver counts, even without write access', async () => {
     const { bench, run } = await asked();
     await comment(bench, 'ada', 'approve', digestOf(run));
     expect(await bench.run(run.id)).toMatchObject({ outcome: 'complete', honoured: { decisions: [{ person: { name: 'ada', through: 'github' } }] } });
@@ -57,23 +57,23 @@ describe('a comment that answers a question', () => {
 
   test.each([
     ['somebody else wrote', { login: 'eve', body: '/lockkeeper approve $' }],
-    ['says something else by now', { login: 'ada', body: 'never mind' }],
+    ['its text has changed', { login: 'ada', body: 'never mind' }],
     ['rejects by now', { login: 'ada', body: '/lockkeeper reject $' }],
-  ])('that %s answers nothing: the host tells who wrote what [SEC-82]', async (_, { login, body }) => {
+  ])('is ignored if %s [SEC-82]', async (_, { login, body }) => {
     const { bench, run } = await asked();
     await comment(bench, 'ada', 'approve', digestOf(run), { login, body: body.replace('$', digestOf(run)) });
     expect(await bench.run(run.id)).toMatchObject({ phase: 'awaiting' });
     expect(bench.memory.items().filter(({ sk }) => String(sk).startsWith('DECISION#'))).toEqual([]);
   });
 
-  test('of somebody who may push and not decide is recorded, does not count, and is told so', async () => {
+  test('from a non-approver with write access is recorded, does not count, and gets a reply', async () => {
     const { bench, run } = await asked();
     await comment(bench, 'lou', 'approve', digestOf(run));
     expect(await bench.run(run.id)).toMatchObject({ phase: 'awaiting' });
     expect(answers(bench)).toEqual([expect.stringMatching(/lou’s `approve .*NOT_AN_APPROVER/s)]);
   });
 
-  test('of a stranger is neither recorded nor answered', async () => {
+  test('from an outsider is not recorded and gets no reply', async () => {
     const { bench, run } = await asked();
     await comment(bench, 'eve', 'approve', digestOf(run));
     await comment(bench, 'eve', 'approve', 'abc');
@@ -81,19 +81,16 @@ describe('a comment that answers a question', () => {
     expect(bench.memory.items().filter(({ sk }) => String(sk).startsWith('DECISION#'))).toEqual([]);
   });
 
-  test.each(['approve', 'reject'] as const)(
-    'counts although somebody rejected in its author’s name under a principal of nobody’s (%s) [SEC-96]',
-    async (verdict) => {
-      const { bench, run } = await asked();
-      // Whoever may write decisions, and wakes nobody.
-      await writeAnswer(bench, run, 'reject', throughAws('ada', principalOf('mallory')));
-      await comment(bench, 'ada', verdict, digestOf(run));
-      expect(await bench.run(run.id)).toMatchObject({ outcome: verdict === 'approve' ? 'complete' : 'rejected' });
-      expect(answers(bench)).toEqual([]);
-    },
-  );
+  test.each(['approve', 'reject'] as const)('counts even if an unmapped principal forged a rejection in its author’s name (%s) [SEC-96]', async (verdict) => {
+    const { bench, run } = await asked();
+    // Write directly to the table, without waking the run.
+    await writeAnswer(bench, run, 'reject', throughAws('ada', principalOf('mallory')));
+    await comment(bench, 'ada', verdict, digestOf(run));
+    expect(await bench.run(run.id)).toMatchObject({ outcome: verdict === 'approve' ? 'complete' : 'rejected' });
+    expect(answers(bench)).toEqual([]);
+  });
 
-  test('written again after the run went on is no news', async () => {
+  test('repeated after the run continued gets no reply', async () => {
     const { bench, run } = await asked();
     await comment(bench, 'ada', 'approve', digestOf(run));
     await comment(bench, 'ada', 'approve', digestOf(run));
@@ -111,8 +108,8 @@ describe('a comment that answers a question', () => {
   });
 });
 
-describe('a comment that was written before a question was asked', () => {
-  /** The same plan asked about anew, after its run was cancelled. */
+describe('a comment written before the approval request', () => {
+  /** Cancels the run and requests approval of the same plan again. */
   async function askedAgain() {
     const { bench, run } = await asked();
     const before = bench.clock.now();
@@ -128,17 +125,17 @@ describe('a comment that was written before a question was asked', () => {
   const at = (moment: number) => new Date(moment).toISOString();
   const body = (run: Run) => `/lockkeeper approve ${digestOf(run)}`;
 
-  test('answers none that was asked later about the same plan, however late it is told of, and its author hears so (I7, P7)', async () => {
+  test('does not decide a later request for the same plan, and gets a reply (I7, P7)', async () => {
     const { bench, run, before } = await askedAgain();
     await comment(bench, 'ada', 'approve', digestOf(run), { login: 'ada', body: body(run), at: at(before) });
     expect(await bench.run(run.id)).toMatchObject({ phase: 'awaiting' });
     expect(bench.provider.writes).toEqual([]);
-    expect(answers(bench)).toEqual([expect.stringMatching(/QUESTION_UNKNOWN.*written before that.*again/s)]);
+    expect(answers(bench)).toEqual([expect.stringMatching(/QUESTION_UNKNOWN.*written before run.*again/s)]);
     await comment(bench, 'ada', 'approve', digestOf(run));
     expect(await bench.run(run.id)).toMatchObject({ outcome: 'complete' });
   });
 
-  test('is taken for such a one while the clocks may differ by more than lies between (I7, P7)', async () => {
+  test('is assumed when the gap is within the clock skew (I7, P7)', async () => {
     const { bench, run } = await askedAgain();
     const { skew } = bench.world().timing;
     const { askedAt } = (await readApprovalRequest(bench.memory.table, run.question?.digest ?? '', run.id, 1)) as ApprovalRequest;
@@ -148,7 +145,7 @@ describe('a comment that was written before a question was asked', () => {
     expect(await bench.run(run.id)).toMatchObject({ outcome: 'complete' });
   });
 
-  test('approves nothing that its author has taken back since, however late it is told of (I7)', async () => {
+  test('does not restore an approval that was withdrawn since (I7)', async () => {
     const { bench, run } = await asked(2);
     const before = bench.clock.now();
     await comment(bench, 'ada', 'approve', digestOf(run), { login: 'ada', body: body(run), at: at(before + 2000) });
@@ -161,7 +158,7 @@ describe('a comment that was written before a question was asked', () => {
     expect(decisions).toEqual([]);
   });
 
-  test('answers the first question about a plan neither; in the second it was asked in, it does', async () => {
+  test('does not decide a first request either, unless written in the same second', async () => {
     const { bench, run } = await asked();
     const { askedAt } = (await readApprovalRequest(bench.memory.table, run.question?.digest ?? '', run.id, 1)) as ApprovalRequest;
     const second = Math.floor(Date.parse(askedAt) / 1000) * 1000;

@@ -6,7 +6,7 @@ import { submitDecision } from '../../approvals/submit-decision.ts';
 import { givenBefore } from '../../approvals/withdraw-decision.ts';
 import type { Run } from '../../model/run/run.ts';
 
-/** A run for production that two must approve, and that ada has. */
+/** A production run that requires two approvals and has ada's. */
 async function half(): Promise<{ bench: Workbench; run: Run; decision: () => Record<string, unknown> | undefined }> {
   const bench = openWorkbench('deployed');
   const approvers = ['ada', 'kim'].map((github) => ({ github, aws: principalOf(github) }));
@@ -28,7 +28,7 @@ describe.each(['withdraw', 'cancel'] as const)('%s in a comment (P6)', (verb) =>
   const of = ({ id, question }: Run): RunComment => ({ verb, of: (verb === 'withdraw' ? question?.digest : id)?.slice(0, 12) as string });
   const stands = async (bench: Workbench, run: Run, decision: Record<string, unknown> | undefined) => [(await bench.run(run.id)).phase, decision];
 
-  test('is done in the name of whoever wrote it', async () => {
+  test('is attributed to the author', async () => {
     const { bench, run, decision } = await half();
     const before = await stands(bench, run, decision());
     await wish(bench, of(run));
@@ -37,9 +37,9 @@ describe.each(['withdraw', 'cancel'] as const)('%s in a comment (P6)', (verb) =>
 
   test.each([
     ['somebody else wrote', { login: 'eve', body: '/lockkeeper $verb $of' }],
-    ['says something else by now', { login: 'ada', body: 'never mind' }],
-    ['means something else by now', { login: 'ada', body: '/lockkeeper $verb ffffffffffff' }],
-  ])('that %s does nothing: the host tells who wrote what [SEC-83]', async (_, { login, body }) => {
+    ['its text has changed', { login: 'ada', body: 'never mind' }],
+    ['its target has changed', { login: 'ada', body: '/lockkeeper $verb ffffffffffff' }],
+  ])('is ignored if %s [SEC-83]', async (_, { login, body }) => {
     const { bench, run, decision } = await half();
     const before = await stands(bench, run, decision());
     await wish(bench, of(run), { login, body: body.replace('$verb', verb).replace('$of', of(run).of) });
@@ -48,12 +48,12 @@ describe.each(['withdraw', 'cancel'] as const)('%s in a comment (P6)', (verb) =>
   });
 });
 
-describe('a comment that takes an answer back, told late', () => {
+describe('a withdrawal comment delivered late', () => {
   const seconds = (bench: Workbench, count: number) => new Date(Math.floor(bench.clock.now() / 1000 + count) * 1000).toISOString();
   const withdraw = ({ question }: Run): RunComment => ({ verb: 'withdraw', of: question?.digest.slice(0, 12) as string });
   const told = (bench: Workbench) => [...bench.code.comments].filter(([key]) => key.includes('answer to')).map(([, body]) => body);
 
-  test('does not take back what its author has answered since, and says so (P7)', async () => {
+  test('does not withdraw a newer decision, and gets a reply (P7)', async () => {
     const { bench, run, decision } = await half();
     bench.clock.advance(60_000);
     const written = seconds(bench, 0);
@@ -63,10 +63,10 @@ describe('a comment that takes an answer back, told late', () => {
     await answer(bench, run, 'approve', throughAws('ada'));
     await wish(bench, withdraw(run), { login: 'ada', body: `/lockkeeper withdraw ${withdraw(run).of}`, at: written });
     expect(decision()).not.toHaveProperty('withdrawn');
-    expect(told(bench)).toEqual([expect.stringMatching(/TOO_LATE.*given after/s)]);
+    expect(told(bench)).toEqual([expect.stringMatching(/TOO_LATE.*newer than this withdrawal/s)]);
   });
 
-  test('leaves what its author answers after it, though that is told later still (P7)', async () => {
+  test('does not affect a newer decision that is delivered even later (P7)', async () => {
     const { bench, run, decision } = await half();
     bench.clock.advance(60_000);
     const written = seconds(bench, 0);
@@ -81,7 +81,7 @@ describe('a comment that takes an answer back, told late', () => {
     expect(decision()).not.toHaveProperty('withdrawn');
   });
 
-  test('takes back an approval of its own second, which the host does not tell apart (P7)', async () => {
+  test('withdraws an approval given in the same second (P7)', async () => {
     const { bench, run, decision } = await half();
     const written = new Date(Date.parse(String(decision()?.['at'])) - 999).toISOString();
     await wish(bench, withdraw(run), { login: 'ada', body: `/lockkeeper withdraw ${withdraw(run).of}`, at: written });
@@ -89,7 +89,7 @@ describe('a comment that takes an answer back, told late', () => {
     expect(told(bench)).toEqual([]);
   });
 
-  test('errs on the side on which nothing is applied, where its clock and ours are thirty seconds apart', () => {
+  test('errs toward not applying within 30 seconds of clock skew', () => {
     const at = '2026-01-01T00:01:00.000Z';
     expect(givenBefore(Date.parse(at), { skew: 30_000 })).toEqual({ approve: '2026-01-01T00:01:31.000Z', reject: '2026-01-01T00:00:30.000Z' });
   });

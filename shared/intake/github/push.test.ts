@@ -12,7 +12,7 @@ const checkOf = (bench: Workbench, commit: string) => bench.code.checks.get(`${c
 const told = (bench: Workbench, pullRequest: number): string | undefined =>
   [...bench.code.comments].find(([key]) => key.startsWith(`${pullRequest} `) && key.includes('after the merge'))?.[1];
 
-/** The default branch moves to a commit; the run as it then stands. */
+/** Pushes a commit to the default branch and returns its run. */
 async function pushed(bench: Workbench, commit: string, changes: readonly object[] = lines): Promise<Run> {
   const id = await bench.push(commit, changes);
   await bench.quiet();
@@ -29,7 +29,7 @@ async function answer(bench: Workbench, run: Run, verdict: 'approve' | 'reject' 
 const released = async (bench: Workbench, commit: string, changes: readonly object[] = lines) => answer(bench, await pushed(bench, commit, changes));
 
 describe('a push to the default branch', () => {
-  test('is planned for production, asked, and applied as it was approved', async () => {
+  test('is planned for production and applied after approval', async () => {
     const bench = openWorkbench();
     const asked = await pushed(bench, 'one');
     expect(asked).toMatchObject({ phase: 'awaiting', environment: 'production', scope: 'main', branch: 'main', commit: commitOf('one'), triggeredBy: 'mona' });
@@ -44,14 +44,14 @@ describe('a push to the default branch', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('rejected, it shows a failed check and writes nothing (I7)', async () => {
+  test('fails its check and writes nothing if rejected (I7)', async () => {
     const bench = openWorkbench();
     expect(await answer(bench, await pushed(bench, 'one'), 'reject')).toMatchObject({ outcome: 'rejected' });
     expect(checkOf(bench, 'one')).toMatchObject({ conclusion: 'failure' });
     expect(bench.provider.writes).toEqual([]);
   });
 
-  test('of a branch that only the webhook calls the default one starts nothing: the host says which it is [SEC-80]', async () => {
+  test('starts nothing if only the payload claims that it is the default branch [SEC-80]', async () => {
     const bench = openWorkbench();
     bench.code.repository = { defaultBranch: 'trunk' };
     await bench.push('one', lines);
@@ -60,7 +60,7 @@ describe('a push to the default branch', () => {
     expect(bench.memory.items().filter((item) => item['kind'] === 'intake')).toMatchObject([{ status: 'done' }]);
   });
 
-  test('told twice under two ids asks once and applies once (I10)', async () => {
+  test('delivered under two ids requests approval once and applies once (I10)', async () => {
     const bench = openWorkbench();
     const first = await bench.push('one', lines);
     const second = await bench.push('one', lines);
@@ -74,7 +74,7 @@ describe('a push to the default branch', () => {
     expect(bench.provider.writes).toHaveLength(1);
   });
 
-  test('the same delivery again starts no second run', async () => {
+  test('starts no second run on redelivery', async () => {
     const bench = openWorkbench();
     const run = await pushed(bench, 'one');
     const [intake] = bench.memory.items().filter((item) => item['kind'] === 'intake');
@@ -85,7 +85,7 @@ describe('a push to the default branch', () => {
     expect((await bench.run(run.id)).question?.q).toBe(1);
   });
 
-  test('overtaken before it was planned is superseded: only the tip asks (P6)', async () => {
+  test('is superseded by a newer push before planning (P6)', async () => {
     const bench = openWorkbench();
     const first = await bench.push('one', lines);
     const second = await bench.push('two', [{ id: 'a', things: { x: '2' } }]);
@@ -96,7 +96,7 @@ describe('a push to the default branch', () => {
     expect(bench.provider.names()).toEqual(['x=2']);
   });
 
-  test('that arrives after the one that overtook it changes nothing', async () => {
+  test('delivered after a newer push changes nothing', async () => {
     const bench = openWorkbench();
     bench.code.commit(commitOf('one'), planPath, planOf(lines));
     await released(bench, 'two', [{ id: 'a', things: { x: '2' } }]);
@@ -106,7 +106,7 @@ describe('a push to the default branch', () => {
     expect(bench.provider.names()).toEqual(['x=2']);
   });
 
-  test('overtaken while it asks is superseded by the newer one’s question, and its check says so', async () => {
+  test('is superseded while awaiting approval, and its check says so', async () => {
     const bench = openWorkbench();
     const first = await pushed(bench, 'one');
     bench.clock.advance(1000);
@@ -118,7 +118,7 @@ describe('a push to the default branch', () => {
     expect((await answer(bench, second)).outcome).toBe('complete');
   });
 
-  test('overtaken between approval and guard writes nothing: the guard asks the host (I7)', async () => {
+  test('writes nothing if superseded between approval and the approval check (I7)', async () => {
     const bench = openWorkbench();
     const asked = await pushed(bench, 'one');
     bench.code.tips.set('main', commitOf('two'));
@@ -126,7 +126,7 @@ describe('a push to the default branch', () => {
     expect(bench.provider.writes).toEqual([]);
   });
 
-  test('back to an older commit, by force, applies that one: what the branch points to is what its owners want', async () => {
+  test('applies an older commit after a force push', async () => {
     const bench = openWorkbench();
     bench.code.history.push(commitOf('one'), commitOf('two'));
     await released(bench, 'one');
@@ -135,7 +135,7 @@ describe('a push to the default branch', () => {
     expect(bench.provider.names()).toEqual(['x=1']);
   });
 
-  test('whose plan file is gone keeps what is managed and says so on the commit', async () => {
+  test('without a plan file keeps managed resources and lists them in a check', async () => {
     const bench = openWorkbench();
     await released(bench, 'one');
     const writes = bench.provider.writes.length;
@@ -146,14 +146,14 @@ describe('a push to the default branch', () => {
     expect(checkOf(bench, 'two')?.summary).not.toContain('close the pull request');
   });
 
-  test('of a repository without a plan file says nothing', async () => {
+  test('publishes nothing if the repository never had a plan file', async () => {
     const bench = openWorkbench();
     await bench.push('one');
     await bench.quiet();
     expect([runsOf(bench), bench.code.checks.size]).toEqual([[], 0]);
   });
 
-  test('that dies before it could ask its host is tried again by the schedule', async () => {
+  test('is retried by the schedule after being dead-lettered', async () => {
     const bench = openWorkbench();
     const id = await bench.push('one', lines);
     let asked = 0;
@@ -168,7 +168,7 @@ describe('a push to the default branch', () => {
   });
 });
 
-describe('the question of a pushed commit', () => {
+describe('a pushed commit’s approval request', () => {
   /** A merged pull request whose merge is commit `one`. */
   function merged(): Workbench {
     const bench = openWorkbench();
@@ -177,10 +177,10 @@ describe('the question of a pushed commit', () => {
     return bench;
   }
 
-  test('is told on the pull request that was merged, and updated in place when it is answered', async () => {
+  test('is posted on the merged pull request and updated after the decision', async () => {
     const bench = merged();
     const asked = await pushed(bench, 'one');
-    expect(told(bench, 7)).toContain('Waits for approval');
+    expect(told(bench, 7)).toContain('Waiting for approval');
     await answer(bench, asked);
     expect(told(bench, 7)).toContain('1 line applied');
     expect(bench.code.comments.size).toBe(1);
@@ -188,7 +188,7 @@ describe('the question of a pushed commit', () => {
 
   test.each([
     ['rejected', 'Rejected', (bench: Workbench, run: Run) => answer(bench, run, 'reject')],
-    ['expired', 'Nobody approved in time', (bench: Workbench) => bench.sweep(25 * 60)],
+    ['expired', 'Expired without approval', (bench: Workbench) => bench.sweep(25 * 60)],
     [
       'superseded',
       'Superseded',
@@ -197,14 +197,14 @@ describe('the question of a pushed commit', () => {
         await pushed(bench, 'two');
       },
     ],
-  ])('is told to be %s', async (_, words, end) => {
+  ])('is reported as %s', async (_, words, end) => {
     const bench = merged();
     await end(bench, await pushed(bench, 'one'));
     expect(told(bench, 7)).toContain(words);
-    expect(told(bench, 7)).not.toContain('Waits for approval');
+    expect(told(bench, 7)).not.toContain('Waiting for approval');
   });
 
-  test('never makes the closed pull request the run’s own: nothing is destroyed when the pull request’s closing comes late', async () => {
+  test('does not turn into a destroy when the pull request’s close event arrives late', async () => {
     const bench = merged();
     const done = await answer(bench, await pushed(bench, 'one'));
     expect(done.pullRequest).toBeUndefined();
@@ -220,7 +220,7 @@ describe('the question of a pushed commit', () => {
     expect((await readHead(bench.memory.table, production))?.tombstone).toBeUndefined();
   });
 
-  test('is nobody’s where the plan changes nothing: no comment', async () => {
+  test('is not posted if the plan has no changes', async () => {
     const bench = merged();
     await answer(bench, await pushed(bench, 'zero'));
     expect(await pushed(bench, 'one')).toMatchObject({ phase: 'done', outcome: 'complete' });
@@ -228,7 +228,7 @@ describe('the question of a pushed commit', () => {
     expect(checkOf(bench, 'one')).toMatchObject({ conclusion: 'success' });
   });
 
-  test('costs the comment and not the run when the host does not say which pull request it was', async () => {
+  test('skips only the comment if the pull request lookup fails', async () => {
     const bench = merged();
     bench.code.onAsk = (question) => {
       if (question === 'mergedPullRequest') throw new Error('the host is away');
@@ -244,7 +244,7 @@ describe('a run that waits in production for a deployment', () => {
     { id: 'b', things: { b: { from: 'a.url' } } },
   ];
 
-  test('goes on under its decision when the deployment of the tip ends', async () => {
+  test('resumes under its approval when the tip’s deployment finishes', async () => {
     const bench = openWorkbench();
     const run = await released(bench, 'one', site);
     expect(run).toMatchObject({ phase: 'waiting', outcome: 'partial' });
@@ -263,7 +263,7 @@ describe('a run that waits in production for a deployment', () => {
     expect((await readHead(bench.memory.table, production))?.notes).toEqual([]);
   });
 
-  test('learns from its own late deployment that the branch has moved on', async () => {
+  test('is superseded when its deployment finishes after a newer push', async () => {
     const bench = openWorkbench();
     const run = await released(bench, 'one', site);
     expect(run.phase).toBe('waiting');
@@ -273,7 +273,7 @@ describe('a run that waits in production for a deployment', () => {
     expect(await bench.run(run.id)).toMatchObject({ phase: 'done', outcome: 'superseded' });
   });
 
-  test('need not wait for a deployment that ended before it looked', async () => {
+  test('does not wait for a deployment that already finished', async () => {
     const bench = openWorkbench();
     await bench.deployed('one', 'success');
     await bench.quiet();

@@ -33,7 +33,7 @@ async function failed(bench: Workbench, commit = 'one'): Promise<Run> {
 }
 
 describe('"Re-run" on a check', () => {
-  test('runs the run again whose id the check carries: a new run, asked for by whoever pressed it', async () => {
+  test('retries the check’s run as a new run, attributed to the sender', async () => {
     const bench = openWorkbench();
     const first = await failed(bench);
     await rerunCheck(bench, 'one', first.id);
@@ -43,7 +43,7 @@ describe('"Re-run" on a check', () => {
     expect(checkOf(bench, 'one')).toMatchObject({ conclusion: 'success', externalId: again?.id });
   });
 
-  test('told twice runs it again once (I10)', async () => {
+  test('delivered twice retries once (I10)', async () => {
     const bench = openWorkbench();
     const first = await failed(bench);
     await rerunCheck(bench, 'one', first.id);
@@ -72,7 +72,7 @@ describe('"Re-run" on a check', () => {
     expect(runsOf(bench)).toHaveLength(1);
   });
 
-  test('of a person’s own run starts nothing: its options were theirs [SEC-88]', async () => {
+  test('of a CLI run starts nothing [SEC-88]', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', lines);
     const id = await bench.command({ commit: 'one', options: { busy: 'fail', reconcile: true } });
@@ -82,7 +82,7 @@ describe('"Re-run" on a check', () => {
     expect(runsOf(bench).filter((run) => run.retryOf !== undefined || run.options.reconcile)).toMatchObject([{ id }]);
   });
 
-  test('of a commit that is not the head any more ends superseded, and its check says so: GitHub has reset it [SEC-81]', async () => {
+  test('of a former head commit ends as superseded and updates the check [SEC-81]', async () => {
     const bench = openWorkbench();
     const first = await failed(bench);
     await bench.release(7, 'two', lines);
@@ -92,7 +92,7 @@ describe('"Re-run" on a check', () => {
     expect(checkOf(bench, 'two')).toMatchObject({ conclusion: 'success' });
   });
 
-  test('of a run that asks puts the question back on the check and starts nothing', async () => {
+  test('of a run awaiting approval only republishes the check', async () => {
     const bench = openWorkbench();
     const id = await bench.push('one', lines);
     await bench.quiet();
@@ -102,7 +102,7 @@ describe('"Re-run" on a check', () => {
     expect(checkOf(bench, 'one', 'production')).toMatchObject({ status: 'completed', conclusion: 'action_required', externalId: id });
   });
 
-  test('about what is still managed looks once more', async () => {
+  test('that lists still-managed resources refreshes it', async () => {
     const bench = openWorkbench();
     const id = await bench.push('one', lines);
     await bench.quiet();
@@ -135,14 +135,14 @@ describe('"Re-run all checks" of a commit', () => {
     expect(runsOf(bench).filter(({ retryOf }) => retryOf === second?.id)).toMatchObject([{ outcome: 'complete' }]);
   });
 
-  test('whose event was lost starts what the event should have started', async () => {
+  test('starts the runs of a missed event', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', lines);
     await rerunAll(bench, 'one');
     expect(runsOf(bench)).toMatchObject([{ outcome: 'complete', pullRequest: 7 }]);
   });
 
-  test('that is the head of nothing starts nothing', async () => {
+  test('starts nothing for a commit that is not a head', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', lines);
     await rerunAll(bench, 'elsewhere');
@@ -151,7 +151,7 @@ describe('"Re-run all checks" of a commit', () => {
 });
 
 describe('/lockkeeper retry on a pull request', () => {
-  test.each(['write', 'maintain', 'admin'] as const)('runs the newest run of its head again for somebody with %s', async (permission) => {
+  test.each(['write', 'maintain', 'admin'] as const)('retries the head’s newest run for a user with %s', async (permission) => {
     const bench = openWorkbench();
     bench.code.people.set('mona', permission);
     await failed(bench);
@@ -164,16 +164,16 @@ describe('/lockkeeper retry on a pull request', () => {
     expect(bench.provider.names()).toEqual(['x=1']);
   });
 
-  test.each(['triage', 'read', 'none'] as const)('does nothing for somebody with %s, whatever the webhook says of them [SEC-4]', async (permission) => {
+  test.each(['triage', 'read', 'none'] as const)('is ignored for a user with %s, regardless of the payload [SEC-4]', async (permission) => {
     const bench = openWorkbench();
     bench.code.people.set('mona', permission);
     await failed(bench);
     await comment(bench, 7);
     expect(runsOf(bench)).toHaveLength(1);
-    expect(bench.logged.some(({ message }) => message.includes('may not push here'))).toBe(true);
+    expect(bench.logged.some(({ message }) => message.includes('has no write access'))).toBe(true);
   });
 
-  test('does nothing for a program, on a closed pull request, or where no run is over', async () => {
+  test('is ignored for a bot, a closed pull request, or without a finished run', async () => {
     const bench = openWorkbench();
     bench.code.people.set('mona', 'admin');
     const first = await failed(bench);

@@ -55,7 +55,7 @@ describe('the policy of the default branch', () => {
     expect(bench.provider.names()).toEqual(['docs=1', 'site=1']);
   });
 
-  test('a plan file that a pull request brings is nothing to it when the policy does not name it', async () => {
+  test('ignores a plan file that it does not list', async () => {
     const bench = openWorkbench();
     policy(bench, 'version: 1\nevents: { pull_request: [] }\n');
     await openBoth(bench);
@@ -63,7 +63,7 @@ describe('the policy of the default branch', () => {
     expect(bench.provider.writes).toEqual([]);
   });
 
-  test('closing removes what every plan made, whether the policy still names the plan or not', async () => {
+  test('does not limit cleanup: closing also removes the resources of unlisted plans', async () => {
     const bench = openWorkbench();
     policy(bench, twoPlans);
     await openBoth(bench);
@@ -74,8 +74,8 @@ describe('the policy of the default branch', () => {
   });
 });
 
-describe('a mistake in the policy', () => {
-  test('starts nothing and falls back to nothing: a failed check on the commit names every mistake with file, line and column', async () => {
+describe('an invalid policy', () => {
+  test('starts nothing and fails a check that lists every error with its position', async () => {
     const bench = openWorkbench();
     policy(bench, broken);
     bench.pull(7, 'one', things('x'));
@@ -86,7 +86,7 @@ describe('a mistake in the policy', () => {
       { name: 'lockkeeper / policy', commit: commitOf('one'), externalId: `policy-${commitOf('one')}`, status: 'completed', conclusion: 'failure' },
     ]);
     const [check] = bench.code.checks.values();
-    expect(check?.title).toBe('2 mistakes in lockkeeper.yaml');
+    expect(check?.title).toBe('2 errors in lockkeeper.yaml');
     expect(check?.summary).toContain('lockkeeper.yaml:3:10');
     expect(check?.summary).toContain('lockkeeper.yaml:5:25');
     expect(bench.logged.filter(({ level }) => level === 'thrown')).toEqual([]);
@@ -102,7 +102,7 @@ describe('a mistake in the policy', () => {
     expect([...bench.code.checks.values()]).toMatchObject([{ commit: commitOf('two'), conclusion: 'failure' }]);
   });
 
-  test('is shown on no commit that is not the head any more', async () => {
+  test('is not shown on a former head commit', async () => {
     const bench = openWorkbench();
     policy(bench, broken);
     bench.pull(7, 'two', things('x'));
@@ -111,7 +111,7 @@ describe('a mistake in the policy', () => {
     expect([...bench.code.checks.values()]).toEqual([]);
   });
 
-  test('keeps nothing from being removed: closing the pull request destroys what it made (I8)', async () => {
+  test('does not block cleanup of a closed pull request (I8)', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', things('x'));
     expect(bench.provider.names()).toEqual(['x=1']);
@@ -121,7 +121,7 @@ describe('a mistake in the policy', () => {
     expect(runs(bench)).toEqual(['main preview apply complete', 'main preview destroy complete']);
   });
 
-  test('nor does a default branch that nobody can read: the run that removes it is made, and goes on once it can', async () => {
+  test('or an unreadable default branch only delays cleanup', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', things('x'));
     bench.code.onAsk = (question) => {
@@ -138,7 +138,7 @@ describe('a mistake in the policy', () => {
     expect(bench.provider.names()).toEqual([]);
   });
 
-  test('mended, "Re-run" on its check starts what the commit should have started, and the check succeeds', async () => {
+  test('once fixed, lets "Re-run" start the commit’s runs and pass the check', async () => {
     const bench = openWorkbench();
     policy(bench, broken);
     bench.pull(7, 'one', things('x'));

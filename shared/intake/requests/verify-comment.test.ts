@@ -16,7 +16,7 @@ async function failed(): Promise<Workbench> {
 
 const runsIn = (bench: Workbench): Run[] => bench.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
 
-/** What the webhook told of a comment, and what the host has under that number. */
+/** Delivers a comment event. `written` is the comment that GitHub returns. */
 async function told(bench: Workbench, what: Partial<InboundEventOf<'issue_comment'>['comment']>, written?: { login: string; body: string }): Promise<void> {
   if (written) bench.code.written.set(3, written);
   const format = Object.keys(what).length === 0 ? 2 : 3;
@@ -29,7 +29,7 @@ describe.each([
   ['/lockkeeper prune', { prune: parsePruneComment('/lockkeeper prune') ?? {} }],
   ['/lockkeeper reconcile a', { said: parseLineCommand('/lockkeeper reconcile a') as NonNullable<ReturnType<typeof parseLineCommand>> }],
 ] as const)('%s (P6)', (body, what) => {
-  test('starts a run where its author wrote it', async () => {
+  test('starts a run if GitHub confirms the comment', async () => {
     const bench = await failed();
     await told(bench, what, { login: 'mona', body: `${body}\nand more` });
     expect(runsIn(bench)).toHaveLength(2);
@@ -37,10 +37,10 @@ describe.each([
 
   test.each([
     ['somebody else wrote', { login: 'eve', body }],
-    ['says something else by now', { login: 'mona', body: 'never mind' }],
-    ['asks for something else by now', { login: 'mona', body: '/lockkeeper prune other' }],
+    ['its text has changed', { login: 'mona', body: 'never mind' }],
+    ['its command has changed', { login: 'mona', body: '/lockkeeper prune other' }],
     ['is gone', undefined],
-  ])('starts nothing where the comment is one that %s: the host tells who wrote what [SEC-84]', async (_, written) => {
+  ])('starts nothing if %s [SEC-84]', async (_, written) => {
     const bench = await failed();
     await told(bench, what, written);
     expect(runsIn(bench)).toHaveLength(1);
@@ -48,7 +48,7 @@ describe.each([
   });
 });
 
-test('a comment that a version before recorded, without its number, is listened to as it was', async () => {
+test('a comment that an older version stored without its id is still processed', async () => {
   const bench = await failed();
   await bench.happens({ format: 2, event: 'issue_comment', action: 'created', ...mona, comment: { pullRequest: 7 } });
   await bench.quiet();

@@ -17,15 +17,14 @@ async function cleanUp(bench: Workbench): Promise<void> {
 
 const there = (bench: Workbench) => bench.provider.names().map((name) => name.slice(0, name.indexOf('=')));
 const destroys = (bench: Workbench) => bench.memory.items().filter((item) => item['item'] === 'run' && item['kind'] === 'destroy') as unknown as Run[];
-const counts = (bench: Workbench) => bench.logged.filter(({ message }) => message === 'cleaned up').at(-1)?.fields;
+const counts = (bench: Workbench) => bench.logged.filter(({ message }) => message === 'clean-up finished').at(-1)?.fields;
 
-/** A closed pull request nobody was told about. */
 function closeUnheard(bench: Workbench, number: number): void {
   const pull = bench.code.pulls.get(number);
   if (pull) bench.code.pulls.set(number, { ...pull, open: false });
 }
 
-/** A branch that somebody applies from a terminal. */
+/** Applies a branch from the CLI. */
 async function applyBranch(bench: Workbench, branch: string, name: string): Promise<string> {
   const scope = scopeName({ pullRequest: undefined, branch, defaultBranch: 'main' });
   bench.code.tips.set(branch, commitOf(branch));
@@ -39,7 +38,7 @@ async function applyBranch(bench: Workbench, branch: string, name: string): Prom
   return scope;
 }
 
-/** A bench whose repository is known, since an event has come from it. */
+/** A harness that has received an event from the repository. */
 async function known(): Promise<Workbench> {
   const bench = openWorkbench();
   await bench.happens({ format: 2, event: 'push', ...mona, push: { branch: 'elsewhere', sha: commitOf('zero') } });
@@ -48,7 +47,7 @@ async function known(): Promise<Workbench> {
 }
 
 describe('the nightly clean-up', () => {
-  test('removes what a closed pull request left, and says so on it as any destroy does', async () => {
+  test('removes a closed pull request’s resources and reports it there', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', lines('x'));
     await bench.release(8, 'two', lines('y'));
@@ -61,7 +60,7 @@ describe('the nightly clean-up', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('removes what a deleted branch left, whatever is in its name, and leaves a branch that is there', async () => {
+  test('removes the resources of deleted branches only, including names with special characters', async () => {
     const bench = await known();
     await applyBranch(bench, 'feat/größe', 'x');
     await applyBranch(bench, 'feat-größe', 'y');
@@ -72,7 +71,7 @@ describe('the nightly clean-up', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('takes nothing away twice, and a scope that holds nothing costs no request', async () => {
+  test('removes nothing twice and makes no request for an empty scope', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', lines('x'));
     closeUnheard(bench, 7);
@@ -85,7 +84,7 @@ describe('the nightly clean-up', () => {
     expect(counts(bench)).toMatchObject({ empty: 1 });
   });
 
-  test('asks again under the lease: a pull request that is opened meanwhile keeps what it has [SEC-33]', async () => {
+  test('rechecks under the lease, so a reopened pull request keeps its resources [SEC-33]', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', lines('x'));
     closeUnheard(bench, 7);
@@ -108,7 +107,7 @@ describe('the nightly clean-up', () => {
     expect([scope, there(bench), destroys(bench)]).toEqual(['branch-trunk', ['x'], []]);
   });
 
-  test('leaves what is protected, and says which (I7)', async () => {
+  test('skips and reports protected scopes (I7)', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', lines('x'));
     closeUnheard(bench, 7);
@@ -117,12 +116,10 @@ describe('the nightly clean-up', () => {
     await cleanUp(bench);
     expect(there(bench)).toEqual(['x']);
     expect(destroys(bench)).toEqual([]);
-    expect(bench.logged).toContainEqual(
-      expect.objectContaining({ message: 'the clean-up leaves a scope', fields: expect.objectContaining({ scope: 'pr-7' }) }),
-    );
+    expect(bench.logged).toContainEqual(expect.objectContaining({ message: 'clean-up skipped a scope', fields: expect.objectContaining({ scope: 'pr-7' }) }));
   });
 
-  test('removes nothing while nobody can say what is protected', async () => {
+  test('removes nothing if the policy is unreadable', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', lines('x'));
     closeUnheard(bench, 7);
@@ -132,7 +129,7 @@ describe('the nightly clean-up', () => {
     expect([there(bench), counts(bench)?.['failed']]).toEqual([['x'], 1]);
   });
 
-  test('goes by no silence: a pull request the host does not know keeps what it has', async () => {
+  test('keeps the resources of a pull request that GitHub cannot find', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', lines('x'));
     bench.code.pulls.delete(7);
@@ -140,7 +137,7 @@ describe('the nightly clean-up', () => {
     expect([there(bench), destroys(bench)]).toEqual([['x'], []]);
   });
 
-  test('starts nothing on a machine, whose git knows of no pull request', async () => {
+  test('starts nothing locally, where there are no pull requests', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', lines('x'));
     closeUnheard(bench, 7);
@@ -149,7 +146,7 @@ describe('the nightly clean-up', () => {
     expect(there(bench)).toEqual(['x']);
   });
 
-  test('a scope that cannot be removed keeps none behind it from its turn, and comes again the next night (I11)', async () => {
+  test('continues past a failing scope and retries it the next night (I11)', async () => {
     const bench = openWorkbench();
     const numbers = Array.from({ length: 120 }, (_, at) => at + 1);
     for (const number of numbers) await bench.release(number, `c${number}`, lines(`x${number}`));
@@ -162,18 +159,18 @@ describe('the nightly clean-up', () => {
     );
     await cleanUp(bench);
     expect(there(bench).filter((name) => !stuck.has(name))).toEqual([]);
-    expect(bench.logged.filter(({ message }) => message === 'cleaned up, and goes on').length).toBeGreaterThanOrEqual(2);
+    expect(bench.logged.filter(({ message }) => message === 'clean-up batch finished').length).toBeGreaterThanOrEqual(2);
     const first = destroys(bench).length;
     bench.provider.faults.clear();
     await cleanUp(bench);
-    expect(destroys(bench)).toHaveLength(first); // the same night is the same run
+    expect(destroys(bench)).toHaveLength(first); // One run per night.
     bench.clock.advance(24 * 3_600_000);
     await cleanUp(bench);
     expect(there(bench)).toEqual([]);
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('a repository that cannot be asked, and a pull request that cannot, keep nobody from the next', async () => {
+  test('continues past an inaccessible repository or pull request', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', lines('x'));
     await bench.release(8, 'two', lines('y'));
@@ -188,7 +185,7 @@ describe('the nightly clean-up', () => {
     });
     await cleanUp(bench);
     expect(there(bench)).toEqual(['x']);
-    expect(bench.logged).toContainEqual(expect.objectContaining({ message: 'the clean-up could not look at it' }));
+    expect(bench.logged).toContainEqual(expect.objectContaining({ message: 'clean-up check failed' }));
   });
 
   test('leaves a destroy that failed to the sweep, which tries it again', async () => {

@@ -9,13 +9,13 @@ const minute = 60_000;
 const day = 24 * 60 * minute;
 const runsOf = (bench: Workbench): Run[] => bench.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
 
-/** What the schedule's message makes the controller do. */
+/** Triggers the controller's poll for missed events. */
 async function look(bench: Workbench): Promise<void> {
   bench.queues.deliver({ queue: 'control', at: bench.clock.now(), message: { format: 3, look: 'lost', group: 'schedule' } });
   await bench.quiet();
 }
 
-/** An attempt of the host, some minutes ago. */
+/** Records a delivery attempt from `minutes` ago. */
 const tried = (bench: Workbench, guid: string, status: number, minutes: number) => {
   const at = bench.clock.now() - minutes * minute;
   bench.code.deliveries.push({ id: `${guid}-${bench.code.deliveries.length}`, guid, at, status });
@@ -23,7 +23,7 @@ const tried = (bench: Workbench, guid: string, status: number, minutes: number) 
 };
 
 describe('deliveries that failed', () => {
-  test.each([500, 502, 503, 401, 0])('with %i are asked for once more', async (status) => {
+  test.each([500, 502, 503, 401, 0])('with %i are redelivered', async (status) => {
     const bench = openWorkbench();
     tried(bench, 'lost', status, 20);
     await look(bench);
@@ -60,7 +60,7 @@ describe('deliveries that failed', () => {
     expect(bench.code.askedAgain).toEqual([]);
   });
 
-  test('are asked for by their newest attempt, twenty at a look', async () => {
+  test('are redelivered by their newest attempt, up to twenty per poll', async () => {
     const bench = openWorkbench();
     tried(bench, 'twice', 502, 60);
     tried(bench, 'twice', 502, 30);
@@ -73,7 +73,7 @@ describe('deliveries that failed', () => {
 });
 
 describe('an open pull request whose head has no run', () => {
-  /** A bench whose table knows the repository, and a pull request that nobody told of, last changed so many minutes ago. */
+  /** A known repository with a pull request that changed `minutes` ago without a webhook. */
   async function untold(minutes: number, plan: readonly object[] | null = lines): Promise<Workbench> {
     const bench = openWorkbench();
     await bench.happens({ format: 2, event: 'push', ...mona, push: { branch: 'elsewhere', sha: commitOf('zero') } });
@@ -91,14 +91,14 @@ describe('an open pull request whose head has no run', () => {
     expect(bench.provider.names()).toEqual(['x=1']);
   });
 
-  test('gets it once, however often the schedule looks (I10)', async () => {
+  test('gets one run despite repeated polls (I10)', async () => {
     const bench = await untold(20);
     await look(bench);
     await look(bench);
     expect(runsOf(bench)).toHaveLength(1);
   });
 
-  test('is recorded once where its commit has no plan file: nothing is asked of the host for it again', async () => {
+  test('is recorded only once if its commit has no plan file', async () => {
     const bench = await untold(20, null);
     await look(bench);
     let asked = 0;
@@ -110,7 +110,7 @@ describe('an open pull request whose head has no run', () => {
     expect([asked, bench.queues.sent.length - sent, runsOf(bench)]).toEqual([0, 0, []]);
   });
 
-  test('died between its record and its message: the sweep finds it', async () => {
+  test('is found by the sweep after a crash before queuing', async () => {
     const bench = await untold(20);
     bench.queues.faults.fail(({ queue }) => queue === 'control', new Error('the queue is away'));
     await look(bench);
@@ -140,7 +140,7 @@ describe('an open pull request whose head has no run', () => {
     expect([runsOf(bench), runsOf(other)]).toEqual([[], []]);
   });
 
-  test('costs two questions where nothing is missing', async () => {
+  test('costs two GitHub requests to rule out', async () => {
     const bench = await untold(20);
     await look(bench);
     const asked: string[] = [];
@@ -150,8 +150,8 @@ describe('an open pull request whose head has no run', () => {
   });
 });
 
-describe('a host that is away', () => {
-  test('costs a line in the log: the look ends, its message is gone, and nothing dies', async () => {
+describe('a GitHub failure', () => {
+  test('is logged and ends the poll without a retry', async () => {
     const bench = openWorkbench();
     await bench.happens({ format: 2, event: 'push', ...mona, push: { branch: 'elsewhere', sha: commitOf('zero') } });
     await bench.quiet();
@@ -160,14 +160,14 @@ describe('a host that is away', () => {
     };
     await look(bench);
     expect(bench.logged.filter(({ level }) => level === 'warn').map(({ message }) => message)).toEqual([
-      'could not look for failed deliveries',
-      'could not look for open pull requests',
+      'could not check failed deliveries',
+      'could not check open pull requests',
     ]);
     expect(bench.logged.filter(({ level }) => level === 'thrown' || level === 'error')).toEqual([]);
     expect(bench.queues.waiting()).toEqual([]);
   });
 
-  test('in one repository alone keeps nobody else’s pull requests from being found', async () => {
+  test('in one repository does not affect the others', async () => {
     const bench = openWorkbench();
     for (const [id, name] of [
       ['7100', 'gone'],

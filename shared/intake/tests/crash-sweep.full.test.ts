@@ -7,7 +7,7 @@ const lines = [{ id: 'a', things: { x: '1' } }];
 const runsOf = (bench: Workbench): Run[] => bench.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
 const intakes = (bench: Workbench) => bench.memory.items().filter((item) => item['kind'] === 'intake');
 
-/** Quiet, and the schedule a few times while an intake or run stands. */
+/** Drains the queues, then runs the schedule a few times while work is pending. */
 async function settled(bench: Workbench, stands: () => boolean): Promise<void> {
   await bench.quiet();
   for (let times = 0; times < 4 && stands(); times += 1) await bench.sweep();
@@ -17,7 +17,7 @@ async function settled(bench: Workbench, stands: () => boolean): Promise<void> {
 
 const unheard = (bench: Workbench) => intakes(bench).some((intake) => intake['status'] !== 'done');
 
-/** A failed run of a pull request: what asks for it again comes next. */
+/** Creates a failed pull request run to retry. */
 async function failed(bench: Workbench): Promise<Run> {
   bench.provider.faults.fail((call) => call.method === 'POST', new Error('refused'), 40);
   const run = await bench.release(7, 'one', lines);

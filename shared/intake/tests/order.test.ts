@@ -5,7 +5,7 @@ import { commitOf, mona, openWorkbench, planOf, planPath, repository, scopeOf, t
 import type { Run } from '../../model/run/run.ts';
 import { readHead } from '../../store/ledger/head.ts';
 
-/** What each commit's plan makes; `none` has no plan file. */
+/** The plan at each commit. `none` has no plan file. */
 const plans: Readonly<Record<string, readonly object[] | undefined>> = {
   one: [{ id: 'a', things: { x: '1' } }],
   two: [{ id: 'a', things: { x: '2', y: '2' } }],
@@ -14,7 +14,7 @@ const plans: Readonly<Record<string, readonly object[] | undefined>> = {
 };
 type Commit = keyof typeof plans & string;
 
-/** What people do on a pull request, and how many of the messages that lie about are delivered before the next. */
+/** A user action on a pull request, or a delivery of some queued messages. */
 type Move =
   | { readonly does: 'head'; readonly commit: Commit }
   | { readonly does: 'close' | 'reopen' }
@@ -28,7 +28,7 @@ const moves: fc.Arbitrary<Move> = fc.oneof(
 
 const runsOf = (bench: Workbench): Run[] => bench.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
 
-/** Moves the world, and tells of it: the event may lie in the queue for long, beside others. */
+/** Changes the pull request and queues its event without processing it. */
 async function make(bench: Workbench, move: Move, head: { commit: Commit; open: boolean }): Promise<void> {
   if (move.does === 'deliver') return deliver(bench, move.picks);
   const was = { ...head };
@@ -39,7 +39,7 @@ async function make(bench: Workbench, move: Move, head: { commit: Commit; open: 
   if (move.does !== 'head' && was.open !== head.open) await bench.event(head.open ? 'reopened' : 'closed', 7, head.commit);
 }
 
-/** Delivers some messages in the order that is picked; every fourth comes a second time. */
+/** Delivers messages in the chosen order and duplicates every fourth. */
 async function deliver(bench: Workbench, picks: readonly number[]): Promise<void> {
   for (const [count, pick] of picks.entries()) {
     const ready = bench.queues.waiting().filter((one) => one.at <= bench.clock.now()).length;
@@ -50,12 +50,12 @@ async function deliver(bench: Workbench, picks: readonly number[]): Promise<void
   }
 }
 
-/** What the plan of a commit makes, as the provider lists it. */
+/** The resources that a commit's plan creates, in the provider's format. */
 const demanded = (commit: Commit): string[] =>
   (plans[commit] ?? []).flatMap((line) => Object.entries((line as { things: Record<string, string> }).things).map(([name, value]) => `${name}=${value}`));
 
-describe('whatever happens to a pull request, and in whatever order it is told', () => {
-  test('the end is what its present state demands: its head’s plan, or nothing once it is closed (P6, I8, I10)', async () => {
+describe('pull request events in any order', () => {
+  test('converge on the head’s plan, or on no resources once closed (P6, I8, I10)', async () => {
     const happening = fc.array(moves, { minLength: 1, maxLength: 10 });
     await fc.assert(
       fc.asyncProperty(happening, fc.array(fc.nat(99), { minLength: 20, maxLength: 20 }), async (story, order) => {
@@ -70,7 +70,7 @@ describe('whatever happens to a pull request, and in whatever order it is told',
 
         expect(disagreements(bench)).toEqual([]);
         if (!head.open) expect(bench.provider.names()).toEqual([]);
-        // What a line does not name any more stays until a person says otherwise; everything it does name is there.
+        // Orphans remain until pruned, so extra resources are allowed.
         else if (plans[head.commit]) expect(bench.provider.names()).toEqual(expect.arrayContaining(demanded(head.commit)));
       }),
       { numRuns: 150 },
@@ -79,7 +79,7 @@ describe('whatever happens to a pull request, and in whatever order it is told',
 });
 
 describe('a renamed repository', () => {
-  test('keeps its scope and its resources: the event’s old name leads to the same id, and the run has the new one', async () => {
+  test('keeps its scope and resources when an event uses the old name', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', plans['one'] ?? []);
     bench.code.repository = { name: 'shop' };
@@ -91,7 +91,7 @@ describe('a renamed repository', () => {
     expect(bench.provider.names()).toEqual([]);
   });
 
-  test('whose old name is another repository’s by now starts nothing there', async () => {
+  test('starts nothing if another repository now has the old name', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', plans['one'] ?? []);
     bench.code.repository = { id: '9999' };
@@ -108,7 +108,7 @@ plans:
   - { name: docs, path: docs.yaml }
 `;
 
-  /** A pull request with both plans; `tell` says in which order GitHub does. */
+  /** A pull request with both plans. `sendEvents` chooses the event order. */
   async function both(tell: (bench: Workbench) => Promise<unknown>): Promise<Workbench> {
     const bench = openWorkbench();
     bench.code.tips.set('main', commitOf('tip'));
@@ -143,7 +143,7 @@ plans:
     ]);
   });
 
-  test('stay, each of them, when a closing comes after the reopening that followed it', async () => {
+  test('are kept when a close event arrives after the later reopen event', async () => {
     const bench = await both((one) => one.event('opened', 7, 'one'));
     await bench.event('reopened', 7, 'one');
     await bench.event('closed', 7, 'one');
@@ -152,7 +152,7 @@ plans:
     expect(runsOf(bench).filter(({ kind }) => kind === 'destroy')).toEqual([]);
   });
 
-  test('are never made when the closing is told before the opening', async () => {
+  test('are never applied when the close event arrives before the open event', async () => {
     const bench = await both(async (one) => {
       set(one, false);
       await one.event('closed', 7, 'one');
@@ -162,7 +162,7 @@ plans:
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('of which one is gone from the commit: that one is told to be managed still, the other is applied', async () => {
+  test('are independent: a deleted plan is reported as still managed and the other is applied', async () => {
     const bench = await both((one) => one.event('opened', 7, 'one'));
     bench.code.commit(commitOf('two'), 'site.yaml', planOf([{ id: 'a', things: { site: '2' } }]));
     bench.code.pulls.set(7, { number: 7, open: true, head: { sha: commitOf('two'), branch: 'feat-7', fork: false } });

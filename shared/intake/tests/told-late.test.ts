@@ -8,7 +8,7 @@ import type { Run } from '../../model/run/run.ts';
 import { approvalRequestTag } from '../../store/approvals/approval-request.ts';
 import { readDecisions } from '../../store/approvals/decision.ts';
 
-/** A question that two people must answer, in Slack and beside its commit. */
+/** A request for two approvals, published in Slack and on the commit. */
 async function asked(): Promise<{ bench: Workbench; run: Run }> {
   const bench = openWorkbench('deployed');
   askInSlack(bench, { required: 2 });
@@ -20,7 +20,7 @@ const standing = (bench: Workbench, run: Run) => readDecisions(bench.memory.tabl
 
 const nextMessage = (bench: Workbench) => bench.deliver(bench.queues.takeAt(0) as Queued);
 
-/** The next message takes effect, and dies before what brought it is closed: it comes again. */
+/** Processes the next message but crashes before marking its record done, so it is redelivered. */
 async function diesBeforeItsEnd(bench: Workbench, item: string): Promise<void> {
   bench.memory.faults.fail(
     (call) => call.op === 'write' && call.key.pk.startsWith(item) && 'set' in call.change && call.change.set?.['status'] === 'done',
@@ -39,7 +39,7 @@ async function rested(bench: Workbench): Promise<void> {
   for (let times = 0; times < 2; times += 1) await bench.sweep(5);
 }
 
-test('a click in Slack that comes again brings back no approval that was taken back meanwhile (P7, I7)', async () => {
+test('a redelivered Slack click does not restore a withdrawn approval (P7, I7)', async () => {
   const { bench, run } = await asked();
   await press(bench, { user: 'U0000ALEX', button: 'Approve' });
   await diesBeforeItsEnd(bench, 'DELIVERY#');
@@ -47,10 +47,10 @@ test('a click in Slack that comes again brings back no approval that was taken b
   await takeBack(bench, run);
   await rested(bench);
   expect(await standing(bench, run)).toEqual([]);
-  expect(toldTo(bench, 'U0000ALEX')).toContain('took back');
+  expect(toldTo(bench, 'U0000ALEX')).toContain('withdrew');
 });
 
-test('nor does one that was made before and is heard after', async () => {
+test('a Slack click delivered after a later withdrawal does not approve', async () => {
   const { bench, run } = await asked();
   await press(bench, { user: 'U0000ALEX', button: 'Approve' });
   await nextMessage(bench);
@@ -61,7 +61,7 @@ test('nor does one that was made before and is heard after', async () => {
   expect(await standing(bench, run)).toEqual([]);
 });
 
-test('nor does a button of a check (P7, I7)', async () => {
+test('a redelivered check button click does not restore a withdrawn approval (P7, I7)', async () => {
   const { bench, run } = await asked();
   const digest = questionOf(run).digest.slice(0, 12);
   const check = {
@@ -78,7 +78,7 @@ test('nor does a button of a check (P7, I7)', async () => {
   expect(await standing(bench, run)).toEqual([]);
 });
 
-test('whoever clicks once more after that has approved', async () => {
+test('a new click after a withdrawal approves', async () => {
   const { bench, run } = await asked();
   await press(bench, { user: 'U0000ALEX', button: 'Approve' });
   await bench.quiet();

@@ -11,7 +11,7 @@ import { approvalRequestTag } from '../../store/approvals/approval-request.ts';
 import { findPendingApproval, listPendingApprovals } from '../../store/approvals/find-request.ts';
 import { grantLease } from '../../store/lease/lease.ts';
 
-/** A run that robin has approved and whose guard waits for the lease: another run holds it. */
+/** A run approved by robin, whose approval check waits for another run's lease. */
 async function guarded(): Promise<{ bench: Workbench; run: Run; goOn: () => Promise<Run> }> {
   const bench = openWorkbench('deployed');
   askInSlack(bench);
@@ -60,7 +60,7 @@ const ways: readonly [string, (bench: Workbench, run: Run) => Promise<unknown>][
   ],
 ];
 
-test.each(ways)('a rejection given %s while the guard waits for the lease is heard: nothing is applied (P7)', async (_, reject) => {
+test.each(ways)('a rejection given %s while the approval check waits for the lease stops the run (P7)', async (_, reject) => {
   const { bench, run, goOn } = await guarded();
   await reject(bench, run);
   await bench.quiet();
@@ -68,7 +68,7 @@ test.each(ways)('a rejection given %s while the guard waits for the lease is hea
   expect(bench.provider.writes).toEqual([]);
 });
 
-test.each(ways)('given %s when the lines are let go it counts for nothing and stops nothing (P7)', async (_, reject) => {
+test.each(ways)('a rejection given %s after the lines have started has no effect (P7)', async (_, reject) => {
   const { bench, run, goOn } = await guarded();
   expect(await goOn()).toMatchObject({ outcome: 'complete' });
   await reject(bench, run).catch(() => undefined);
@@ -76,7 +76,7 @@ test.each(ways)('given %s when the lines are let go it counts for nothing and st
   expect(bench.memory.items().filter(({ sk, verdict }) => sk.startsWith('DECISION#') && verdict === 'reject')).toEqual([]);
 });
 
-test('nobody is asked meanwhile: the question is in no list of what waits for an answer', async () => {
+test('a run in its approval check is not listed as pending', async () => {
   const { bench, run } = await guarded();
   expect((await bench.run(run.id)).phase).toBe('guarding');
   expect(await listPendingApprovals(bench.world(), repository.id)).toEqual([]);

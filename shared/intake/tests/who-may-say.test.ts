@@ -11,7 +11,7 @@ const lines = (prefix: string) => [
   { id: 'left', things: { [`${prefix}-y`]: '1' } },
 ];
 
-/** Production and a preview that hold something, on a deployed stack. kim and ada approve production; bob is known from staging and may push. */
+/** An installation with resources in production and a preview. kim and ada approve production. bob approves staging and has write access. */
 async function stage(): Promise<Workbench> {
   const bench = openWorkbench('deployed');
   const listed = (...logins: string[]) => logins.map((github) => ({ github, aws: principalOf(github) }));
@@ -36,7 +36,7 @@ const word = (verb: Said['verb']) => ({
   said: { verb, line: 'a', ...(verb === 'accept' ? { until: '7d', reason: 'the vendor asked' } : {}) },
 });
 
-/** Every word by which somebody has something done to what is there. */
+/** Every command that acts on existing resources. */
 const words = {
   reconcile: word('reconcile'),
   adopt: word('adopt'),
@@ -75,7 +75,7 @@ async function say(bench: Workbench, change: Partial<CommandRecord>, login: stri
   return (await bench.memory.table.get(commandKey(command.id))) as unknown as CommandRecord;
 }
 
-describe('cancel and undo: the same judgement of whoever says it (I7)', () => {
+describe('cancel and undo use the same authorization (I7)', () => {
   const undone = async (bench: Workbench, login: string) => {
     const run = bench.memory.items().find((item) => item['environment'] === 'production' && item.sk === 'META');
     return say(bench, { intent: 'undo', format: 2, again: String(run?.['id']) }, login, 'production');
@@ -102,7 +102,7 @@ describe('cancel and undo: the same judgement of whoever says it (I7)', () => {
   });
 });
 
-describe.each(Object.entries(words))('%s: who may say it is judged one way, at that moment (R1.77, I7)', (_verb, change) => {
+describe.each(Object.entries(words))('%s is authorized with current permissions (R1.77, I7)', (_verb, change) => {
   test.each([
     ['production', 'kim', undefined],
     ['production', 'bob', 'NOT_AN_APPROVER'],
@@ -121,7 +121,7 @@ describe.each(Object.entries(words))('%s: who may say it is judged one way, at t
     const { run, problem } = await say(bench, change, login, environment);
     expect(problem?.code).toBe(code);
     if (code !== undefined) expect(run).toBeUndefined();
-    // Whoever says it, in a protected environment nothing is written before somebody has answered the question of the run.
+    // A protected environment still requires approval, regardless of who gave the command.
     if (environment === 'production') expect(bench.provider.writes.length).toBe(before);
   });
 });

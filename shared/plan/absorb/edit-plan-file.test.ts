@@ -26,42 +26,42 @@ changes:
 const edit = (path: string, from: AbsorbedValue['from'], to: AbsorbedValue['to']): AbsorbedValue => ({ label: 'it', path, from, to });
 const written = (line: string, ...edits: AbsorbedValue[]): string => absorbIntoPlanFile(Buffer.from(file), line, edits).toString('utf8');
 
-describe('what is live is written into the plan file', () => {
-  test('in the place of the one value, and no other byte changes', () => {
+describe('absorbing a live value into the plan file', () => {
+  test('changes only the bytes of that value', () => {
     expect(written('db', edit('parent', 'main', 'release'))).toBe(file.replace('"main"', '"release"'));
     expect(written('site', edit('value', 'hello', 'hello, you'))).toBe(file.replace('value: hello,', 'value: "hello, you",'));
     expect(written('site', edit('value', 'hello', 'moin'))).toBe(file.replace('value: hello', 'value: moin'));
     expect(written('note', edit('body.size', 3, 40), edit('body.on', true, false))).toBe(file.replace('size: 3', 'size: 40').replace('on: true', 'on: false'));
   });
 
-  test('also where the provider calls the attribute otherwise: it is the only value of the line that the plan wanted', () => {
+  test('finds the value by content if the provider names the attribute differently', () => {
     expect(written('db', edit('parent_name', 'main', 'release'))).toBe(file.replace('"main"', '"release"'));
     expect(written('note', edit('text', 'two\nlines\n', 'one: line'))).toBe(file.replace('|\n        two\n        lines\n', '"one: line"\n'));
   });
 
-  test('as a text that YAML reads back as that text', () => {
+  test('writes strings that round-trip through YAML', () => {
     expect(written('site', edit('value', 'hello', 'yes'))).toContain('value: "yes",');
     expect(written('site', edit('value', 'hello', '12'))).toContain('value: "12",');
   });
 
   test.each([
-    ['is made of something else', edit('parent', 'elsewhere', 'release'), 'db'],
-    ['read as a placeholder', edit('parent', 'main', 'a ${ctx.branch}'), 'db'],
-    ['does not have it', edit('parent', 'main', 'release'), 'gone'],
-  ])('or it says what to do: %s', (why, one, line) => {
+    ['is not a literal value', edit('parent', 'elsewhere', 'release'), 'db'],
+    ['parsed as a placeholder', edit('parent', 'main', 'a ${ctx.branch}'), 'db'],
+    ['is not written as its own YAML map', edit('parent', 'main', 'release'), 'gone'],
+  ])('explains a refusal: %s', (why, one, line) => {
     expect(() => written(line, one)).toThrow(expect.objectContaining({ code: 'CANNOT_ABSORB', message: expect.stringContaining(why) }));
   });
 
-  test('and never where a value stands twice, or for several places', () => {
+  test('refuses a value that is ambiguous or shared', () => {
     const twice = Buffer.from('changes: [{ id: a, adapter: x, op: y, one: v, two: v }]');
-    expect(() => absorbIntoPlanFile(twice, 'a', [edit('value', 'v', 'w')])).toThrow(/may be any of one, two/);
+    expect(() => absorbIntoPlanFile(twice, 'a', [edit('value', 'v', 'w')])).toThrow(/matches several values in the plan file: one, two/);
     const named = Buffer.from('changes: [{ id: a, adapter: x, op: y, one: &it v }, { id: b, adapter: x, op: y, one: *it }]');
-    expect(() => absorbIntoPlanFile(named, 'a', [edit('one', 'v', 'w')])).toThrow(/several places/);
-    expect(() => absorbIntoPlanFile(named, 'b', [edit('one', 'v', 'w')])).toThrow(/something else than a value/);
+    expect(() => absorbIntoPlanFile(named, 'a', [edit('one', 'v', 'w')])).toThrow(/is shared with other parts/);
+    expect(() => absorbIntoPlanFile(named, 'b', [edit('one', 'v', 'w')])).toThrow(/is not a literal value/);
   });
 });
 
-describe('what can be made the plan', () => {
+describe('absorbable drift', () => {
   const drift = (kind: DriftItem['kind']): DriftItem => ({
     kind,
     adapter: 'a',
@@ -77,7 +77,7 @@ describe('what can be made the plan', () => {
   });
   const literal = (value: string) => ({ state: 'literal', value });
 
-  test('is what both sides may show', () => {
+  test('requires both values to be visible', () => {
     expect(selectAbsorbable('db', changed(literal('live'), literal('plan')), [drift('changed')])).toEqual({
       absorbed: [{ label: 'branch feat', path: 'parent', from: 'plan', to: 'live' }],
       left: [],
@@ -85,18 +85,18 @@ describe('what can be made the plan', () => {
   });
 
   test.each([
-    ['may not be shown', changed({ state: 'sensitive' }, literal('plan')), 'changed'],
+    ['is hidden', changed({ state: 'sensitive' }, literal('plan')), 'changed'],
     ['comes from aws-sm://id', changed(literal('live'), { state: 'secret', ref: 'aws-sm://id' }), 'changed'],
     ['comes from db.id', changed(literal('live'), { state: 'sensitive', ref: 'db.id' }), 'changed'],
-    ['says nothing of', changed(literal('live'), { state: 'absent' }), 'changed'],
-    ['is gone', changed({ state: 'absent' }, literal('plan')), 'missing'],
-  ] as const)('and nothing else: %s', (why, line, kind) => {
+    ['does not set', changed(literal('live'), { state: 'absent' }), 'changed'],
+    ['was deleted', changed({ state: 'absent' }, literal('plan')), 'missing'],
+  ] as const)('excludes: %s', (why, line, kind) => {
     expect(() => selectAbsorbable('db', line, [drift(kind)])).toThrow(
       expect.objectContaining({ code: 'CANNOT_ABSORB', message: expect.stringContaining(why) }),
     );
   });
 
-  test('without an edit there is nothing', () => {
+  test('is empty if nothing drifted', () => {
     expect(() => selectAbsorbable('db', changed(literal('a'), literal('b')), [])).toThrow(expect.objectContaining({ code: 'NOTHING_TO_ABSORB' }));
   });
 });
