@@ -5,7 +5,8 @@ import { areEffectsApproved, type Effect } from '../model/approval/effect.ts';
 import { findEffects, type LineEffects, normalizeWrites } from '../model/approval/effects-document.ts';
 import type { PlanDocument } from '../model/approval/plan-document.ts';
 import type { RequestedChanges } from '../model/dashboard/requested-changes.ts';
-import type { Run, RunLine } from '../model/run/run.ts';
+import type { Run } from '../model/run/run.ts';
+import type { RunLine } from '../model/run/run-line.ts';
 import type { Ports } from '../runtime/ports.ts';
 
 /** `moved`: the plan has changes that were not requested. `left`: some or all requested changes are no longer needed. */

@@ -15,10 +15,9 @@ import { deleteRunSecrets } from '../store/runs/delete-secrets.ts';
 import { completeLine, queueStep, readOpenWork } from '../store/runs/phase.ts';
 import { logEvent } from '../store/runs/run-log.ts';
 import { claimLine, claimStep, readRun, readRunLine, saveLine, saveRun } from '../store/runs/run-store.ts';
-import { stopIfFailed } from '../store/runs/stop.ts';
 import { isClickId, isCommandId, runKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
-import { failedResult } from './failed-line.ts';
+import { failedResult, stopIfFailed } from './failed-line.ts';
 
 const retriesExhausted = (what: string): Problem => ({ code: 'INTERRUPTED', message: `${what} crashed repeatedly and reached the retry limit.` });
 

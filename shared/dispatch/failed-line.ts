@@ -2,8 +2,13 @@ import { redeployFailed } from '../engine/redeploy/redeploy-failed.ts';
 import type { Problem } from '../errors/error.ts';
 import { isPlanning, isRollingBack } from '../model/phase/phase.ts';
 import type { LineStatus } from '../model/run/report.ts';
-import type { LineResult, Run, RunLine } from '../model/run/run.ts';
-import { isRemoval } from '../model/run/run-kind.ts';
+import type { Run } from '../model/run/run.ts';
+import { appliesPlan, isRemoval } from '../model/run/run-kind.ts';
+import type { LineResult, RunLine } from '../model/run/run-line.ts';
+import { all, lacks, present } from '../ports/condition.ts';
+import type { BasePorts } from '../runtime/ports.ts';
+import { runKey } from '../table/keys.ts';
+import { write } from '../table/write.ts';
 
 export function failedStatus(run: Run): LineStatus {
   if (isPlanning(run)) return 'error';
@@ -14,3 +19,15 @@ export function failedStatus(run: Run): LineStatus {
 /** The result of a job that threw or crashed. A failed redeploy triggers no rollback (P8). */
 export const failedResult = (run: Run, { spec }: RunLine, problem: Problem): LineResult =>
   spec.redeploy ? redeployFailed(spec, problem.message) : { changes: [], outputs: {}, status: failedStatus(run), problem };
+
+/** A failed or blocked line stops an apply: running lines finish, then the run rolls back. */
+const stopsTheRun = (run: Run, result: LineResult): boolean =>
+  run.phase === 'applying' && appliesPlan(run.kind) && (result.status === 'failed' || result.status === 'blocked');
+
+/** Idempotent, and repeated on redelivery in case a crash interrupted it. */
+export async function stopIfFailed(ports: BasePorts, run: Run, line: string, result: LineResult): Promise<void> {
+  if (run.stopping || !stopsTheRun(run, result)) return;
+  const stopping = { cause: 'failed', round: run.round, ...(result.problem ? { problem: result.problem } : {}) };
+  await write(ports, runKey(run.id), { set: { stopping } }, all(present, lacks('stopping')));
+  ports.log.warn('line failed, stopping the run', { run: run.id, line, code: result.problem?.code });
+}

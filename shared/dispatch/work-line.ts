@@ -8,10 +8,11 @@ import { RetryLater } from '../errors/retry-later.ts';
 import { busySeconds, deferIfPaused, runsTool } from '../lifecycle/control/busy-provider.ts';
 import type { Scalar } from '../model/config/plan.ts';
 import { isPlanning } from '../model/phase/phase.ts';
-import type { JobOutcome, LineResult, Requeue, Run, RunLine } from '../model/run/run.ts';
+import type { Run } from '../model/run/run.ts';
 import { appliesPlan } from '../model/run/run-kind.ts';
+import type { JobOutcome, LineResult, Requeue, RunLine } from '../model/run/run-line.ts';
 import { ResponseLost } from '../ports/table.ts';
-import { maskedResult } from '../reporting/report/masked-result.ts';
+import { maskedResult } from '../reporting/report/mask-lines.ts';
 import { maskProblem } from '../runtime/line-call.ts';
 import type { WorkerPorts } from '../runtime/ports.ts';
 import { overdueLine } from '../runtime/wait-limits.ts';
@@ -20,8 +21,7 @@ import { LedgerConflict } from '../store/ledger/ledger-line.ts';
 import { limitDeployWait } from '../store/runs/deploy-wait.ts';
 import { completeLine, queueLines } from '../store/runs/phase.ts';
 import { claimLine, readRun, readRunLine, saveLine, savePlannedLine } from '../store/runs/run-store.ts';
-import { stopIfFailed } from '../store/runs/stop.ts';
-import { failedResult, failedStatus } from './failed-line.ts';
+import { failedResult, failedStatus, stopIfFailed } from './failed-line.ts';
 
 /** The longest requeue delay in seconds: a third of the lease duration, capped at the SQS maximum. */
 const longestDelay = ({ timing }: WorkerPorts, { leaseTtlMs = timing.leaseTtl }: Run): number => Math.min(900, Math.floor(leaseTtlMs / 3000));

@@ -2,7 +2,8 @@ import { LockkeeperError, type Problem } from '../errors/error.ts';
 import type { ProviderBlock, ReleaseContext } from '../model/config/plan.ts';
 import type { WriteGuard } from '../model/op/bind.ts';
 import type { CredentialSpec, Op, OpCall } from '../model/op/op.ts';
-import type { Run, RunLine } from '../model/run/run.ts';
+import type { Run } from '../model/run/run.ts';
+import type { RunLine } from '../model/run/run-line.ts';
 import type { SecretSet } from '../secrets/secret-set.ts';
 import type { WorkerPorts } from './ports.ts';
 

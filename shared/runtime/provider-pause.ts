@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { LineSpec } from '../model/run/run.ts';
+import type { LineSpec } from '../model/run/run-line.ts';
 import { absent, any, below } from '../ports/condition.ts';
 import { pauseKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';

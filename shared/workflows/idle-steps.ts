@@ -1,6 +1,6 @@
 import { isWaitOver } from '../lifecycle/control/poll-deployment.ts';
-import { releaseAndWake } from '../lifecycle/control/release.ts';
 import { resumeRun } from '../lifecycle/control/resume.ts';
+import { releaseAndWake } from '../lifecycle/control/run-lease.ts';
 import { watchRedeploy } from '../lifecycle/control/watch-redeploy.ts';
 import { afterWait } from '../lifecycle/finish/end-run.ts';
 import { endWaiting } from '../lifecycle/finish/end-waiting.ts';
@@ -8,7 +8,7 @@ import type { Run } from '../model/run/run.ts';
 import { isCancelled } from '../model/run/run.ts';
 import { wakeDashboardRequests } from '../reporting/dashboard/finish-request.ts';
 import { rescanFromStoredReport } from '../reporting/dashboard/rescan-after-run.ts';
-import { publishAfterOutage } from '../reporting/publish/publish-after-outage.ts';
+import { publishAfterOutage } from '../reporting/publish/publish.ts';
 import { repairCard } from '../reporting/publish/slack-card.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { closeApprovalRequest } from '../store/approvals/approval-request.ts';

@@ -12,8 +12,7 @@
 
 import { requeueOpenWork } from '../lifecycle/control/open-work.ts';
 import type { StateMachineTask } from '../lifecycle/control/receive-task.ts';
-import { closeEarly } from '../lifecycle/finish/close-early.ts';
-import { failIfLedgerUnreadable } from '../lifecycle/finish/end-unreadable.ts';
+import { closeEarly, failIfLedgerUnreadable } from '../lifecycle/finish/close-early.ts';
 import { finalizePlan, finalizeRun } from '../lifecycle/finish/finalize.ts';
 import { verifyScopeReadable } from '../lifecycle/prepare/verify-ledger.ts';
 import type { Phase } from '../model/phase/phase.ts';

@@ -4,7 +4,7 @@ import { areEffectsApproved } from '../../model/approval/effect.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import type { ActionOp, ResourceChange, StoredRequest } from '../../model/op/op.ts';
-import type { LineResult } from '../../model/run/run.ts';
+import type { LineResult } from '../../model/run/run-line.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import type { ApplyContext, InspectContext } from '../inspect/context.ts';
 import { effectOf, givenOutputs } from '../inspect/effects.ts';

@@ -1,7 +1,7 @@
 import { areEffectsApproved } from '../../model/approval/effect.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { ManualOp } from '../../model/op/op.ts';
-import type { LineResult } from '../../model/run/run.ts';
+import type { LineResult } from '../../model/run/run-line.ts';
 import { compareFingerprints } from '../../secrets/fingerprint.ts';
 import { consumeOverride } from '../../store/overrides/override.ts';
 import type { ApplyContext } from '../inspect/context.ts';

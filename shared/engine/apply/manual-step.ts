@@ -5,7 +5,7 @@ import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { ManualOp, ResourceChange, Step } from '../../model/op/op.ts';
 import type { ManualTodo } from '../../model/run/report.ts';
-import type { LineResult } from '../../model/run/run.ts';
+import type { LineResult } from '../../model/run/run-line.ts';
 import { confirmCommand } from '../../model/run/suggested-commands.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';

@@ -2,7 +2,7 @@ import { isRetryableError, LockkeeperError } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { Op } from '../../model/op/op.ts';
-import type { LineSpec } from '../../model/run/run.ts';
+import type { LineSpec } from '../../model/run/run-line.ts';
 import type { ApplyContext, InspectContext, Inspection } from './context.ts';
 import { readOwnership } from './ownership.ts';
 

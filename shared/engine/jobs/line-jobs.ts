@@ -1,7 +1,8 @@
 import type { LinePhase } from '../../model/phase/phase.ts';
-import type { JobOutcome, Run, RunLine } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
 import { isCancelled } from '../../model/run/run.ts';
 import { kindOf, type RunKind } from '../../model/run/run-kind.ts';
+import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { runApplyJob } from '../apply/apply-job.ts';

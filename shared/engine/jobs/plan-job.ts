@@ -1,8 +1,9 @@
 import type { WriteGuard } from '../../model/op/bind.ts';
 import { pendingIn } from '../../model/op/value.ts';
 import type { PlannedStatus } from '../../model/run/report.ts';
-import { isRechecking, type JobOutcome, type LineResult, needsEffects, type Run, type RunLine } from '../../model/run/run.ts';
+import { isRechecking, needsEffects, type Run } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';
+import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { splitReference } from '../../plan/references.ts';
 import { leaves } from '../../plan/resolve.ts';

@@ -1,5 +1,6 @@
 import type { ActionOp, ManualOp, ResourceChange } from '../../model/op/op.ts';
-import { type LineResult, needsEffects } from '../../model/run/run.ts';
+import { needsEffects } from '../../model/run/run.ts';
+import type { LineResult } from '../../model/run/run-line.ts';
 import { evaluateAction } from '../apply/action.ts';
 import { evaluateStep, todoOf } from '../apply/manual-step.ts';
 import type { InspectContext } from '../inspect/context.ts';

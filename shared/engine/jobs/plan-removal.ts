@@ -1,7 +1,8 @@
 import { type Effect, sortEffects } from '../../model/approval/effect.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
 import type { PlannedStatus } from '../../model/run/report.ts';
-import { isRechecking, type JobOutcome, type LineResult, type Run, type RunLine } from '../../model/run/run.ts';
+import { isRechecking, type Run } from '../../model/run/run.ts';
+import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { enterLease } from '../../store/lease/lease.ts';

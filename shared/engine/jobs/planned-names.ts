@@ -4,7 +4,7 @@ import { identityHash } from '../../model/ledger/identity.ts';
 import type { FieldChange, Op, ResourceChange } from '../../model/op/op.ts';
 import type { Resolved, ResolvedParams, Value } from '../../model/op/value.ts';
 import { fieldHashes, hashOfValue, isValue, pendingIn, sideOf } from '../../model/op/value.ts';
-import type { NamedResource } from '../../model/run/run.ts';
+import type { NamedResource } from '../../model/run/run-line.ts';
 import { leaves } from '../../plan/resolve.ts';
 import type { EvaluatedResource, InspectContext } from '../inspect/context.ts';
 import type { EffectContext } from '../inspect/effects.ts';

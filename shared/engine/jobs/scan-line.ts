@@ -1,5 +1,6 @@
 import { RetryLater } from '../../errors/retry-later.ts';
-import type { JobOutcome, LineActivity, Run, RunLine } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { JobOutcome, LineActivity, RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { all, equal, lacks } from '../../ports/condition.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';

@@ -1,6 +1,6 @@
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { OpCall, Remembered } from '../../model/op/op.ts';
-import type { LineSpec } from '../../model/run/run.ts';
+import type { LineSpec } from '../../model/run/run-line.ts';
 import { toLookupTarget } from '../apply/intents.ts';
 
 export interface Due {

@@ -1,4 +1,4 @@
-import type { LineResult, RunLine } from '../../model/run/run.ts';
+import type { LineResult, RunLine } from '../../model/run/run-line.ts';
 
 /** Merges a redeploy's outcome into its line's result, because reports do not list redeploy jobs separately. */
 export function withRedeployResult(line: RunLine, result: LineResult, lines: readonly RunLine[]): LineResult {

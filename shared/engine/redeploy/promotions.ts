@@ -2,7 +2,8 @@ import { isScan } from '../../model/run/run-kind.ts';
 /** A promotion releases what its run wrote, so it follows those writes even without `depends_on`. */
 
 import type { OpCall } from '../../model/op/op.ts';
-import type { LineSpec, Run } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { LineSpec } from '../../model/run/run-line.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import type { DependencyState } from '../values/inputs.ts';

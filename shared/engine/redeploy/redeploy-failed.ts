@@ -1,4 +1,4 @@
-import type { LineResult, LineSpec } from '../../model/run/run.ts';
+import type { LineResult, LineSpec } from '../../model/run/run-line.ts';
 
 /** Result of a failed redeploy. It does not stop or roll back the run, but lines that need its outputs are skipped. */
 export function redeployFailed({ adapter, redeploy }: Pick<LineSpec, 'adapter' | 'redeploy'>, why: string): LineResult {

@@ -1,5 +1,6 @@
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
-import type { LineSpec, Run } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { LineSpec } from '../../model/run/run-line.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { contextOf, opOf } from '../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';

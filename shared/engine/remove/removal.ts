@@ -1,7 +1,7 @@
 import type { Effect } from '../../model/approval/effect.ts';
 import { type Entry, isIntent, isOneTimeEntry } from '../../model/ledger/entry.ts';
 import type { ShownChange } from '../../model/op/op.ts';
-import type { LineResult } from '../../model/run/run.ts';
+import type { LineResult } from '../../model/run/run-line.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { readClaim } from '../../store/lease/claim.ts';
 import { type LedgerContext, toLookupTarget } from '../apply/intents.ts';

@@ -1,7 +1,7 @@
 import { isRetryableError, LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { type Entry, isIntent, isOneTimeEntry, type LedgerLine, type UndoOutcome } from '../../model/ledger/entry.ts';
-import type { LineResult } from '../../model/run/run.ts';
+import type { LineResult } from '../../model/run/run-line.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { type Claim, dropClaim, readClaim } from '../../store/lease/claim.ts';
 import { type LedgerContext, replaceEntry, resolveIntents, toLookupTarget } from '../apply/intents.ts';

@@ -1,6 +1,6 @@
 import type { Effect } from '../../model/approval/effect.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import type { LineResult } from '../../model/run/run.ts';
+import type { LineResult } from '../../model/run/run-line.ts';
 import { confirmCommand } from '../../model/run/suggested-commands.ts';
 import { undoIdempotencyKey } from '../apply/action.ts';
 import type { LedgerContext } from '../apply/intents.ts';

@@ -1,8 +1,9 @@
 /** A deployment keeps the values it was built with, so a restore is followed by a redeploy. */
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import type { JobOutcome, LineSpec, Run, RunLine } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
+import type { JobOutcome, LineSpec, RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';

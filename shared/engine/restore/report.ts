@@ -1,6 +1,7 @@
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import type { LineResult, Run, RunLine } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { LineResult, RunLine } from '../../model/run/run-line.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { isValidLedgerLine } from '../../store/ledger/ledger-line.ts';
 import type { Receipt } from '../../store/receipts/receipt.ts';

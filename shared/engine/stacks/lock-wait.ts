@@ -2,7 +2,7 @@
 
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import type { ToolFailure } from '../../model/iac/tool-work.ts';
-import type { RunLine } from '../../model/run/run.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { all, equal, lacks } from '../../ports/condition.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { logEvent } from '../../store/runs/run-log.ts';

@@ -5,7 +5,7 @@ import type { Scalar } from '../../model/config/plan.ts';
 import type { StackOutput, ToolWork } from '../../model/iac/tool-work.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { Op } from '../../model/op/op.ts';
-import type { LineResult, LineSpec } from '../../model/run/run.ts';
+import type { LineResult, LineSpec } from '../../model/run/run-line.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { registerOutput } from '../values/encrypted-outputs.ts';
 

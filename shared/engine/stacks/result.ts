@@ -5,7 +5,7 @@ import { storeUserReadableObject, toolOutputPrefix } from '../../iac/jobs/stored
 import type { EncryptedObjectRef, ToolOutcome } from '../../model/iac/tool-work.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import type { LineResult, NamedResource, StackResult } from '../../model/run/run.ts';
+import type { LineResult, NamedResource, StackResult } from '../../model/run/run-line.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { inStack } from './effects.ts';
 import { type ResolvedStack, requireToolPorts, stackLabel } from './job.ts';

@@ -4,7 +4,7 @@ import type { ToolJobResult } from '../../iac/jobs/stop-job.ts';
 import { advanceToolJob, type ToolRecordStore } from '../../iac/jobs/tool-job.ts';
 import type { RetryHistory, ToolRecord } from '../../model/iac/tool-record.ts';
 import type { ToolFailure } from '../../model/iac/tool-work.ts';
-import type { RunLine } from '../../model/run/run.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { all, equal, has, lacks } from '../../ports/condition.ts';
 import { readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';

@@ -5,7 +5,7 @@ import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
 import type { ToolFailure, ToolOutcome } from '../../model/iac/tool-work.ts';
 import type { Entry, LedgerLine, UndoOutcome } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
-import type { JobOutcome, LineResult, RunLine } from '../../model/run/run.ts';
+import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
 import { recordStale } from '../../store/approvals/stale-plans.ts';
 import { dropClaim, readClaim } from '../../store/lease/claim.ts';
 import { readLedger, saveLedgerLine } from '../../store/ledger/ledger-line.ts';

@@ -1,8 +1,8 @@
 /** A stack can read another one through remote state, data sources or stack references, so its plan is valid only once that one is applied. */
 import { isWrite } from '../../model/approval/effect.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
-import type { RunLine } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
 import type { InspectContext } from '../inspect/context.ts';
 

@@ -1,6 +1,6 @@
 /** Outcomes that every kind of line job can return. */
 
-import type { JobOutcome } from '../../model/run/run.ts';
+import type { JobOutcome } from '../../model/run/run-line.ts';
 
 export const emptyResult = { changes: [], outputs: {} } as const;
 

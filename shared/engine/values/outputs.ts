@@ -1,7 +1,7 @@
 import type { Scalar } from '../../model/config/plan.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { Op, Outputs } from '../../model/op/op.ts';
-import type { LineSpec } from '../../model/run/run.ts';
+import type { LineSpec } from '../../model/run/run-line.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 
 /** `secret`: values to encrypt before storing. `withheld`: outputs that are not marked sensitive but contain a known secret. */

@@ -1,4 +1,5 @@
-import type { Run, RunLine } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { deriveRunKey, type EncryptionKey, freshSalt } from '../../secrets/keys.ts';
 import { decryptSecretSet, type SecretSet } from '../../secrets/secret-set.ts';

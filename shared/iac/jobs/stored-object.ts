@@ -1,5 +1,5 @@
 import type { EncryptedObjectRef } from '../../model/iac/tool-work.ts';
-import type { EncryptedArtifact } from '../../model/run/run.ts';
+import type { EncryptedArtifact } from '../../model/run/run-line.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { decrypt, encrypt } from '../../secrets/encryption.ts';
 import type { EncryptionKey } from '../../secrets/keys.ts';

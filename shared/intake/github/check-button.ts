@@ -15,7 +15,7 @@ import { explainClosedRequestInRun } from '../../store/approvals/closed-request.
 import { accountOf, readDecisions } from '../../store/approvals/decision.ts';
 import { openRequestOf } from '../../store/approvals/find-request.ts';
 import { createRun } from '../../store/runs/create-run.ts';
-import { readCurrentReport } from '../../store/runs/read-report.ts';
+import { readCurrentReport } from '../../store/runs/reports.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { recordGitHubDecision } from '../requests/github-decision.ts';
 import { optionsForLineCommand, recordLineCommand } from '../requests/record-line-command.ts';

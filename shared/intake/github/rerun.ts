@@ -8,7 +8,7 @@ import { followsBranch, isDashboardRun } from '../../model/run/run.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { publish, publishStart } from '../../reporting/publish/publish.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { readCurrentReport } from '../../store/runs/read-report.ts';
+import { readCurrentReport } from '../../store/runs/reports.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { findPolicy, isPolicyCheck, showFixedPolicy } from '../requests/policy.ts';
 import { triggerOf } from '../requests/trigger.ts';

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 import { isPlanning, isRollingBack } from '../../model/phase/phase.ts';
-import type { JobOutcome, Run, RunLine } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
 import { isCancelled } from '../../model/run/run.ts';
+import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { isStack } from '../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';

@@ -1,6 +1,7 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import type { WriteGuard } from '../../model/op/bind.ts';
-import type { Run, RunLine } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { resolveParams } from '../../plan/resolve.ts';
 import { bindLineOp, credentialsOf, opOf } from '../../runtime/line-call.ts';

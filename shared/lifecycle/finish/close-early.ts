@@ -1,15 +1,21 @@
-import { isUnreadable, type Problem } from '../../errors/error.ts';
+import type { Problem } from '../../errors/error.ts';
+import { isUnreadable, problemOf } from '../../errors/error.ts';
+import type { Decision } from '../../model/approval/decision.ts';
 import type { RunStatus } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
+import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { publish } from '../../reporting/publish/publish.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { findActiveFreeze, frozenProblem } from '../../store/freezes/active-freeze.ts';
 import { dropOpenRuns } from '../../store/ledger/head.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
 import { storeReport } from '../../store/runs/reports.ts';
+import { readRun, saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { endRun } from './end-run.ts';
-import { finalizeAs, hasApplied } from './finalize-early.ts';
+import { finalizeRun } from './finalize.ts';
 
 /** Ends a run before any line of its round has started. If earlier rounds applied approved changes, finalizes the run so they get a receipt. */
 export async function closeEarly(ports: Ports, run: Run, status: RunStatus, why: string, problem?: Problem): Promise<void> {
@@ -26,4 +32,40 @@ export async function closeEarly(ports: Ports, run: Run, status: RunStatus, why:
   await publish(ports, run, report);
   if (run.question) await dropOpenRuns(ports, runScope(run), [run.id]);
   await endRun(ports, run, report, key);
+}
+
+/** Whether an earlier round applied anything. `appliedUnder` covers writes that another run has since overwritten. */
+export async function hasApplied(ports: Pick<Ports, 'table'>, run: Run): Promise<boolean> {
+  if (run.appliedUnder !== undefined) return true;
+  const ledger = await readLedger(ports.table, runScope(run));
+  // A removal usually leaves the lines it wrote empty.
+  return ledger.some((line) => line.lastRun === run.id && (line.entries.length > 0 || isRemoval(run.kind)));
+}
+
+/** Finalizes a run with a status that does not come from its lines, such as rejected or expired. */
+export async function finalizeAs(ports: Ports, run: Run, ending: RunStatus, why: { problem?: Problem; answers?: readonly Decision[] } = {}): Promise<void> {
+  const since = new Date(ports.clock.now()).toISOString();
+  await finalizeRun(ports, await saveRunOrRetry(ports, run, { phase: 'settling', ending, status: 'open', since, ...why }));
+}
+
+/** Runs `step`, and fails the run if the scope's stored state proves unreadable before any line has started. */
+export async function failIfLedgerUnreadable(ports: Ports, run: Run, step: () => Promise<void>): Promise<void> {
+  try {
+    await step();
+  } catch (error) {
+    const problem = problemOf(error);
+    const now = isUnreadable(problem.code) ? await readRun(ports.table, run.id) : undefined;
+    if (now?.phase !== run.phase) throw error;
+    await closeEarly(ports, now, 'failed', problem.message, problem);
+  }
+}
+
+/** Fails a run that needs no approval if its environment is frozen. Later rounds continue, so a release is not left half applied. */
+export async function endIfFrozen(ports: Ports, run: Run): Promise<boolean> {
+  if (run.round > 1) return false;
+  const freeze = await findActiveFreeze(ports, run);
+  if (!freeze) return false;
+  const problem = frozenProblem(freeze, run);
+  await closeEarly(ports, run, 'failed', problem.message, problem);
+  return true;
 }

@@ -15,8 +15,8 @@ import { dropOpenRuns } from '../../store/ledger/head.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
 import { storeReport } from '../../store/runs/reports.ts';
 import { readLinesOfRound } from '../../store/runs/run-store.ts';
+import { finalizeAs, hasApplied } from './close-early.ts';
 import { endRun } from './end-run.ts';
-import { finalizeAs, hasApplied } from './finalize-early.ts';
 
 /** Ends a run that is waiting for approval. Changes approved in earlier rounds are kept and get a receipt. */
 export async function endAwaitingRun(

@@ -1,8 +1,9 @@
 import { problemOf } from '../../errors/error.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import type { Run, RunLine } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
 import { followsBranch, hasCrashed, isDashboardRun } from '../../model/run/run.ts';
 import { appliesPlan, isScan } from '../../model/run/run-kind.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { wakeDashboardRequests } from '../../reporting/dashboard/finish-request.ts';
 import { recordOpenRun, recordRunEndOnDashboard } from '../../reporting/dashboard/record-run.ts';
@@ -17,8 +18,8 @@ import { deleteRunSecrets } from '../../store/runs/delete-secrets.ts';
 import { deployWaitsOf, firstPollAfter, longestDeployWait } from '../../store/runs/deploy-wait.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { freedStep, readRunLines, saveRunOrRetry } from '../../store/runs/run-store.ts';
-import { releaseAndWake } from '../control/release.ts';
 import { resumeRun } from '../control/resume.ts';
+import { releaseAndWake } from '../control/run-lease.ts';
 import { completeAllTasks, completeObsoleteTasks } from '../control/task-tokens.ts';
 
 /** Ends a run: deletes its secrets, saves the final status, releases the state machine and then the lease (P3). */

@@ -6,8 +6,9 @@ import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.
 import { identityHash } from '../../model/ledger/identity.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import type { Run, RunLine } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { findOrphans } from '../../reporting/report/orphans.ts';
 import { deadline } from '../../runtime/deadline.ts';

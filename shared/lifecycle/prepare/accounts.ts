@@ -1,18 +1,13 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
-import type { WriteGuard } from '../../model/op/bind.ts';
-import type { LineSpec, Run } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { LineSpec } from '../../model/run/run-line.ts';
 import { contextOf, identityOf, opOf } from '../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import type { SecretSet } from '../../secrets/secret-set.ts';
+import { readOnlyGuard } from '../control/poll-deployment.ts';
 
 type Account = Readonly<Record<string, string>>;
-
-const readOnlyGuard: WriteGuard = {
-  beforeWrite() {
-    throw new Error('resolving an account tried to write to a provider');
-  },
-};
 
 /**
  * Resolves each provider block to provider ids once per run, so a project's name and id identify the same project. Unresolvable blocks are

@@ -1,5 +1,5 @@
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import type { LineSpec } from '../../model/run/run.ts';
+import type { LineSpec } from '../../model/run/run-line.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 
 /**

@@ -4,12 +4,14 @@ import { withRedeploys } from '../../engine/redeploy/with-redeploys.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
-import type { Policy } from '../../model/config/policy.ts';
-import { type Entry, type LedgerLine, writtenEnvironments } from '../../model/ledger/entry.ts';
+import type { DriftPolicy, Policy } from '../../model/config/policy.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import { writtenEnvironments } from '../../model/ledger/entry.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
-import type { LineSpec, Run } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
 import { isScan } from '../../model/run/run-kind.ts';
+import type { LineSpec } from '../../model/run/run-line.ts';
 import { environmentsOf, runScope } from '../../model/run/run-scope.ts';
 import { ignoreRulesForLine } from '../../model/scan/ignored.ts';
 import { mainScope } from '../../plan/scope.ts';
@@ -27,9 +29,7 @@ import { closeEarly } from '../finish/close-early.ts';
 import { resolveAccounts } from './accounts.ts';
 import type { LoadedPlan } from './load-plan.ts';
 import { withPreflight } from './preflight.ts';
-import { stackSecrets, storeSources, withStacks } from './prepare-stacks.ts';
-import { shownPaths } from './shown-paths.ts';
-import { stackLinks } from './stack-links.ts';
+import { stackLinks, stackSecrets, storeSources, withStacks } from './prepare-stacks.ts';
 import { credentialVariables, storeReadCredentials, storeRunSecrets, storeScanSecrets } from './store-secrets.ts';
 
 /**
@@ -154,4 +154,10 @@ function specOf(ports: Ports, run: Run, line: ActiveLine, order: number, account
   const writes = opOf(ports, line).writesEnvironment(params, provider, contextOf(run));
   const spec = { id, order, adapter, op, params, provider: provider as LineSpec['provider'], needs, dependants: [] };
   return { ...spec, ...(account === undefined ? {} : { account }), ...(writes === undefined ? {} : { writes }) };
+}
+
+/** Returns the paths from this op's `drift.show` entries (`<adapter>.<op>#<path>`). */
+export function shownPaths({ show = [] }: Pick<DriftPolicy, 'show'>, { adapter, op }: { readonly adapter: string; readonly op: string }): string[] {
+  const type = `${adapter}.${op}#`;
+  return show.filter((one) => one.startsWith(type)).map((one) => one.slice(type.length));
 }

@@ -2,12 +2,15 @@ import { savedPlanOf } from '../../engine/stacks/effects.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { sourcesPrefix, storeEncryptedObject } from '../../iac/jobs/stored-object.ts';
 import { backendId, splitInitArgs } from '../../iac/terraform/backend.ts';
+import type { ActiveLine } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import type { CommitSource, EncryptedArtifact, LineSpec, Run, StackSpec } from '../../model/run/run.ts';
+import type { CommitSource, Run } from '../../model/run/run.ts';
+import type { EncryptedArtifact, LineSpec, StackSpec } from '../../model/run/run-line.ts';
+import { outputsIn } from '../../plan/references.ts';
 import { environmentPolicy, policyOf } from '../../policy/policy.ts';
 import { isStack } from '../../runtime/line-call.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { readRunLines } from '../../store/runs/run-store.ts';
@@ -107,4 +110,19 @@ export async function stacksOfRemoval(
     tools: stackSecrets(known, run),
     give: (lines) => withStacks(ports, run, lines, known, ({ id }) => holding.has(id)),
   };
+}
+
+/** The links of each stack, by line id. */
+export function stackLinks(ports: WorkerPorts, lines: readonly ActiveLine[]): ReadonlyMap<string, Pick<LineSpec, 'links'>> {
+  const stacks = lines.filter((line) => isStack(ports, line));
+  const needs = new Map(lines.map((line) => [line.id, line.needs]));
+  const references = lines.flatMap(({ params }) => outputsIn(params));
+  const linked = stacks.map(({ id, dependsOn }) => {
+    const reached = new Set(dependsOn);
+    for (const one of reached) for (const next of needs.get(one) ?? []) reached.add(next);
+    return { id, upstream: stacks.map((stack) => stack.id).filter((other) => reached.has(other)) };
+  });
+  const awaited = new Set(linked.flatMap(({ upstream }) => upstream));
+  const usedOf = (id: string): string[] => [...new Set(references.filter(({ line }) => line === id).map(({ output }) => output))];
+  return new Map(linked.map(({ id, upstream }) => [id, { links: { upstream, hasDownstream: awaited.has(id), usedOutputs: usedOf(id) } }]));
 }

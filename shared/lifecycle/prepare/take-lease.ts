@@ -5,7 +5,7 @@ import { runScope } from '../../model/run/run-scope.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { grantLease, type Lease } from '../../store/lease/lease.ts';
-import { awaitLease, type HeldLease, toHeldLease } from '../control/await-lease.ts';
+import { awaitLease, type HeldLease, toHeldLease } from '../control/run-lease.ts';
 import { closeEarly } from '../finish/close-early.ts';
 
 /** Acquires the lease. If it is held, the run waits or fails according to its `busy` option, and the result is undefined. */

@@ -1,21 +1,46 @@
 import { RetryLater } from '../../errors/retry-later.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { Run } from '../../model/run/run.ts';
-import { runScope } from '../../model/run/run-scope.ts';
+import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { scopeName } from '../../plan/scope.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
 import { deadline } from '../../runtime/deadline.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { grantLease } from '../../store/lease/lease.ts';
-import { finalizedBy, type Head, readHead, saveHead } from '../../store/ledger/head.ts';
+import type { Head } from '../../store/ledger/head.ts';
+import { ensureHead, finalizedBy, readHead, saveHead } from '../../store/ledger/head.ts';
 import { readLedger, removeLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { receiptKey, storeReceipt } from '../../store/receipts/chain.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { inBatches } from '../../table/in-batches.ts';
-import { type ScopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
-import { releaseAndWake } from '../control/release.ts';
+import type { ScopeAddress } from '../../table/keys.ts';
+import { scopeKey, scopePath } from '../../table/keys.ts';
+import { releaseAndWake } from '../control/run-lease.ts';
 import { supersedeOpenRuns } from '../finish/supersede.ts';
-import { predecessorOf } from './predecessor.ts';
-import { type LeasedScope, transferLine } from './transfer-line.ts';
+import { checkBranchState } from '../prepare/check-commit.ts';
+import type { LeasedScope } from './transfer-line.ts';
+import { transferLine } from './transfer-line.ts';
+
+/** Treated as default branches, in case the real default is unknown. */
+const longLived: ReadonlySet<string> = new Set(['main', 'master']);
+
+/**
+ * The scope that a pull request's branch used before the pull request was opened. Never the default branch's, and none for a fork. The branch
+ * is verified with GitHub because a webhook payload can be forged; local runs skip that check.
+ */
+export async function predecessorOf(ports: Ports, run: Run): Promise<ScopeAddress | undefined> {
+  const { pullRequest, branch, repository } = run;
+  if (pullRequest === undefined || branch === '' || branch === repository.defaultBranch || longLived.has(branch)) return undefined;
+  const address = { ...runAddress(run), scope: scopeName({ pullRequest: undefined, branch, defaultBranch: repository.defaultBranch }) };
+  if (!(await readHead(ports.table, scopeKey(address)))) return undefined;
+  return (await isHeadBranch(ports, run, pullRequest)) ? address : undefined;
+}
+
+async function isHeadBranch(ports: Ports, { repository, branch }: Run, number: number): Promise<boolean> {
+  if (!ports.codeHost.surfaces) return true;
+  const pull = await ports.codeHost.pullRequest(repository, number);
+  return pull?.open === true && !pull.head.fork && pull.head.branch === branch;
+}
 
 /**
  * Moves the resources of a pull request's branch scope into its own scope, under both leases, its own first (P4). Then ends the old scope's
@@ -76,4 +101,17 @@ async function recordTransfer(ports: Ports, run: Run, from: ScopeAddress, tenure
     ledger.filter((line) => line.entries.length === 0),
     (line) => removeLedgerLine(ports, scope, tenure, line),
   );
+}
+
+/**
+ * Transfers ownership before a run plans for approval, so the transfer cannot make the plan stale. Holds the lease only briefly. If the lease
+ * is busy, the next run transfers instead.
+ */
+export async function transferBeforePlanning(ports: Ports, run: Run): Promise<void> {
+  if (!(await predecessorOf(ports, run))) return;
+  const grant = await grantLease(ports, runScope(run), run.id);
+  if (!grant.granted) return;
+  await ensureHead(ports, runAddress(run), grant.tenure);
+  if ((await checkBranchState(ports, run)).is === 'apply') await transferOwnership(ports, run, grant.tenure);
+  await releaseAndWake(ports, run);
 }

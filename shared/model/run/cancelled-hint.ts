@@ -1,6 +1,7 @@
 import type { LineStatus } from './report.ts';
-import type { LineResult, Run } from './run.ts';
+import type { Run } from './run.ts';
 import { isRemoval } from './run-kind.ts';
+import type { LineResult } from './run-line.ts';
 
 /** Statuses of lines that may have written to a provider. */
 const touched: ReadonlySet<LineStatus> = new Set(['applied', 'failed', 'rolled_back', 'rollback_failed', 'destroyed', 'destroy_failed', 'waiting']);

@@ -1,4 +1,4 @@
-import type { RunLine } from '../../model/run/run.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 
 /** One sentence for each unfinished line that waits for its tool's lock. The holder's name comes from the backend: escape it. */
 export const lockWaits = (lines: readonly RunLine[]): string[] =>

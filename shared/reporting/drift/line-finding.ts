@@ -1,5 +1,6 @@
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import type { Run, RunLine } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import type { KnownResource, ScannedLine } from '../../model/scan/scanned-line.ts';
 import type { DriftState } from '../../store/scans/drift-state.ts';
 import type { LineFinding } from '../../store/scans/findings.ts';

@@ -3,8 +3,7 @@ import type { Run } from '../../model/run/run.ts';
 import { followsBranch } from '../../model/run/run.ts';
 import { mergeCommentMarker, renderComment } from '../../render/github/comment.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { readPublishedIds, savePublishedIds, tryPublish } from './published.ts';
-import { withInstallationName } from './shown-by.ts';
+import { readPublishedIds, savePublishedIds, tryPublish, withInstallationName } from './published.ts';
 
 /**
  * Posts a pushed commit's approval request and result on the pull request that merged it. The number is looked up each time and never stored

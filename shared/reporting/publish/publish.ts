@@ -1,21 +1,24 @@
 import { isAwaitingApproval, isIdle } from '../../model/phase/phase.ts';
 import type { RunReport } from '../../model/run/report.ts';
-import type { Run, RunLine } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
 import { isDashboardRun } from '../../model/run/run.ts';
 import { appliesPlan, hasSeparateCheck, initialKind, kindTraits } from '../../model/run/run-kind.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { renderAfterMerge } from '../../render/github/after-merge.ts';
-import { checkName, MAX_CHECK_TEXT_BYTES, type OpenCheck, renderCheck, renderInProgress } from '../../render/github/check.ts';
+import type { OpenCheck } from '../../render/github/check.ts';
+import { checkName, MAX_CHECK_TEXT_BYTES, renderCheck, renderInProgress } from '../../render/github/check.ts';
 import { pruneCommentMarker, renderComment } from '../../render/github/comment.ts';
 import { prose } from '../../render/text/escape.ts';
 import { lockWaits } from '../../render/text/lock-waits.ts';
 import { waitsForManualStep } from '../../render/text/outcome.ts';
 import { shorten } from '../../render/text/shorten.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { readCurrentReport } from '../../store/runs/read-report.ts';
-import { readRun } from '../../store/runs/run-store.ts';
+import { watchCodeHost } from '../../store/runs/host-outage.ts';
+import { readCurrentReport } from '../../store/runs/reports.ts';
+import { readRun, saveRun } from '../../store/runs/run-store.ts';
 import { commentOnMergedPullRequest } from './merged-comment.ts';
-import { type PublishedIds, readPublishedIds, savePublishedIds, tryPublish } from './published.ts';
-import { withInstallationName } from './shown-by.ts';
+import type { PublishedIds } from './published.ts';
+import { readPublishedIds, savePublishedIds, tryPublish, withInstallationName } from './published.ts';
 import { showResultOnCard } from './slack-card.ts';
 
 /**
@@ -188,4 +191,12 @@ async function endCheck(ports: Ports, run: Run, report: RunReport, { check: know
   const check = { ...checkOfReport(ports, run, report), commit: run.commit, externalId: run.id };
   const id = known?.commit === run.commit ? known.id : undefined;
   await tryPublish(ports, run, async () => void (await ports.codeHost.surfaces?.upsertCheck(run.repository, check, id)));
+}
+
+/** Publishes the result of a run that ended during a GitHub outage. The sweep retries until GitHub responds. */
+export async function publishAfterOutage(ports: Ports, run: Run): Promise<void> {
+  if (!run.untold) return;
+  const watched = watchCodeHost(ports);
+  await publish(watched.world, run, await readCurrentReport(ports, run));
+  if (!watched.sawOutage()) await saveRun(ports, run, { ...(run.outcome ? { status: run.outcome } : {}) }, ['untold', 'since']);
 }

@@ -1,7 +1,9 @@
 import { problemOf } from '../../errors/error.ts';
+import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { always } from '../../ports/condition.ts';
+import type { ShownReport } from '../../render/text/shown-report.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
@@ -37,3 +39,6 @@ export async function tryPublish(ports: Ports, run: Run, show: () => Promise<voi
     await logEvent(ports, run, 'surface failed', { problem: maskProblem(ports, { code: 'SURFACE_FAILED', message: problem.message }) });
   }
 }
+
+export const withInstallationName = ({ stackName }: Pick<Ports, 'stackName'>, report: RunReport): ShownReport =>
+  stackName === undefined ? report : { ...report, stack: stackName };

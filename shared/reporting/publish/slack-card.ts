@@ -11,12 +11,11 @@ import { approvedCard, duplicateCard, endedCard } from '../../render/slack/close
 import type { Ports } from '../../runtime/ports.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { blockIdOf, cardPurpose, type PostedMessage, postOnce, postWindow, readPosted } from '../../store/runs/post-once.ts';
-import { readCurrentReport } from '../../store/runs/read-report.ts';
+import { readCurrentReport } from '../../store/runs/reports.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { chatKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
-import { readPublishedIds, savePublishedIds, tryPublish } from './published.ts';
-import { withInstallationName } from './shown-by.ts';
+import { readPublishedIds, savePublishedIds, tryPublish, withInstallationName } from './published.ts';
 import { postPlanChangedReply, postReminder } from './slack-thread.ts';
 
 /**

@@ -3,8 +3,9 @@ import { isWrite, sortEffects } from '../../model/approval/effect.ts';
 import { type PlanDocument, type PlanDrift, type PlannedLine, planFormat, storePlan } from '../../model/approval/plan-document.ts';
 import { isKeep, type PlanValue } from '../../model/config/plan.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
-import type { LineSpec, Run, RunLine } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
+import type { LineSpec, RunLine } from '../../model/run/run-line.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readPlanState } from '../../store/runs/plan-state.ts';
 

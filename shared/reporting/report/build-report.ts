@@ -1,16 +1,17 @@
 import { isPlanLine, withRedeployResult } from '../../engine/redeploy/line-results.ts';
 import { withRestoreRedeploy } from '../../engine/restore/report.ts';
-import { toolOutputAdvice } from '../../engine/stacks/diagnostics.ts';
 import type { Code } from '../../errors/codes.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import { cancelledHint } from '../../model/run/cancelled-hint.ts';
 import type { LineReport, LineStatus, ManualTodo, RunReport, RunStatus } from '../../model/run/report.ts';
-import type { LineResult, Run, RunLine } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
 import { hasCrashed } from '../../model/run/run.ts';
 import { appliesPlan, isRemoval, kindOf } from '../../model/run/run-kind.ts';
+import type { LineResult, RunLine } from '../../model/run/run-line.ts';
 import { type LineDrift, mergeLineDrift } from './drift-of-lines.ts';
+import { collectWarnings } from './warnings.ts';
 
 /** Combines a line's apply result with its rollback result. */
 function mergedResult(line: RunLine): LineResult {
@@ -114,48 +115,6 @@ export interface ReportInput {
   readonly recovery?: RunReport['recovery'];
 }
 
-const bypassWarnings = ({ options: { beside } }: Run): Problem[] =>
-  beside === undefined
-    ? []
-    : [{ code: 'STACK_BYPASSED', message: `This run used --local, so its changes are missing from the ledger of installation ${beside}.` }];
-
-const unverifiedHeadWarnings = ({ honoured, commit }: Run): Problem[] =>
-  honoured?.head === undefined
-    ? []
-    : [
-        {
-          code: 'HEAD_UNVERIFIED',
-          message: `GitHub was unavailable during the approval check, so Lockkeeper could not verify that ${commit.slice(0, 7)} was still the latest commit.`,
-        },
-      ];
-
-function deletedDriftWarnings(lines: readonly RunLine[]): Problem[] {
-  const notes = lines.flatMap((line) => {
-    const changed = mergedResult(line).notes?.['changedOutside'];
-    return changed === undefined ? [] : [{ line: line.spec.id, changed }];
-  });
-  return notes.map(({ line, changed }) => ({
-    code: 'CHANGED_OUTSIDE',
-    message: `Line ${line}: ${changed} was deleted although it had been changed outside Lockkeeper.`,
-  }));
-}
-
-const toolDifferedWarnings = (lines: readonly RunLine[]): Problem[] =>
-  lines.flatMap((line): Problem[] => {
-    const differs = mergedResult(line).notes?.['differs'];
-    if (differs === undefined || mergedResult(line).stack === undefined) return [];
-    return [
-      {
-        code: 'TOOL_DIFFERED',
-        message: `Line ${line.spec.id}: the tool reported changes that differ from the approved plan: ${differs}.`,
-        hint: toolOutputAdvice(line.run, line.spec.id),
-      },
-    ];
-  });
-
-const toolWarnings = (line: RunLine): Problem[] =>
-  (mergedResult(line).stack?.warnings ?? []).map(({ code, message }) => ({ code, message: `Line ${line.spec.id}: ${message}` }));
-
 function dashboardRequestFields({ options: { ticked } }: Run): Pick<RunReport, 'ticked'> {
   if (ticked === undefined) return {};
   const { box, digest, by, at } = ticked;
@@ -170,7 +129,8 @@ const driftOf = (line: RunLine, result: LineResult | undefined): LineDrift => ({
 
 /** Builds the report of a round, keeping the given line order. */
 export function buildReport(run: Run, input: ReportInput): RunReport {
-  const results = input.lines.map(mergedResult);
+  const merged = input.lines.map((line) => ({ ...line, result: mergedResult(line) }));
+  const results = merged.map(({ result }) => result);
   const reason = input.problem ?? run.problem ?? run.stopping?.problem;
   const problem = reason?.code === 'CANCELLED' ? { hint: cancelledHint(run, results, input.stays), ...reason } : reason;
   return {
@@ -193,16 +153,7 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
       .map((line) => lineReport(line, input.lines, input))
       .map((line) => (endedUnsuccessfully(input.status) ? withoutConfirm(line) : line)),
     drift: [...mergeLineDrift(input.lines.map((line, at) => driftOf(line, results[at]))), ...(input.drift ?? [])],
-    warnings: [
-      ...bypassWarnings(run),
-      ...unverifiedHeadWarnings(run),
-      ...(run.warnings ?? []),
-      ...input.lines.flatMap(({ spec }) => spec.warnings ?? []),
-      ...deletedDriftWarnings(input.lines),
-      ...toolDifferedWarnings(input.lines),
-      ...input.lines.flatMap(toolWarnings),
-      ...results.flatMap(({ warnings }) => warnings ?? []),
-    ],
+    warnings: collectWarnings(run, merged),
     notUndone: input.status === 'failed' || run.options.undo !== undefined ? (input.notUndone ?? []) : [],
     ...(input.stays && input.stays.length > 0 ? { stays: input.stays } : {}),
     kept: results.flatMap((result) => result.kept ?? []),

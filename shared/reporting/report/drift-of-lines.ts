@@ -1,6 +1,6 @@
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import type { RunLine } from '../../model/run/run.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 
 export interface LineDrift {
   readonly line: RunLine;

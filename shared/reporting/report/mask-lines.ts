@@ -1,7 +1,46 @@
-import type { LineResult, RunLine } from '../../model/run/run.ts';
+import { withoutSecretNames } from '../../engine/inspect/effects.ts';
+import type { LineResult, RunLine } from '../../model/run/run-line.ts';
+import type { ScannedLine, ScannedResource, StackScan } from '../../model/scan/scanned-line.ts';
+import type { Redactor } from '../../redact/redactor.ts';
+import { maskProblem } from '../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { saveLine } from '../../store/runs/run-store.ts';
-import { maskedResult } from './masked-result.ts';
+
+type Masking = { readonly redactor: Redactor };
+
+/**
+ * Masks a scan result for storage. Effects, addresses and digests are compared exactly and cannot be masked, so a resource whose name contains
+ * a secret is dropped (I1).
+ */
+export function maskScan(ports: Masking, { looked, resources, deeds, waits, stack }: ScannedLine): ScannedLine {
+  return {
+    looked,
+    ...(waits === undefined ? {} : { waits }),
+    resources: resources.filter((one) => hasSafeName(ports, one)).map((one) => maskResource(ports, one)),
+    ...(deeds ? { deeds: withoutSecretNames(ports, deeds) } : {}),
+    ...(stack ? { stack: maskStackScan(ports, stack) } : {}),
+  };
+}
+
+function maskStackScan({ redactor }: Masking, { records, head, ...look }: StackScan): StackScan {
+  const safe = records.filter(({ address }) => !redactor.contains(address));
+  return { ...look, records: safe.map(({ status, ...record }) => ({ status, ...redactor.maskJson(record) })), ...(head ? { head } : {}) };
+}
+
+const hasSafeName = ({ redactor }: Masking, { key, address, id }: ScannedResource): boolean =>
+  !redactor.contains(key) && !redactor.contains(String((JSON.parse(address) as readonly unknown[])[2])) && (id === undefined || !redactor.contains(id));
+
+function maskResource({ redactor }: Masking, { key, address, id, effect, drifted, fingerprint, ...shown }: ScannedResource): ScannedResource {
+  return {
+    key,
+    address,
+    ...redactor.maskJson(shown),
+    ...(id === undefined ? {} : { id }),
+    ...(drifted ? { drifted } : {}),
+    ...(fingerprint === undefined ? {} : { fingerprint }),
+    ...(effect ? { effect } : {}),
+  };
+}
 
 /**
  * Masks stored line results again, since a line may have finished before another line revealed a secret. Decrypt all secrets first.
@@ -27,4 +66,18 @@ async function maskLine(ports: WorkerPorts, line: RunLine): Promise<RunLine> {
 function masked(ports: WorkerPorts, result: LineResult): LineResult {
   const shown = Object.entries(result.outputs).map(([name, value]) => [name, ports.redactor.contains(String(value)) ? null : value]);
   return { ...maskedResult(ports, result), outputs: Object.fromEntries(shown) };
+}
+
+/**
+ * Masks a result except for its outputs, effects and object keys. Effects hold only names and fingerprints and are compared exactly, so a
+ * secret that happens to be `create` must not alter them.
+ */
+export function maskedResult(ports: WorkerPorts, { outputs, problem, effects, seen, scanned, stack, ...rest }: LineResult): LineResult {
+  const named = {
+    ...(effects ? { effects } : {}),
+    ...(seen ? { seen } : {}),
+    ...(scanned ? { scanned: maskScan(ports, scanned) } : {}),
+    ...(stack ? { stack } : {}),
+  };
+  return { ...ports.redactor.maskJson(rest), outputs, ...named, ...(problem ? { problem: maskProblem(ports, problem) } : {}) };
 }

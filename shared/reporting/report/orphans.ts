@@ -1,7 +1,7 @@
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import type { RunLine } from '../../model/run/run.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { shellQuote } from '../../model/run/suggested-commands.ts';
 
 export interface Orphans {

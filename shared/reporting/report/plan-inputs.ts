@@ -1,7 +1,7 @@
 import { isFrom, isKeep, isSecret, isText, type Params, type PlanValue, type Scalar } from '../../model/config/plan.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { InputState } from '../../model/run/report.ts';
-import type { RunLine } from '../../model/run/run.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { splitReference } from '../../plan/references.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';

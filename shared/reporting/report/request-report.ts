@@ -1,6 +1,7 @@
 import type { ReportedApprovalRequest, RunReport } from '../../model/run/report.ts';
-import type { Run, RunLine } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { diffWithPreviousRequest } from '../../store/approvals/previous-request.ts';

@@ -1,4 +1,5 @@
-import type { Run, RunLine } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { all, any, below, equal, lacks, present } from '../../ports/condition.ts';
 import type { BasePorts } from '../../runtime/ports.ts';

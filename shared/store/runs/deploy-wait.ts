@@ -1,6 +1,7 @@
 /** Deployment waits are polled by the sweep and end at a deadline. Events only speed them up. */
 
-import type { LineResult, Run, RunLine } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { LineResult, RunLine } from '../../model/run/run-line.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { readLinesOfRound, saveRun } from './run-store.ts';
 

@@ -1,6 +1,7 @@
 import { RetryLater } from '../../errors/retry-later.ts';
 import type { LinePhase } from '../../model/phase/phase.ts';
-import type { LineResult, LineSpec, Run, RunLine } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { LineResult, LineSpec, RunLine } from '../../model/run/run-line.ts';
 import { absent, all, equal } from '../../ports/condition.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { inBatches } from '../../table/in-batches.ts';

@@ -1,6 +1,7 @@
 import type { LineMessage } from '../../../events/line-message.ts';
 import type { LinePhase } from '../../model/phase/phase.ts';
-import type { LineSpec, Run, RunLine } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { LineSpec, RunLine } from '../../model/run/run-line.ts';
 import { present } from '../../ports/condition.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { inBatches } from '../../table/in-batches.ts';

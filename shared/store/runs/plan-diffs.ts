@@ -1,5 +1,5 @@
 import type { EncryptedObjectRef } from '../../model/iac/tool-work.ts';
-import type { RunLine } from '../../model/run/run.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { always } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';
 import type { BasePorts } from '../../runtime/ports.ts';

@@ -1,4 +1,6 @@
+import { LockkeeperError } from '../../errors/error.ts';
 import type { RunReport } from '../../model/run/report.ts';
+import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 
 const reportKey = (run: string, round: number): string => `runs/${run}/report-${round}.json`;
@@ -8,4 +10,25 @@ export async function storeReport(ports: Ports, report: RunReport): Promise<stri
   const key = reportKey(report.run, report.round);
   await ports.objects.put(key, JSON.stringify(report), { ifAbsent: true });
   return key;
+}
+
+/** Reads the run's latest masked report, with its approval progress. @throws LockkeeperError RECEIPT_CORRUPT if it is missing. */
+export async function readCurrentReport({ objects }: Pick<Ports, 'objects'>, run: Run): Promise<RunReport> {
+  const stored = run.report === undefined ? undefined : await objects.get(run.report);
+  if (!stored) throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: `The report of run ${run.id} is missing from the bucket.` });
+  return withApprovalProgress(JSON.parse(stored.body) as RunReport, run);
+}
+
+/** Adds partial approvals and any blocking freeze to an approval request's report. */
+export function withApprovalProgress(report: RunReport, run: Pick<Run, 'approvals' | 'question' | 'frozen'>): RunReport {
+  const { approvals, question } = run;
+  if (report.status !== 'awaiting' || !report.question) return report;
+  const approved = approvals && approvals.q === question?.q && approvals.by.length > 0 ? { required: approvals.required, approvedBy: approvals.by } : {};
+  return { ...report, question: { ...report.question, ...approved }, ...frozenOf(run) };
+}
+
+function frozenOf({ frozen, question }: Pick<Run, 'question' | 'frozen'>): Pick<RunReport, 'frozen'> {
+  if (!frozen || frozen.q !== question?.q) return {};
+  const { q: _q, ...freeze } = frozen;
+  return { frozen: freeze };
 }

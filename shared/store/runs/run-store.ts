@@ -1,10 +1,15 @@
 import { RetryLater } from '../../errors/retry-later.ts';
-import { parseRun, parseRunLine, type Run, type RunLine } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
+import { parseRun } from '../../model/run/run.ts';
+import type { RunKind } from '../../model/run/run-kind.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
+import { parseRunLine } from '../../model/run/run-line.ts';
 import { all, any, below, equal, lacks, present } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { lineKey, linePrefix, runKey, runPartition } from '../../table/keys.ts';
-import { type Writer, write } from '../../table/write.ts';
+import type { Writer } from '../../table/write.ts';
+import { write } from '../../table/write.ts';
 
 // mutation-point: run.read
 export async function readRun(table: Table, id: string): Promise<Run | undefined> {
@@ -111,4 +116,16 @@ export async function savePlannedLine(
 ): Promise<boolean> {
   const first = all(equal('round', line.round), equal('phase', line.phase), lacks('result'));
   return (await write(writer, lineKey(line.run, line.spec.id), { set: { ...change } }, first)).won;
+}
+
+/**
+ * Saves the run's kind before its line items are written. If the kind changed (the pull request was closed or reopened), starts a new round,
+ * because items of both kinds would block each other.
+ * @throws RetryLater if the run changed meanwhile.
+ */
+export async function setRunKind(ports: BasePorts, run: Run, kind: RunKind, tookOver: string | undefined): Promise<Run> {
+  const taken = tookOver === undefined ? {} : { tookOver };
+  if (run.kind === kind && tookOver === undefined) return run;
+  const kindChanged = run.kind !== undefined && run.kind !== kind;
+  return saveRunOrRetry(ports, run, { kind, ...taken, ...(kindChanged ? { round: run.round + 1 } : {}) }, kindChanged ? ['cursor'] : []);
 }

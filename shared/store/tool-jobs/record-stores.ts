@@ -5,7 +5,7 @@ import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { WriteGuard } from '../../model/op/bind.ts';
-import type { RunLine } from '../../model/run/run.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { all, equal, has, lacks } from '../../ports/condition.ts';
 import { lineKey } from '../../table/keys.ts';

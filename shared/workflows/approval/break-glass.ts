@@ -1,4 +1,4 @@
-import { releaseAndWake } from '../../lifecycle/control/release.ts';
+import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { limitHostWait, longestHostOutage } from '../../runtime/wait-limits.ts';

@@ -1,6 +1,6 @@
 import { evaluateApprovalRequest, lockCountedDecisions } from '../../approvals/evaluate-request.ts';
 import type { Problem } from '../../errors/error.ts';
-import { releaseAndWake } from '../../lifecycle/control/release.ts';
+import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import { requestApprovalOutput } from '../../lifecycle/control/task-tokens.ts';
 import { approvalExpiredProblem, endAwaitingRun } from '../../lifecycle/finish/end-awaiting.ts';
 import type { Policy } from '../../model/config/policy.ts';

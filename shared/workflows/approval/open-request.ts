@@ -16,7 +16,7 @@ import { readHead } from '../../store/ledger/head.ts';
 import { deleteRunSecrets } from '../../store/runs/delete-secrets.ts';
 import { outageProbeSeconds, watchCodeHost } from '../../store/runs/host-outage.ts';
 import { queueStep } from '../../store/runs/phase.ts';
-import { readCurrentReport } from '../../store/runs/read-report.ts';
+import { readCurrentReport } from '../../store/runs/reports.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { freeStep, readRun } from '../../store/runs/run-store.ts';
 

@@ -20,7 +20,7 @@ import { allowsBreakGlass, clearOutage, extendOutage, isProbeDue, outageProbeSec
 import { snapshotCodeHost, updateSnapshotPolicy } from '../../store/runs/host-snapshot.ts';
 import { newerOpenRun } from '../../store/runs/open-runs.ts';
 import { queueStep } from '../../store/runs/phase.ts';
-import { readCurrentReport } from '../../store/runs/read-report.ts';
+import { readCurrentReport } from '../../store/runs/reports.ts';
 import { freedStep, freeStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
 import { publishApprovalRequest, reopenForDecisions, startExecution } from './open-request.ts';
 

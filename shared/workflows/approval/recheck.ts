@@ -1,5 +1,5 @@
 import type { Problem } from '../../errors/error.ts';
-import { releaseAndWake } from '../../lifecycle/control/release.ts';
+import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import { takeLease } from '../../lifecycle/prepare/take-lease.ts';
 import { findChangedValues } from '../../model/approval/differences.ts';
 import { findPlanDocument, ledgerVersions, type PlanDocument } from '../../model/approval/plan-document.ts';

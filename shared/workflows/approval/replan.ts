@@ -1,5 +1,5 @@
-import { releaseAndWake } from '../../lifecycle/control/release.ts';
-import { hasApplied } from '../../lifecycle/finish/finalize-early.ts';
+import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
+import { hasApplied } from '../../lifecycle/finish/close-early.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { closeApprovalRequest } from '../../store/approvals/approval-request.ts';

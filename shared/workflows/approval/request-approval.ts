@@ -1,11 +1,11 @@
 import { compareWithRequested, staleRequestProblem } from '../../approvals/compare-requested.ts';
 import { decryptSecretsAndOutputs } from '../../engine/values/run-secrets.ts';
 import type { Problem } from '../../errors/error.ts';
-import { closeEarly } from '../../lifecycle/finish/close-early.ts';
+import { closeEarly, finalizeAs, hasApplied } from '../../lifecycle/finish/close-early.ts';
 import { endRun } from '../../lifecycle/finish/end-run.ts';
-import { finalizeAs, hasApplied } from '../../lifecycle/finish/finalize-early.ts';
 import { findPlanDocument, type PlanDocument, wouldWrite } from '../../model/approval/plan-document.ts';
-import { isDashboardRun, isRechecking, type Run, type RunLine } from '../../model/run/run.ts';
+import { isDashboardRun, isRechecking, type Run } from '../../model/run/run.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { recordPlanOnDashboard } from '../../reporting/dashboard/record-plan.ts';
 import { publish } from '../../reporting/publish/publish.ts';
 import { buildAndStorePlan } from '../../reporting/report/build-plan-document.ts';

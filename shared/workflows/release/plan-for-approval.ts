@@ -1,6 +1,6 @@
 import type { LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
 import { prepareLines } from '../../lifecycle/prepare/prepare-lines.ts';
-import { transferBeforePlanning } from '../../lifecycle/transfer/transfer-before-plan.ts';
+import { transferBeforePlanning } from '../../lifecycle/transfer/transfer-ownership.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { ledgerVersions } from '../../model/approval/plan-document.ts';
 import type { Policy } from '../../model/config/policy.ts';
@@ -12,7 +12,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { storeHostSnapshot } from '../../store/runs/host-snapshot.ts';
 import { planStateKey } from '../../store/runs/plan-state.ts';
-import { setRunKind } from '../../store/runs/run-kind.ts';
+import { setRunKind } from '../../store/runs/run-store.ts';
 
 /**
  * Plans an apply that requires approval, without a lease. The ledger is read before any inspection, so later changes make the plan stale (P7).

@@ -1,5 +1,4 @@
-import { closeEarly } from '../../lifecycle/finish/close-early.ts';
-import { endIfFrozen } from '../../lifecycle/finish/stopped-by-freeze.ts';
+import { closeEarly, endIfFrozen } from '../../lifecycle/finish/close-early.ts';
 import { supersedeOpenRuns } from '../../lifecycle/finish/supersede.ts';
 import { checkBranchState, checkScopeHistory } from '../../lifecycle/prepare/check-commit.ts';
 import type { LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
@@ -15,7 +14,7 @@ import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { publishStart } from '../../reporting/publish/publish.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { dropNotes, ensureHead, type Head, readHead, saveHead } from '../../store/ledger/head.ts';
-import { setRunKind } from '../../store/runs/run-kind.ts';
+import { setRunKind } from '../../store/runs/run-store.ts';
 import { prepareForApproval } from './plan-for-approval.ts';
 import { prepareDestroy } from './prepare-destroy.ts';
 import { loadForRun } from './prepare-plan.ts';

@@ -1,6 +1,5 @@
 import { removalGate } from '../../approvals/removal-gate.ts';
-import { closeEarly } from '../../lifecycle/finish/close-early.ts';
-import { endIfFrozen } from '../../lifecycle/finish/stopped-by-freeze.ts';
+import { closeEarly, endIfFrozen } from '../../lifecycle/finish/close-early.ts';
 import { supersedeOpenRuns } from '../../lifecycle/finish/supersede.ts';
 import { checkBranchState } from '../../lifecycle/prepare/check-commit.ts';
 import { destroyLines } from '../../lifecycle/prepare/destroy-lines.ts';
@@ -16,9 +15,8 @@ import { dropNotes, type Head, readHead, saveHead } from '../../store/ledger/hea
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { enterPhase } from '../../store/runs/enter-phase.ts';
 import { queueStep } from '../../store/runs/phase.ts';
-import { setRunKind } from '../../store/runs/run-kind.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
-import { freeStep } from '../../store/runs/run-store.ts';
+import { freeStep, setRunKind } from '../../store/runs/run-store.ts';
 import { prepareRemovalForApproval } from './prepare-removal.ts';
 
 /** A destroy uses only the ledger and writes a tombstone before its first delete (P5). Protected resources require approval. */

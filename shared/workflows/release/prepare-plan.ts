@@ -4,7 +4,7 @@ import { checkCommitAge } from '../../lifecycle/prepare/check-commit.ts';
 import { type LoadedPlan, loadPlanOrEndRun, protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
 import { prepareLines } from '../../lifecycle/prepare/prepare-lines.ts';
 import { validateRecreate } from '../../lifecycle/prepare/validate-recreate.ts';
-import { predecessorOf } from '../../lifecycle/transfer/predecessor.ts';
+import { predecessorOf } from '../../lifecycle/transfer/transfer-ownership.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';

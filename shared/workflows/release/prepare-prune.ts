@@ -3,9 +3,8 @@ import { withRestoreRedeploys } from '../../engine/restore/redeploy.ts';
 import { restoredByUndo } from '../../engine/restore/selection.ts';
 import type { Problem } from '../../errors/error.ts';
 import { listed, quoted } from '../../errors/quoted.ts';
-import { closeEarly } from '../../lifecycle/finish/close-early.ts';
+import { closeEarly, endIfFrozen } from '../../lifecycle/finish/close-early.ts';
 import { endRun } from '../../lifecycle/finish/end-run.ts';
-import { endIfFrozen } from '../../lifecycle/finish/stopped-by-freeze.ts';
 import { destroyLines } from '../../lifecycle/prepare/destroy-lines.ts';
 import { stacksOfRemoval } from '../../lifecycle/prepare/prepare-stacks.ts';
 import { storeRemovalSecrets } from '../../lifecycle/prepare/store-secrets.ts';
@@ -24,8 +23,8 @@ import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
 import { enterPhase } from '../../store/runs/enter-phase.ts';
 import { storeReport } from '../../store/runs/reports.ts';
-import { setRunKind } from '../../store/runs/run-kind.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
+import { setRunKind } from '../../store/runs/run-store.ts';
 import { prepareRemovalForApproval, selectForRemoval } from './prepare-removal.ts';
 
 /**

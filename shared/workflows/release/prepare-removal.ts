@@ -2,7 +2,7 @@ import type { ProtectedRemoval } from '../../approvals/removal-gate.ts';
 import { hasRestored, withRestoreRedeploys } from '../../engine/restore/redeploy.ts';
 import { restoredByUndo } from '../../engine/restore/selection.ts';
 import { problemOf } from '../../errors/error.ts';
-import { releaseAndWake } from '../../lifecycle/control/release.ts';
+import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import { destroyLines } from '../../lifecycle/prepare/destroy-lines.ts';
 import { stacksOfRemoval } from '../../lifecycle/prepare/prepare-stacks.ts';
 import { storeRemovalSecrets } from '../../lifecycle/prepare/store-secrets.ts';
@@ -15,8 +15,8 @@ import type { Ports } from '../../runtime/ports.ts';
 import { enterPhase } from '../../store/runs/enter-phase.ts';
 import { storeHostSnapshot } from '../../store/runs/host-snapshot.ts';
 import { planStateKey } from '../../store/runs/plan-state.ts';
-import { setRunKind } from '../../store/runs/run-kind.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
+import { setRunKind } from '../../store/runs/run-store.ts';
 import { pruneFilter } from '../../store/runs/undo.ts';
 import { approvalSettings } from './plan-for-approval.ts';
 

@@ -1,7 +1,7 @@
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { loadPlanOrEndRun, protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
 import { prepareLines } from '../../lifecycle/prepare/prepare-lines.ts';
-import { predecessorOf } from '../../lifecycle/transfer/predecessor.ts';
+import { predecessorOf } from '../../lifecycle/transfer/transfer-ownership.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';

@@ -1,0 +1,219 @@
+import type { Problem } from '../../errors/error.ts';
+import type { Item } from '../../ports/table.ts';
+import type { Fingerprint } from '../../secrets/fingerprint.ts';
+import { assertReadableItem, isNumber, isRecord, isText } from '../../table/damaged.ts';
+import type { Effect } from '../approval/effect.ts';
+import type { AcceptedDrift } from '../approval/plan-document.ts';
+import type { Params, ProviderBlock, Scalar } from '../config/plan.ts';
+import type { RetryHistory, ToolRecord } from '../iac/tool-record.ts';
+import type { EncryptedObjectRef } from '../iac/tool-work.ts';
+import type { DriftItem } from '../ledger/drift.ts';
+import type { ShownChange } from '../op/op.ts';
+import type { LinePhase } from '../phase/phase.ts';
+import type { IgnoreRule } from '../scan/ignored.ts';
+import type { ScannedLine } from '../scan/scanned-line.ts';
+import type { LineStatus, ManualTodo } from './report.ts';
+
+/** The input of a line job, fixed when the run is prepared. */
+export interface LineSpec {
+  readonly id: string;
+  /** Position in the plan. */
+  readonly order: number;
+  readonly adapter: string;
+  readonly op: string;
+  readonly params: Params;
+  readonly provider: ProviderBlock;
+  /** The provider block resolved to ids. If absent, the worker resolves it. */
+  readonly account?: Readonly<Record<string, string>>;
+  /** The environment that the line writes to. */
+  readonly writes?: string;
+  readonly needs: readonly string[];
+  /** Approved effects. Just before its first write, the line checks that its fresh effects are a subset of these. */
+  readonly approved?: readonly Effect[];
+  /** Merge previews only: why the line cannot be planned before the merge. */
+  readonly deferred?: string;
+  /** An error from the op's preflight check. */
+  readonly refusal?: Problem;
+  readonly warnings?: readonly Problem[];
+  /** Attribute paths whose live values policy allows to be displayed. */
+  readonly shows?: readonly string[];
+  /** Policy's drift ignore rules for this line. */
+  readonly ignores?: readonly IgnoreRule[];
+  /** This line lists unmanaged resources on behalf of all lines with the same provider location. */
+  readonly lists?: true;
+  /** Lines that wait for this one in the present phase. */
+  readonly dependants: readonly string[];
+  /** Marks a synthetic line that redeploys after `lines` have written. `group` identifies the deployment target (P8). */
+  readonly redeploy?: { readonly group: string; readonly lines: readonly string[]; readonly afterRestore?: true };
+  /** The redeploy line that provides this line's external outputs. */
+  readonly redeployedBy?: string;
+  /** Redeploy lines whose outputs this line needs. */
+  readonly awaits?: readonly string[];
+  /** Stack lines only. `saved` is the approved plan file. */
+  readonly stack?: StackSpec & { readonly saved?: EncryptedArtifact };
+  readonly links?: StackLinks;
+}
+
+/** How a stack is connected to the other lines of its plan. */
+export interface StackLinks {
+  /** Stacks that its `depends_on` reaches, directly or through other lines. */
+  readonly upstream: readonly string[];
+  /** It is upstream of another stack. */
+  readonly hasDownstream: boolean;
+  /** Its outputs that other lines refer to. */
+  readonly usedOutputs: readonly string[];
+}
+
+/** Tool settings for a stack line, from policy at prepare time. */
+export interface StackSpec {
+  /** Environment → id of the backend that its `TF_CLI_ARGS_init` selects. Absent if no environment selects one. */
+  readonly backends?: Readonly<Record<string, string>>;
+  /** Plain-text environment variables. */
+  readonly env: Readonly<Record<string, string>>;
+  /** Variable → address of the secret that it is set to. */
+  readonly secrets: Readonly<Record<string, string>>;
+  /** ARNs of the IAM roles to assume for plan and apply. */
+  readonly planRole?: string;
+  readonly applyRole?: string;
+  readonly timeLimitMs: number;
+  /** Attributes whose values may be shown: `<type>#<path>`. */
+  readonly show: readonly string[];
+}
+
+/** An encrypted bucket object. `sealed` is its data key, encrypted with the long-lived key. */
+export interface EncryptedArtifact {
+  readonly object: string;
+  readonly sealed: string;
+  /** Hex SHA-256 of the plaintext. */
+  readonly sha256: string;
+}
+
+export interface StackResult {
+  /** Path and workspace, which identify the stack in its repository. */
+  readonly key: string;
+  /** The saved plan, if the run requires approval. */
+  readonly saved?: EncryptedArtifact;
+  /** Masked tool output and its key. Reading it requires access to both this item and the bucket. */
+  readonly words?: EncryptedObjectRef;
+  /** The complete diff of the plan, under the same access rule as `words`. */
+  readonly diff?: EncryptedObjectRef;
+  readonly warnings?: readonly Problem[];
+  /** The tool's version. */
+  readonly version?: string;
+}
+
+export interface LineResult {
+  readonly status: LineStatus;
+  readonly changes: readonly ShownChange[];
+  readonly outputs: Readonly<Record<string, Scalar | null>>;
+  /** Outputs that are the JSON text of a list or map. */
+  readonly structured?: readonly string[];
+  readonly problem?: Problem;
+  readonly warnings?: readonly Problem[];
+  readonly drift?: readonly DriftItem[];
+  readonly waitingFor?: string;
+  readonly waitingOn?: string;
+  readonly notes?: Readonly<Record<string, string>>;
+  /** A manual step. Confirmations are bound to the `shown` fingerprint. */
+  readonly manual?: ManualTodo & { readonly shown: Fingerprint };
+  /** Provider ids resolved by the job because the prepare step could not. */
+  readonly account?: Readonly<Record<string, string>>;
+  /** The awaited external event failed. Lines that need its outputs are skipped with this error. */
+  readonly externalFailed?: Problem;
+  /** Fingerprints of one-time outputs, which a provider returns only on creation. */
+  readonly once?: Readonly<Record<string, Fingerprint>>;
+  /** Planned writes, for the plan document. */
+  readonly effects?: readonly Effect[];
+  /** Unchanged resources, for the plan document. */
+  readonly seen?: readonly Effect[];
+  /** Drift that a user has accepted, by resource. */
+  readonly accepted?: readonly AcceptedDrift[];
+  /** Differences that policy ignores, as `key` or `key#path`. */
+  readonly ignored?: readonly string[];
+  /** Resources that the line declares, used to detect conflicts between lines. */
+  readonly names?: readonly NamedResource[];
+  /** Scans only: the state of the line's resources. */
+  readonly scanned?: ScannedLine;
+  /** The plan was stale. The line wrote nothing and the run replans. */
+  readonly moved?: true;
+  /** Resources that a destroy or rollback left in place, with reasons. */
+  readonly kept?: readonly string[];
+  /** Redeploys only: the lines whose writes are being deployed. */
+  readonly redeployed?: readonly string[];
+  /** Redeploys only: the build has not finished. */
+  readonly buildPending?: true;
+  /** When the provider allows the next request, epoch ms. */
+  readonly resumeAt?: number;
+  readonly stack?: StackResult;
+}
+
+export interface NamedResource {
+  /** Identity hash. */
+  readonly identity: string;
+  readonly label: string;
+  /** The line would write to the resource. */
+  readonly writes?: true;
+  /** The resource is in the line's ledger. */
+  readonly owns?: true;
+  /** Another line manages the resource; this line uses `keep`. */
+  readonly keeps?: true;
+}
+
+/** A line's result with the sensitive outputs that other lines need, or a request to retry after `later` seconds. */
+export type JobOutcome = { readonly result: LineResult; readonly secret?: Readonly<Record<string, Scalar>> | undefined } | Requeue;
+
+export interface Requeue {
+  readonly later: number;
+  readonly pollingSince?: number;
+  /** The error of a busy provider that gave no retry time. Backoff replaces `later`. */
+  readonly busy?: string;
+  /** For the result, if the deadline has passed. */
+  readonly notes?: Readonly<Record<string, string>>;
+}
+
+/** The item `RUN#<id>` / `LINE#<line>`. `result` is there exactly when the line is final for its round and phase. */
+export interface RunLine {
+  readonly run: string;
+  readonly spec: LineSpec;
+  readonly round: number;
+  readonly phase: LinePhase;
+  /** Never reset between phases or rounds. */
+  readonly attempt: number;
+  readonly until: number;
+  readonly result?: LineResult;
+  /** The apply's result, kept while the line is rolled back. */
+  readonly applied?: LineResult;
+  /** Sensitive outputs, encrypted with the run's key, which is deleted when the round ends. */
+  readonly sealed?: string;
+  /** When a provisioning poll began, epoch ms. */
+  readonly pollingSince?: number;
+  /** When the line first requeued itself in this round and phase, epoch ms. */
+  readonly deferredSince?: number;
+  /** The end of a provider's pause that is longer than one message delay, epoch ms. */
+  readonly notBefore?: number;
+  /** The tool job that plans the line in this round and phase (P9). */
+  readonly tool?: ToolRecord;
+  /** Retry state after a planning tool job gave no result. `tries` repeats the count for conditional writes. */
+  readonly again?: RetryHistory;
+  readonly tries?: number;
+  /** Who holds its tool's lock, which job found that, and how long that job took. Empty once the wait is over. */
+  readonly lockWait?: { readonly holder?: string; readonly token?: string; readonly attemptMs?: number };
+  /** Scans only: the stack's activity before the scan began. */
+  readonly quiet?: LineActivity;
+}
+
+/** `quiet`: no run was working on the line. `mark` is compared later to detect activity in between. */
+export interface LineActivity {
+  readonly quiet: boolean;
+  readonly mark: string;
+}
+
+export function parseRunLine(item: Item): RunLine {
+  assertReadableItem(
+    item,
+    `Item ${item.pk} ${item.sk}`,
+    1,
+    ({ run, phase, spec, attempt }) => isText(run) && isText(phase) && isRecord(spec) && isNumber(attempt),
+  );
+  return item as unknown as RunLine;
+}

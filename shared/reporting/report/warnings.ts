@@ -1,0 +1,47 @@
+import { toolOutputAdvice } from '../../engine/stacks/diagnostics.ts';
+import type { Problem } from '../../errors/error.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { LineResult, RunLine } from '../../model/run/run-line.ts';
+
+type FinishedLine = RunLine & { readonly result: LineResult };
+
+/** All warnings of a report: the run's first, then the lines' grouped by source. */
+export function collectWarnings(run: Run, lines: readonly FinishedLine[]): Problem[] {
+  return [
+    ...bypassWarnings(run),
+    ...unverifiedHeadWarnings(run),
+    ...(run.warnings ?? []),
+    ...lines.flatMap(({ spec }) => spec.warnings ?? []),
+    ...lines.flatMap(deletedDriftWarnings),
+    ...lines.flatMap(toolDifferedWarnings),
+    ...lines.flatMap(toolWarnings),
+    ...lines.flatMap(({ result }) => result.warnings ?? []),
+  ];
+}
+
+function bypassWarnings({ options: { beside } }: Run): Problem[] {
+  if (beside === undefined) return [];
+  return [{ code: 'STACK_BYPASSED', message: `This run used --local, so its changes are missing from the ledger of installation ${beside}.` }];
+}
+
+function unverifiedHeadWarnings({ honoured, commit }: Run): Problem[] {
+  if (honoured?.head === undefined) return [];
+  const message = `GitHub was unavailable during the approval check, so Lockkeeper could not verify that ${commit.slice(0, 7)} was still the latest commit.`;
+  return [{ code: 'HEAD_UNVERIFIED', message }];
+}
+
+function deletedDriftWarnings({ spec, result }: FinishedLine): Problem[] {
+  const changed = result.notes?.['changedOutside'];
+  if (changed === undefined) return [];
+  return [{ code: 'CHANGED_OUTSIDE', message: `Line ${spec.id}: ${changed} was deleted although it had been changed outside Lockkeeper.` }];
+}
+
+function toolDifferedWarnings({ run, spec, result }: FinishedLine): Problem[] {
+  const differs = result.notes?.['differs'];
+  if (differs === undefined || result.stack === undefined) return [];
+  const message = `Line ${spec.id}: the tool reported changes that differ from the approved plan: ${differs}.`;
+  return [{ code: 'TOOL_DIFFERED', message, hint: toolOutputAdvice(run, spec.id) }];
+}
+
+const toolWarnings = ({ spec, result }: FinishedLine): Problem[] =>
+  (result.stack?.warnings ?? []).map(({ code, message }) => ({ code, message: `Line ${spec.id}: ${message}` }));
