@@ -9,7 +9,7 @@ import { approvalSection } from '../render/github/approval-sections.ts';
 import { checkActions } from '../render/github/check-actions.ts';
 import { buttonIds, openCard } from '../render/slack/card.ts';
 import { approvalRequestTag } from '../store/approvals/approval-request.ts';
-import { readCurrentReport } from '../store/runs/read-report.ts';
+import { readCurrentReport } from '../store/runs/reports.ts';
 import { authorizeRequester } from './authorize-requester.ts';
 import { channelRefusal } from './channel-rules.ts';
 

@@ -3,7 +3,7 @@ import { disagreements } from '../../test/support/ports/agreement.ts';
 import { written } from '../../test/support/ports/memory-table.ts';
 import { openWorkbench, type Workbench } from '../../test/support/ports/workbench.ts';
 import { RetryLater } from '../errors/retry-later.ts';
-import type { RunLine } from '../model/run/run.ts';
+import type { RunLine } from '../model/run/run-line.ts';
 import { completeLine } from '../store/runs/phase.ts';
 import { claimLine, readRunLine, saveLine, savePlannedLine } from '../store/runs/run-store.ts';
 import { openKey } from '../table/keys.ts';

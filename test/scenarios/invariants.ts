@@ -2,7 +2,8 @@
 
 import { type Entry, isOneTimeEntry } from '../../shared/model/ledger/entry.ts';
 import { identityHash } from '../../shared/model/ledger/identity.ts';
-import type { Run, RunLine } from '../../shared/model/run/run.ts';
+import type { Run } from '../../shared/model/run/run.ts';
+import type { RunLine } from '../../shared/model/run/run-line.ts';
 import { runScope } from '../../shared/model/run/run-scope.ts';
 import type { Item } from '../../shared/ports/table.ts';
 import { verifyChain } from '../../shared/store/receipts/verify-chain.ts';

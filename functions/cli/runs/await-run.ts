@@ -1,8 +1,9 @@
 import { setTimeout } from 'node:timers/promises';
 import { isPlanLine } from '../../../shared/engine/redeploy/line-results.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { approvalRequestOf, isCancelled, parseRun, type Run, type RunLine } from '../../../shared/model/run/run.ts';
+import { approvalRequestOf, isCancelled, parseRun, type Run } from '../../../shared/model/run/run.ts';
 import { isRemoval } from '../../../shared/model/run/run-kind.ts';
+import type { RunLine } from '../../../shared/model/run/run-line.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { lockWaits } from '../../../shared/render/text/lock-waits.ts';

@@ -3,7 +3,7 @@ import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { validateStoredReport } from '../../../shared/render/text/validate-report.ts';
 import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts';
-import { withApprovalProgress } from '../../../shared/store/runs/read-report.ts';
+import { withApprovalProgress } from '../../../shared/store/runs/reports.ts';
 import type { Store } from '../model/session.ts';
 
 /**

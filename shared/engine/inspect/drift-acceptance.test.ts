@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Run, RunLine } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
 import { nothingToAccept } from './drift-acceptance.ts';
 
 it('refuses a person’s word about the edits of a stack, whose tool would put them back all the same, and says where to say it', () => {

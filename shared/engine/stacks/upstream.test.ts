@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { answer } from '../../../test/support/ports/people.ts';
 import { openStackBench, type StackBench, stackLine } from '../../../test/support/ports/stack-bench.ts';
-import type { LineSpec, Run } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { LineSpec } from '../../model/run/run-line.ts';
 import { present } from '../../ports/condition.ts';
 import { renderTerminal } from '../../render/terminal/terminal.ts';
 import { write } from '../../table/write.ts';

@@ -4,7 +4,7 @@ import { askInSlack, press } from '../../../test/support/ports/in-slack.ts';
 import { askedRun } from '../../../test/support/ports/people.ts';
 import { openWorkbench, repository, type Workbench } from '../../../test/support/ports/workbench.ts';
 import { submitDecision } from '../../approvals/submit-decision.ts';
-import { releaseAndWake } from '../../lifecycle/control/release.ts';
+import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { approvalRequestTag } from '../../store/approvals/approval-request.ts';

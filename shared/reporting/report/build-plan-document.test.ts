@@ -5,7 +5,8 @@ import { openWorkbench } from '../../../test/support/ports/workbench.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
-import type { LineResult, Run, RunLine } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { LineResult, RunLine } from '../../model/run/run-line.ts';
 import { buildPlanDocument } from './build-plan-document.ts';
 
 const run = {

@@ -1,7 +1,8 @@
 /** What must hold in every state, and from one state to the next; and where nothing is left to be delivered. */
 
 import type { PlanStale } from '../../../shared/model/run/report.ts';
-import type { Run, RunLine } from '../../../shared/model/run/run.ts';
+import type { Run } from '../../../shared/model/run/run.ts';
+import type { RunLine } from '../../../shared/model/run/run-line.ts';
 import type { Item } from '../../../shared/ports/table.ts';
 import type { ApprovalRequest } from '../../../shared/store/approvals/approval-request.ts';
 import { enough } from './on-write.ts';

@@ -3,7 +3,7 @@ import { disagreements } from '../../../../test/support/ports/agreement.ts';
 import type { Queued } from '../../../../test/support/ports/memory-queues.ts';
 import { answer, askedRun, atMachine, knowPeople, throughAws, wake, writeAnswer } from '../../../../test/support/ports/people.ts';
 import { openWorkbench, type Workbench } from '../../../../test/support/ports/workbench.ts';
-import { releaseAndWake } from '../../../lifecycle/control/release.ts';
+import { releaseAndWake } from '../../../lifecycle/control/run-lease.ts';
 import type { Run } from '../../../model/run/run.ts';
 import { recordStale } from '../../../store/approvals/stale-plans.ts';
 

@@ -5,7 +5,7 @@ import { written } from '../../../../test/support/ports/memory-table.ts';
 import { answer, askedRun, putPolicy, wake, writeAnswer } from '../../../../test/support/ports/people.ts';
 import { commitOf, openWorkbench, scopeOf, type Workbench } from '../../../../test/support/ports/workbench.ts';
 import { handleDeadStep } from '../../../dispatch/dead-letter.ts';
-import { releaseAndWake } from '../../../lifecycle/control/release.ts';
+import { releaseAndWake } from '../../../lifecycle/control/run-lease.ts';
 import { planKey } from '../../../model/approval/plan-document.ts';
 import type { Run } from '../../../model/run/run.ts';
 import { grantLease, releaseLease } from '../../../store/lease/lease.ts';
