@@ -20,7 +20,7 @@ interface AlarmProperties {
   readonly Metrics?: unknown;
 }
 
-/** What everybody may and may not do with a topic. */
+/** Permissions in the topic policy. */
 const topicPolicy = z.object({
   Topics: z.array(z.object({ Ref: z.string() })),
   PolicyDocument: z.object({
@@ -43,7 +43,7 @@ const alarms = new Map(
 const filters = new Map(ofType(template, 'AWS::Logs::MetricFilter').map(([id, { Properties = {} }]) => [id.replace(/^Alarms|[0-9A-F]{8}$/g, ''), Properties]));
 
 describe('the alarms', () => {
-  it('are these, each with one topic to tell and the name of the stack before its own', () => {
+  it('are prefixed with the stack name and notify one topic', () => {
     const names = [
       'broken-glass',
       'dead-control-steps',
@@ -68,7 +68,7 @@ describe('the alarms', () => {
     }
   });
 
-  it('may each be told to their topic, which lets in nobody else: a policy of its own takes the place of the one SNS gives', () => {
+  it('are the only publishers that the topic policy allows', () => {
     const [[topic] = []] = ofType(template, 'AWS::SNS::Topic');
     const policies = ofType(template, 'AWS::SNS::TopicPolicy').map(([, { Properties }]) => topicPolicy.parse(Properties));
     const statements = policies.filter(({ Topics }) => Topics.some(({ Ref }) => Ref === topic)).flatMap((policy) => policy.PolicyDocument.Statement);
@@ -81,7 +81,7 @@ describe('the alarms', () => {
     for (const name of alarms.keys()) expect(sources).toContain(`":alarm:",{"Ref":"AWS::StackName"},"-${name}"`);
   });
 
-  it('see a dead letter that was handled within seconds, which no depth shows, and one that nobody takes out', () => {
+  it('detect both quickly consumed and unconsumed dead letters', () => {
     for (const name of ['control-steps', 'lines']) {
       expect(alarms.get(`dead-${name}`)).toMatchObject({ MetricName: 'NumberOfMessagesReceived', Threshold: 0 });
       expect(alarms.get(`unread-${name}`)).toMatchObject({ MetricName: 'ApproximateNumberOfMessagesVisible', Threshold: 0 });
@@ -97,11 +97,11 @@ describe('the alarms', () => {
     expect(alarms.get('runaway-lines')).toMatchObject({ ...forAnHour, Threshold: 1500, Dimensions: [{ Value: { Ref: worker } }] });
   });
 
-  it('are of one metric each: metric math is not known wherever the template is deployed', () => {
+  it('avoid metric math, which some emulators lack', () => {
     for (const { Metrics } of alarms.values()) expect(Metrics).toBeUndefined();
   });
 
-  it('take a missing figure for all being well, but where the figure itself is the sign of life', () => {
+  it('treat missing data as healthy, except for the heartbeat', () => {
     const breaching = [...alarms].filter(([, { TreatMissingData }]) => TreatMissingData !== 'notBreaching');
     expect(breaching.map(([name, { TreatMissingData }]) => [name, TreatMissingData])).toEqual([['stopped-schedule', 'breaching']]);
     expect(alarms.get('stopped-schedule')).toMatchObject({
@@ -113,12 +113,12 @@ describe('the alarms', () => {
     });
   });
 
-  it('let a message be redelivered after a death or two before they call it stuck', () => {
+  it('allow two redeliveries before a message counts as stuck', () => {
     expect(alarms.get('oldest-line')?.Threshold).toBe(3 * visibilityOf(awsTiming.lineTimeoutSeconds));
     expect(alarms.get('oldest-control-step')?.Threshold).toBeGreaterThan(2 * visibilityOf(awsTiming.lineTimeoutSeconds));
   });
 
-  it('count lines that the functions write', () => {
+  it('match messages that the functions log', () => {
     expect(filters.get('FailedRuns')?.['FilterPattern']).toBe('{ ($.message = "run ended") && (($.status = "failed") || ($.status = "fenced-out")) }');
     expect(filters.get('OldestQuestionSeconds')).toMatchObject({
       FilterPattern: '{ $.message = "swept" }',
@@ -138,7 +138,7 @@ describe('the alarms', () => {
     expect(logCalls).toMatch(new RegExp(`info\\('${sweptLine}', \\{[^}]*oldestQuestionSeconds: `));
   });
 
-  it('each have a section of the runbook, which says what it means, what to look at and what fixes it', () => {
+  it('each have a runbook section with meaning, diagnosis and fix', () => {
     const runbook = readFileSync(join(root, 'docs', 'runbook.md'), 'utf8');
     const sections = new Map(
       runbook

@@ -31,7 +31,7 @@ const tasks = Object.entries(states).filter(([, { Type }]) => Type === 'Task');
 
 const input = { run: 'run-1', group: '4711', expiresSeconds: 60 };
 
-/** Walks the flow as AWS would: each state that waits is answered by the next of `answers`. Returns every state entered and message sent. */
+/** Executes the flow with the given task results. Returns the states entered and messages sent. */
 async function walk(enter: string, answers: readonly object[]): Promise<{ entered: string[]; messages: unknown[]; failed?: string }> {
   const messages: unknown[] = [];
   const left = [...answers];
@@ -65,7 +65,7 @@ describe('the approval flow', () => {
     expect(definitionProblems(text)).toEqual([]);
   });
 
-  it('would be found wrong by the same look with a transition to nowhere', () => {
+  it('fails validation if a transition has no target', () => {
     expect(definitionProblems(text.replace('"Next":"Done"', '"Next":"Nowhere"'))).not.toEqual([]);
   });
 
@@ -74,7 +74,7 @@ describe('the approval flow', () => {
     expect(machine['TracingConfiguration']).toEqual({ Enabled: true });
   });
 
-  it('asks, has the decision guarded, and is done', async () => {
+  it('requests approval, checks it and finishes', async () => {
     const { entered, messages } = await walk('ask', [{ next: 'guard' }, { next: 'done' }]);
     expect(entered).toEqual(['Enter', 'RequestApproval', 'Route', 'Guard', 'Route', 'Done']);
     expect(messages.map((message) => controlMessage.parse(message))).toEqual(
@@ -90,7 +90,7 @@ describe('the approval flow', () => {
     );
   });
 
-  it('plans again and asks again when the guard finds the world moved', async () => {
+  it('replans and requests approval again if the plan is stale', async () => {
     const { entered } = await walk('ask', [{ next: 'guard' }, { next: 'replan' }, { next: 'ask', expiresSeconds: 60 }, { next: 'done' }]);
     expect(entered.filter((name) => name !== 'Route')).toEqual(['Enter', 'RequestApproval', 'Guard', 'Replan', 'RequestApproval', 'Done']);
   });
@@ -102,7 +102,7 @@ describe('the approval flow', () => {
     expect((await walk(enter, [{ next: 'done' }])).entered).toEqual(['Enter', state, 'Route', 'Done']);
   });
 
-  it('takes at most ten transitions a question, whatever way it goes', async () => {
+  it('takes at most ten transitions per approval request', async () => {
     const longest = await walk('replan', [{ next: 'ask', expiresSeconds: 60 }, { next: 'guard' }, { next: 'done' }]);
     expect(longest.entered.length).toBe(8);
     const again = [{ next: 'ask', expiresSeconds: 60 }, { next: 'guard' }, { next: 'replan' }];
@@ -130,17 +130,17 @@ describe('every task of the approval flow', () => {
     }
   });
 
-  it('has a time-out: the question its own, work of functions a day', () => {
+  it('times out at the approval expiry, or after a day for other steps', () => {
     expect(states['RequestApproval']).toMatchObject({ TimeoutSecondsPath: '$.expiresSeconds' });
     expect(tasks.map(([, { TimeoutSeconds }]) => TimeoutSeconds)).toEqual([undefined, 86_400, 86_400, 300]);
   });
 
-  it('is tried again for errors of the queue alone', () => {
+  it('is retried only for SQS errors', () => {
     for (const [, state] of tasks) expect(state['Retry']).toMatchObject([{ ErrorEquals: ['SQS.AmazonSQSException', 'SQS.SdkClientException'] }]);
   });
 });
 
-it('a question nobody answers in time is told to the controller, and the execution ends well', () => {
+it('an expired approval request notifies the controller and the execution succeeds', () => {
   expect(states['RequestApproval']?.['Catch']).toEqual([{ ErrorEquals: ['States.Timeout'], Next: 'TellExpired' }]);
   const { MessageBody } = z.looseObject({ MessageBody: z.record(z.string(), z.unknown()) }).parse(states['TellExpired']?.['Parameters']);
   expect(Object.keys(MessageBody).sort()).toEqual(['format', 'group.$', 'run.$', 'step']);

@@ -36,7 +36,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 describe('a bundle', () => {
-  it('is one file that runs where nothing is installed, with the AWS SDK inside', async () => {
+  it('is one self-contained file that includes the AWS SDK', async () => {
     const elsewhere = mkdtempSync(join(tmpdir(), 'lockkeeper-alone-'));
     cpSync(join(root, 'dist/functions/line-worker'), elsewhere, { recursive: true });
     const loaded = (await import(pathToFileURL(join(elsewhere, 'index.mjs')).href)) as { handler(event: unknown, context: unknown): Promise<unknown> };
@@ -44,13 +44,13 @@ describe('a bundle', () => {
     rmSync(elsewhere, { recursive: true });
   });
 
-  it('has a map beside it that names the sources without repeating them', () => {
+  it('has a source map without source content', () => {
     const map = JSON.parse(readFileSync(join(root, 'dist/functions/line-worker/index.mjs.map'), 'utf8')) as { sources: string[]; sourcesContent?: unknown };
     expect(map.sources).toContain('../../../functions/line-worker/handler.ts');
     expect(map).not.toHaveProperty('sourcesContent');
   });
 
-  it('of the command line leaves the emulators outside, to be installed beside it', () => {
+  it('excludes the emulators from the CLI', () => {
     expect(readFileSync(join(root, 'dist/cli/main.mjs'), 'utf8')).toMatch(/from ?"fauxqs"/);
   });
 
@@ -64,7 +64,7 @@ describe('a bundle', () => {
     expect(() => readFileSync(join(root, 'dist/functions/gone/index.mjs'))).toThrow('ENOENT');
   });
 
-  it('is not made from source that does not resolve', async () => {
+  it('fails to build if an import is unresolved', async () => {
     const broken = mkdtempSync(join(tmpdir(), 'lockkeeper-broken-'));
     mkdirSync(join(broken, 'functions/schedule'), { recursive: true });
     writeFileSync(join(broken, 'functions/schedule/handler.ts'), "import { nothing } from './nowhere.ts'; export const handler = nothing;");

@@ -5,13 +5,13 @@ import { awsTiming } from './timing.ts';
 
 const template = synthesizeTemplate({ timing: awsTiming });
 
-/** But not a first deployment that failed: nothing was recorded then, and the names would be in the way of the second. */
+/** A failed first deployment is not retained: it has no data, and its names would block the next attempt. */
 const kept = { DeletionPolicy: 'RetainExceptOnCreate', UpdateReplacePolicy: 'Retain' };
 
-describe('what outlives the stack', () => {
-  it('is the table, restorable to any second, with its two sparse indexes', () => {
+describe('retained resources', () => {
+  it('the table has point-in-time recovery and two sparse indexes', () => {
     const id = idOf(template, 'AWS::DynamoDB::Table', 'StateTable');
-    // It has no name of its own to be in the way, and a deletion that its protection refuses would leave the whole stack stuck.
+    // The table has no fixed name, and deletion protection would make a rollback get stuck.
     expect(template.Resources[id]).toMatchObject({ DeletionPolicy: 'Retain', UpdateReplacePolicy: 'Retain', Properties: { DeletionProtectionEnabled: true } });
     expect(propertiesOf(template, id)['TableName']).toBeUndefined();
     expect(propertiesOf(template, id)).toMatchObject({
@@ -25,7 +25,7 @@ describe('what outlives the stack', () => {
     });
   });
 
-  it('is the bucket, versioned, private and reached over TLS alone', () => {
+  it('the bucket is versioned, private and TLS-only', () => {
     const id = idOf(template, 'AWS::S3::Bucket', 'ObjectsBucket');
     expect(template.Resources[id]).toMatchObject(kept);
     expect(propertiesOf(template, id)).toMatchObject({
@@ -59,7 +59,7 @@ describe('what outlives the stack', () => {
     expect(text.match(/"Prefix"/g)).toHaveLength(text.match(/"Status"/g)?.length ?? 0);
   });
 
-  it('is the two keys, each 32 random bytes in hex under a key id', () => {
+  it('both keys are 32 random bytes in hex with a key id', () => {
     for (const name of ['SecretsFingerprintKey', 'SecretsSealingKey']) {
       const id = idOf(template, 'AWS::SecretsManager::Secret', name);
       expect(template.Resources[id]).toMatchObject(kept);

@@ -22,7 +22,7 @@ describe('the functions', () => {
     }
   });
 
-  it('write to a log group each, which forgets after 90 days', () => {
+  it('each have a log group with 90-day retention', () => {
     const groups = functionsOf(template).map(({ properties }) => properties.LoggingConfig.LogGroup.Ref);
     expect(new Set(groups).size).toBe(entries.length);
     for (const group of groups) expect(template.Resources[group]).toMatchObject({ Type: 'AWS::Logs::LogGroup', Properties: { RetentionInDays: 90 } });
@@ -59,8 +59,8 @@ describe('the functions', () => {
   });
 });
 
-describe('what a function may do', () => {
-  it('is, for the webhook: put an item of a run, queue a control message, read the webhook secret [SEC-103]', () => {
+describe('function permissions', () => {
+  it('webhook: put run items, send control messages, read the webhook secret [SEC-103]', () => {
     const condition = { 'ForAllValues:StringLike': { 'dynamodb:LeadingKeys': ['RUN#*'] } };
     expect(rightsOf(template, 'github-webhook')).toEqual([
       { Effect: 'Allow', Action: 'dynamodb:PutItem', Resource: arnOf(table), Condition: condition },
@@ -69,7 +69,7 @@ describe('what a function may do', () => {
     ]);
   });
 
-  it('is, for clicks in Slack: put a click, queue a control message, read the secret of the Slack app [SEC-104]', () => {
+  it('Slack interactions: store clicks, send control messages, read the Slack secret [SEC-104]', () => {
     const condition = { 'ForAllValues:StringLike': { 'dynamodb:LeadingKeys': ['DELIVERY#slack#*'] } };
     expect(rightsOf(template, 'slack-interaction')).toEqual([
       { Effect: 'Allow', Action: 'dynamodb:PutItem', Resource: arnOf(table), Condition: condition },
@@ -78,7 +78,7 @@ describe('what a function may do', () => {
     ]);
   });
 
-  it('is, for the CLI API: commands, decisions and run items, stored policies, the control queue and the GitHub App secret [SEC-105]', () => {
+  it('CLI API: commands, decisions, run items, stored policies, the control queue and the GitHub App secret [SEC-105]', () => {
     const rights = rightsOf(template, 'cli-api');
     const only = (...keys: string[]) => ({ 'ForAllValues:StringLike': { 'dynamodb:LeadingKeys': keys } });
     expect(rights).toMatchObject([
@@ -91,14 +91,14 @@ describe('what a function may do', () => {
     ]);
   });
 
-  it('is, for the schedule: ask what is due and queue it', () => {
+  it('schedule: query and queue due work', () => {
     expect(rightsOf(template, 'schedule')).toEqual([
       { Effect: 'Allow', Action: 'dynamodb:Query', Resource: { 'Fn::Join': ['', [arnOf(table), '/index/due']] } },
       { Effect: 'Allow', Action: 'sqs:SendMessage', Resource: arnOf(idOf(template, 'AWS::SQS::Queue', 'QueuesControl')) },
     ]);
   });
 
-  it('is, for the line worker: items, its queue, both queues to send to, and the two keys; tool jobs, their objects, and the roles that stacks are given [SEC-106]', () => {
+  it('line worker: items, queues, both keys, tool jobs and their objects, and stack roles [SEC-106]', () => {
     const builds = ['codebuild:BatchGetBuilds', 'codebuild:StartBuild', 'codebuild:StopBuild'];
     const objects = ['s3:GetObject', 's3:ListBucket', 's3:PutObject'];
     expect(actionsOf(template, 'line-worker')).toEqual([...builds, ...items, ...objects, 'secretsmanager:GetSecretValue', ...queues, 'sts:AssumeRole']);
@@ -108,11 +108,11 @@ describe('what a function may do', () => {
     expect(secrets?.Resource).toEqual([secret('FingerprintKey'), secret('SealingKey')]);
   });
 
-  it('is, for the dead-letter function: items, the dead queues, both queues to send to; no secret', () => {
+  it('dead-letter function: items and queues, but no secrets', () => {
     expect(actionsOf(template, 'dead-letter')).toEqual([...items, ...queues]);
   });
 
-  it('is, for the controller: objects, secrets of plans and the bus too; nothing is deleted from the bucket', () => {
+  it('controller: also objects, plan secrets and the event bus, but no object deletion', () => {
     const objects = ['s3:GetObject', 's3:GetObjectVersion', 's3:ListBucket', 's3:ListBucketVersions', 's3:PutObject'];
     const machine = ['states:SendTaskSuccess', 'states:StartExecution'];
     expect(actionsOf(template, 'run-controller')).toEqual([
@@ -128,7 +128,7 @@ describe('what a function may do', () => {
     ]);
   });
 
-  it('is, for the state machine: start it for the controller alone, and complete its tokens, no other machine’s [SEC-111]', () => {
+  it('only the controller starts the state machine and completes its tokens [SEC-111]', () => {
     const [machine] = ofType(template, 'AWS::StepFunctions::StateMachine').map(([id]) => id);
     const rights = functionsOf(template).flatMap(({ entry }) => rightsOf(template, String(entry)).map((right) => ({ entry, ...right })));
     expect(rights.filter(({ Action }) => String(Action).startsWith('states:'))).toEqual([
@@ -137,14 +137,14 @@ describe('what a function may do', () => {
     ]);
   });
 
-  it('does not reach from the controller to the webhook secret [SEC-112]', () => {
+  it('the controller cannot read the webhook secret [SEC-112]', () => {
     const pattern = /secret:(lockkeeper\/[^"]*)"/.exec(JSON.stringify(rightsOf(template, 'run-controller')))?.[1] ?? '';
     const reaches = (name: string): boolean => new RegExp(`^${pattern.replaceAll('*', '.*')}$`).test(name);
     expect(reaches('lockkeeper/preview/NEON_API_KEY-AbCdEf')).toBe(true);
     expect(reaches('lockkeeper/github-webhook-AbCdEf')).toBe(false);
   });
 
-  it('is never a wildcard action, and lies in the role alone', () => {
+  it('are inline and have no wildcard actions', () => {
     const policies = ofType(template, 'AWS::IAM::Role').map(([, { Properties }]) => JSON.stringify(Properties?.['Policies']));
     for (const text of policies) expect(text).not.toMatch(/"[a-z0-9]+:[A-Za-z]*\*[A-Za-z]*"/);
     expect(ofType(template, 'AWS::IAM::Policy')).toEqual([]);

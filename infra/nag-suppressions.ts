@@ -22,7 +22,7 @@ export function acknowledgeControllerWildcards(role: IConstruct, { bucket }: Loc
   });
   Validations.of(role).acknowledge({
     id: `AwsSolutions-IAM5[Resource::arn:<AWS::Partition>:ssm:<AWS::Region>:<AWS::AccountId>:parameter/${secretsPrefix}/*/*]`,
-    reason: 'Parameter names and their environments are chosen after deployment. Only GetParameter is allowed.',
+    reason: 'Parameter names and their environments are chosen after deployment. Only GetParameter is allowed, and only under the installation prefix.',
   });
 }
 

@@ -34,14 +34,14 @@ describe('the AWS Solutions rules', () => {
     expect(findings(planted)).toEqual(['AwsSolutions-SQS3 Lockkeeper/Planted/Resource', 'AwsSolutions-SQS4 Lockkeeper/Planted/Resource']);
   });
 
-  it('find one more wildcard of the controller, since each of its nine is acknowledged by name', () => {
+  it('report a new controller wildcard', () => {
     const planted = stackOf();
     const role = planted.stack.node.findChild('Functions').node.findChild('RunController').node.findChild('Role') as Role;
     role.addToPolicy(new PolicyStatement({ actions: ['s3:GetObject'], resources: ['arn:aws:s3:::somewhere/*'] }));
     expect(findings(planted)).toEqual(['AwsSolutions-IAM5[Resource::arn:aws:s3:::somewhere/*] Lockkeeper/Functions/RunController/Role/DefaultPolicy/Resource']);
   });
 
-  it('are acknowledged for 31 findings of these kinds, each with a reason a person can argue with', () => {
+  it('have 31 suppressions, each with a reason', () => {
     const acknowledged = stackOf()
       .stack.node.findAll()
       .flatMap(({ node }) => node.metadata.filter(({ type }) => type === 'aws:cdk:acknowledged-rules'));

@@ -12,19 +12,19 @@ const times: [string, Timing][] = [
 ];
 
 describe('the queues', () => {
-  it.each(times)('hide a message for six time-outs of its reader (%s times)', (_, timing) => {
+  it.each(times)('have a visibility timeout of six function timeouts (%s timing)', (_, timing) => {
     const made = synthesizeTemplate({ timing });
     const mappings = mappingsOf(made);
     expect(mappings).toHaveLength(4);
     for (const { queue, reader } of mappings) expect(propertiesOf(made, queue)['VisibilityTimeout']).toBe(6 * Number(propertiesOf(made, reader)['Timeout']));
   });
 
-  it.each(times)('feed a line worker that a lease outlives nine times (%s times)', (_, timing) => {
+  it.each(times)('have a lease TTL of at least nine line timeouts (%s timing)', (_, timing) => {
     const { Timeout, Environment } = functionOf(synthesizeTemplate({ timing }), 'line-worker').properties;
     expect(Number(Environment.Variables['LEASE_TTL_SECONDS'])).toBeGreaterThanOrEqual(9 * Timeout);
   });
 
-  it('hand over one message at a time, take back single failures, and bound how many run at once', () => {
+  it('use batch size one, partial batch responses and limited concurrency', () => {
     const mappings = mappingsOf(template).map(({ properties }) => properties);
     for (const mapping of mappings) expect(mapping).toMatchObject({ BatchSize: 1, FunctionResponseTypes: ['ReportBatchItemFailures'] });
     expect(mappings.map(({ ScalingConfig }) => ScalingConfig.MaximumConcurrency)).toEqual([10, 50, 2, 2]);
@@ -39,12 +39,12 @@ describe('the queues', () => {
     }
   });
 
-  it('give a message up after ten receives for control, five for lines', () => {
+  it('dead-letter after ten receives for control and five for lines', () => {
     const counts = ofType(template, 'AWS::SQS::Queue').flatMap(([, { Properties }]) => /"maxReceiveCount":(\d+)/.exec(JSON.stringify(Properties))?.[1] ?? []);
     expect(counts).toEqual(['10', '5']);
   });
 
-  it('leave what died to the dead-letter function', () => {
+  it('send dead letters to the dead-letter function', () => {
     const reader = functionOf(template, 'dead-letter').id;
     const read = mappingsOf(template).filter((mapping) => mapping.reader === reader);
     expect(read.map(({ queue }) => queue)).toEqual([expect.stringMatching(/^QueuesControlDead/), expect.stringMatching(/^QueuesLinesDead/)]);

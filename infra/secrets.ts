@@ -12,7 +12,8 @@ const hexKey: CfnSecret.GenerateSecretStringProperty = {
 };
 
 const manualRotationReason = 'Rotated manually: the secret must match a setting in GitHub or Slack, which a rotation function cannot change.';
-const keyRotationReason = 'Rotated manually: replacing the key makes existing fingerprints incomparable and encrypted values unreadable.';
+const keyRotationReason =
+  'Rotated manually, never on a schedule, because replacing the key makes existing fingerprints incomparable and encrypted values unreadable.';
 
 /**
  * Lockkeeper's own five secrets. Their values are generated in the account or set by an operator, so they never appear in the template.

@@ -10,13 +10,13 @@ import { awsTiming, shortTiming } from './timing.ts';
 const template = synthesizeTemplate({ timing: awsTiming });
 
 describe('the template', () => {
-  it('is made in this process, and leaves no file behind', () => {
+  it('is synthesized in process and leaves no files', () => {
     const litter = (): number => readdirSync(tmpdir()).filter((name) => name.startsWith(`lockkeeper-template-${process.pid}-`)).length;
     synthesizeTemplate({ timing: shortTiming });
     expect(litter()).toBe(0);
   });
 
-  it('is the same every time it is made', () => {
+  it('is deterministic', () => {
     expect(synthesizeTemplate({ timing: awsTiming })).toEqual(template);
   });
 
@@ -35,7 +35,7 @@ describe('the template', () => {
     for (const bad of ['acme', 'acme/', 'acme/shop;acme/web', 'https://github.com/acme/shop', 'acme/shop,', ' ']) expect(bad).not.toMatch(pattern);
   });
 
-  it('is one of several in an account by the name of its stack and of its secrets, both chosen with -c', () => {
+  it('supports several installations per account through -c options', () => {
     expect(readDeployOptions(new App({ analyticsReporting: false }))).toEqual({ stack: 'Lockkeeper', secretsPrefix: 'lockkeeper' });
     const context = { stack: 'Lockkeeper-Staging', secretsPrefix: 'staging-lockkeeper' };
     expect(readDeployOptions(new App({ analyticsReporting: false, context }))).toEqual(context);
@@ -47,7 +47,7 @@ describe('the template', () => {
     expect(fixed(second).filter((name) => fixed(template).includes(name))).toEqual([]);
   });
 
-  it('tells a person where to send webhooks and where state, secrets, alarms and dead messages are', () => {
+  it('outputs the URLs and resource names that operators need', () => {
     const places = [
       'WebhookUrl',
       'SlackInteractionsUrl',
@@ -70,15 +70,15 @@ describe('the template', () => {
     expect(Object.keys(template.Outputs ?? {})).toEqual(['Version', 'CodeHash', ...places, 'WebhookSecretName', 'GithubAppSecretName', 'SlackSecretName']);
   });
 
-  it('cannot be made with times under which the protocol does not hold', () => {
-    expect(() => synthesizeTemplate({ timing: { lineTimeoutSeconds: 101, leaseTtlSeconds: 900, skewSeconds: 30 } })).toThrow('9 × the line time-out');
+  it('rejects unsafe timing settings', () => {
+    expect(() => synthesizeTemplate({ timing: { lineTimeoutSeconds: 101, leaseTtlSeconds: 900, skewSeconds: 30 } })).toThrow('9 × the line timeout');
   });
 
   it('holds no secret value, and resolves none', () => {
     expect(JSON.stringify(template)).not.toMatch(/"SecretString"|\{\{resolve:/);
   });
 
-  it('has two schedules, and nobody who could make another', () => {
+  it('has two schedules and grants no permission to create more', () => {
     const schedules = ofType(template, 'AWS::Scheduler::Schedule').map(([, { Properties }]) => Properties);
     expect(schedules.map((one) => one?.['ScheduleExpression'])).toEqual(['rate(15 minutes)', 'cron(17 3 * * ? *)']);
     const targets = schedules.map((one) => one?.['Target'] as { Input?: string } | undefined);
@@ -87,7 +87,7 @@ describe('the template', () => {
     expect(JSON.stringify(template)).not.toMatch(/"(scheduler|iam):|"events:Put(Rule|Targets)/);
   });
 
-  it('drops a tick before the next one comes', () => {
+  it('expires a schedule event before the next is due', () => {
     const text = JSON.stringify([...ofType(template, 'AWS::Scheduler::Schedule'), ...ofType(template, 'AWS::Lambda::EventInvokeConfig')]);
     const ages = [...text.matchAll(/"MaximumEventAgeInSeconds":(\d+)/g)].map(([, seconds]) => Number(seconds));
     expect(ages).toEqual([600, 600, 600]);

@@ -33,13 +33,13 @@ const rightsOf = (purpose: 'Plan' | 'Apply'): string[] =>
 
 const projects = ofType(template, 'AWS::CodeBuild::Project').map(([, { Properties }]) => Properties as Record<string, unknown>);
 
-describe('the projects in which tools run', () => {
-  it('are one for plans and one for applies; a plan can put nothing where an apply looks [SEC-39] [SEC-40]', () => {
+describe('the CodeBuild projects', () => {
+  it("separate plans from applies, so a plan cannot write an apply's input [SEC-39] [SEC-40]", () => {
     expect(rightsOf('Plan')).toEqual(['s3:GetObject /tools/plan/*', 's3:GetObject /sources/*', 's3:PutObject /tools/plan/*']);
     expect(rightsOf('Apply')).toEqual(['s3:GetObject /tools/apply/*', 's3:GetObject /sources/*', 's3:GetObject /plans/saved/*', 's3:PutObject /tools/apply/*']);
   });
 
-  it('have roles that CodeBuild alone takes, for this account', () => {
+  it('have roles that only CodeBuild in this account can assume', () => {
     for (const purpose of ['Plan', 'Apply'] as const) {
       expect(roleOf(purpose).AssumeRolePolicyDocument.Statement).toMatchObject([
         { Principal: { Service: 'codebuild.amazonaws.com' }, Condition: { StringEquals: { 'aws:SourceAccount': { Ref: 'AWS::AccountId' } } } },
@@ -47,7 +47,7 @@ describe('the projects in which tools run', () => {
     }
   });
 
-  it('log nothing, keep nothing, have no rights over the machine, and are told nothing that is secret [SEC-38]', () => {
+  it('have no logs, artifacts, privileged mode or secret variables [SEC-38]', () => {
     expect(projects).toHaveLength(2);
     for (const project of projects) {
       expect(project).toMatchObject({
@@ -62,11 +62,11 @@ describe('the projects in which tools run', () => {
     }
   });
 
-  it('run for eight hours and wait for a quarter of one at most', () => {
+  it('are limited to eight hours running and 15 minutes queued', () => {
     for (const project of projects) expect(project).toMatchObject({ TimeoutInMinutes: 480, QueuedTimeoutInMinutes: 15 });
   });
 
-  it('tell of each end on the control queue, in the words of a control message', () => {
+  it('send a control message when a build ends', () => {
     const { EventPattern, Targets } = propertiesOf(template, idOf(template, 'AWS::Events::Rule', 'ToolsEnded')) as {
       EventPattern: object;
       Targets: { Arn: unknown; InputTransformer: { InputPathsMap: Record<string, string>; InputTemplate: string } }[];
@@ -84,7 +84,7 @@ describe('the projects in which tools run', () => {
     expect(controlMessage.parse(target && transformed(target.InputTransformer, event))).toEqual({ format: 7, look: 'tool-job', variables, group: 'tool-job' });
   });
 
-  it('are started by the line worker, ended by the controller as well, and known to nobody else [SEC-43]', () => {
+  it('are accessible only to the line worker and, for stopping, the controller [SEC-43]', () => {
     const started = (entry: string) => actionsOf(template, entry).filter((action) => action.startsWith('codebuild:'));
     expect(started('line-worker')).toContain('codebuild:StartBuild');
     expect(started('run-controller')).not.toContain('codebuild:StartBuild');

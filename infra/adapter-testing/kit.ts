@@ -1,4 +1,4 @@
-/** What an adapter is tried with, published as `lockkeeper/adapter/contract`: the contract's suite (for vitest), and a provider in memory. */
+/** Test tools for adapter authors, published as `lockkeeper/adapter/contract`: the Vitest contract suite and an in-memory provider. */
 
 export { type MemoryApi, memoryApi } from './memory/api.ts';
 export { memoryWorld } from './memory/world.ts';

@@ -1,39 +1,37 @@
-/**
- * What every op promises, whoever wrote it. A new op joins with one {@link OpTrial}; nothing here knows a provider.
- */
+/** Provider-independent tests that every op must pass. Describe an op with an {@link OpTrial} to run them. */
 import { describe, expect, it } from 'vitest';
 import { isKeep, isSecret, type Params, type PlanValue, type ReleaseContext } from '../../shared/model/config/plan.ts';
 import { declaredOutputs } from '../../shared/model/op/declared-outputs.ts';
 import type { Applied, LiveResource, Op, OpCall, Reading, Recall, Remembered, ResourceChange } from '../../shared/model/op/op.ts';
 import type { Resolved, ResolvedParams } from '../../shared/model/op/value.ts';
 
-/** A provider to try an op against, fresh for every test. */
+/** The provider under test, created for each test. */
 export interface TrialWorld {
   readonly call: Omit<OpCall, 'identity'>;
-  /** Requests so far that were meant to change something. */
+  /** Number of write requests so far. */
   writes(): number;
   /** Method and path of every request so far. */
   asked(): readonly string[];
-  /** Performs the next write and breaks the connection before its answer. */
+  /** Performs the next write but drops its response. */
   loseNextAnswer(): void;
-  /** Performs the next write and answers it with text that is no answer. */
+  /** Performs the next write but returns a malformed response. */
   answerNonsense(): void;
-  /** Lets whatever the provider is busy with come to its end. */
+  /** Completes the provider's pending operations. */
   settle(): void;
   stop(): Promise<void>;
 }
 
 export interface OpTrial {
   readonly op: Op;
-  /** The line's own keys as a plan file has them. */
+  /** The op's parameters, as written in a plan file. */
   readonly params: Params;
   /** Values of the secrets that `params` names, by reference. */
   readonly secrets?: Readonly<Record<string, string>>;
-  /** The credential the world's call carries. */
+  /** The credential used by the call, which must never appear in output. */
   readonly credential: string;
-  /** `keeps`: destroy leaves the resource where it is (a deployment). */
+  /** Use `keeps` if destroy leaves the resource in place, as for a deployment. */
   readonly destroy: 'removes' | 'keeps';
-  /** `refused`: a second create of the same thing is refused. */
+  /** Use `refused` if the provider rejects a duplicate create. */
   readonly secondCreate: 'refused' | 'harmless';
   readonly world: () => Promise<TrialWorld>;
 }
@@ -44,13 +42,13 @@ const mostRounds = 5;
 export function describeOpContract(trial: OpTrial): void {
   const { op } = trial;
 
-  describe(`${op.adapter}.${op.name} keeps the contract of an op:`, () => {
-    it('its schema takes the line as it stands in a plan, and no unknown key', () => {
+  describe(`${op.adapter}.${op.name} satisfies the op contract:`, () => {
+    it('the schema accepts the line and rejects unknown keys', () => {
       expect(op.params.safeParse(trial.params).success).toBe(true);
       expect(op.params.safeParse({ ...trial.params, surely_unknown: 'x' }).success).toBe(false);
     });
 
-    it('defaults fill in, and change nothing when they are applied again', () =>
+    it('applying defaults is idempotent', () =>
       within(trial, ({ call }) => {
         const once = op.defaults(trial.params, call.context);
         expect(op.defaults(once, call.context)).toEqual(once);
@@ -65,7 +63,7 @@ export function describeOpContract(trial: OpTrial): void {
         expect(bench.writes()).toBe(0);
       }));
 
-    it('looking for what nobody manages takes no right that a read does not take (R0.13, R0.14)', () =>
+    it('listing unmanaged resources needs no more permissions than reading (R0.13, R0.14)', () =>
       within(trial, async (bench) => {
         await bench.applyAll();
         await bench.inspect();
@@ -74,7 +72,7 @@ export function describeOpContract(trial: OpTrial): void {
         expect(bench.asked().filter((request) => !read.has(request))).toEqual([]);
       }));
 
-    it('what it captures before a write it puts back, and once more does no harm (P4)', () =>
+    it('restore returns to the captured value and is idempotent (P4)', () =>
       within(trial, async (bench) => {
         const { resources } = await bench.applyAll();
         const { reading } = await bench.inspect();
@@ -86,7 +84,7 @@ export function describeOpContract(trial: OpTrial): void {
         }
       }));
 
-    it('what is not there is announced as a create, with the hash it will have', () =>
+    it('a missing resource is planned as a create with its expected hash', () =>
       within(trial, async (bench) => {
         const { changes } = await bench.inspect();
         expect(changes.map((change) => change.kind)).toEqual(changes.map(() => 'create'));
@@ -94,7 +92,7 @@ export function describeOpContract(trial: OpTrial): void {
         expect(hashes(resources)).toEqual(hashes(changes));
       }));
 
-    it('what is compared with nothing is announced as a create, under the same names and with the same values, without a look', () =>
+    it('a diff against empty live state gives the same creates without a request', () =>
       within(trial, async (bench) => {
         const { changes } = await bench.inspect();
         const blind = op.diff(bench.params, { resources: [], outputs: {}, live: op.nothingLive }, bench.call.context);
@@ -103,7 +101,7 @@ export function describeOpContract(trial: OpTrial): void {
         expect(valuesOf(blind)).toEqual(valuesOf(changes));
       }));
 
-    it('a second apply in an unchanged world writes nothing', () =>
+    it('a second apply writes nothing', () =>
       within(trial, async (bench) => {
         const first = await bench.applyAll();
         const before = bench.writes();
@@ -115,7 +113,7 @@ export function describeOpContract(trial: OpTrial): void {
         expect(hashes((second as Done).resources)).toEqual(hashes(first.resources));
       }));
 
-    it('a hash stays while nothing changes: read, looked up and listed again it is the same', () =>
+    it('read, lookup and list return the same stable hash', () =>
       within(trial, async (bench) => {
         const { resources } = await bench.applyAll();
         for (const _ of [1, 2]) {
@@ -124,7 +122,7 @@ export function describeOpContract(trial: OpTrial): void {
         }
       }));
 
-    it('lines that take over what is there change nothing of it (R0.3)', () =>
+    it('adopted lines plan no changes (R0.3)', () =>
       within(trial, async (bench) => {
         if (!op.adopt) return;
         const keys = (await bench.applyAll()).resources.map(({ key }) => key);
@@ -138,7 +136,7 @@ export function describeOpContract(trial: OpTrial): void {
         }
       }));
 
-    it('an apply from a reading that is out of date is refused as "exists", and overwrites nothing', () =>
+    it('an apply from a stale read fails with "exists" and overwrites nothing', () =>
       within(trial, async (bench) => {
         if (trial.secondCreate === 'harmless') return;
         const stale = await bench.inspect();
@@ -148,7 +146,7 @@ export function describeOpContract(trial: OpTrial): void {
         expect(hashes((await bench.inspect()).reading.resources)).toEqual(hashes(resources));
       }));
 
-    it('lookup finds what apply made, by id and by key', () =>
+    it('lookup finds a created resource by id and by key', () =>
       within(trial, async (bench) => {
         for (const made of (await bench.applyAll()).resources) {
           expect(await op.lookup(remembered(made), bench.call)).toMatchObject({ key: made.key, id: made.id, hash: made.hash });
@@ -156,27 +154,25 @@ export function describeOpContract(trial: OpTrial): void {
         }
       }));
 
-    it('lookup of an id that is not there is undefined, even where another thing has the key', () =>
+    it('lookup of an unknown id returns undefined even if the key exists', () =>
       within(trial, async (bench) => {
         const [made] = (await bench.applyAll()).resources;
         expect(await op.lookup(remembered({ ...made, key: made?.key ?? '', id: 'never-was' }), bench.call)).toBeUndefined();
       }));
 
-    it.each(['loseNextAnswer', 'answerNonsense'] as const)(
-      'a create whose answer is lost (%s) is found again by its key, with the hash that was foretold',
-      (fault) =>
-        within(trial, async (bench) => {
-          const { reading, changes } = await bench.inspect();
-          bench[fault]();
-          await expect(op.apply(bench.params, reading, changes, bench.call)).rejects.toMatchObject({
-            problem: { code: expect.stringMatching(/^PROVIDER_(TRANSIENT|RESPONSE)$/) },
-          });
-          for (const change of changes)
-            expect(await op.lookup(remembered({ key: change.key, recall: change.recall }), bench.call)).toMatchObject({ hash: change.hash });
-        }),
+    it.each(['loseNextAnswer', 'answerNonsense'] as const)('after a lost create response (%s), lookup by key returns the expected hash', (fault) =>
+      within(trial, async (bench) => {
+        const { reading, changes } = await bench.inspect();
+        bench[fault]();
+        await expect(op.apply(bench.params, reading, changes, bench.call)).rejects.toMatchObject({
+          problem: { code: expect.stringMatching(/^PROVIDER_(TRANSIENT|RESPONSE)$/) },
+        });
+        for (const change of changes)
+          expect(await op.lookup(remembered({ key: change.key, recall: change.recall }), bench.call)).toMatchObject({ hash: change.hash });
+      }),
     );
 
-    it('destroy removes what it is given, and once more is success', () =>
+    it('destroy removes the resource and is idempotent', () =>
       within(trial, async (bench) => {
         const { resources } = await bench.applyAll();
         for (const round of [1, 2]) {
@@ -185,7 +181,7 @@ export function describeOpContract(trial: OpTrial): void {
         }
       }));
 
-    it('immediate outputs are the declared ones, and a later read gives them too', () =>
+    it('apply and read both return the declared immediate outputs', () =>
       within(trial, async (bench) => {
         const { outputs } = await bench.applyAll();
         const immediate = Object.entries(declared(trial)).filter(([, spec]) => spec.available === 'immediate');
@@ -193,7 +189,7 @@ export function describeOpContract(trial: OpTrial): void {
         expect((await bench.inspect()).reading.outputs).toEqual(outputs);
       }));
 
-    it('keys, ids, labels, identity and shown changes carry neither secret nor credential', () =>
+    it('keys, ids, labels, identity and diffs contain no secrets or credentials', () =>
       within(trial, async (bench) => {
         const { changes } = await bench.inspect();
         const { resources, outputs } = await bench.applyAll();
@@ -216,12 +212,12 @@ const declared = ({ op, params }: OpTrial) => declaredOutputs(op, params);
 
 type Done = Extract<Applied, { done: true }>;
 
-/** A world with the op's calls prepared. */
+/** A provider with the op's parameters and call prepared. */
 interface Bench extends TrialWorld {
   readonly params: ResolvedParams;
   readonly call: OpCall;
   inspect(): Promise<{ reading: Reading<unknown>; changes: readonly ResourceChange[] }>;
-  /** Reads, diffs and applies until it is done, as a job that comes back does. */
+  /** Repeats read, diff and apply until done, as a requeued job does. */
   applyAll(): Promise<Done>;
 }
 
@@ -254,7 +250,7 @@ async function benchOf({ op, params: written, secrets = {} }: OpTrial, world: Tr
   return { ...world, params, call, inspect, applyAll };
 }
 
-/** What the engine does with a line whose every value is known. */
+/** Resolves parameters as the engine does once all values are known. */
 export function resolve(params: Params, secrets: Readonly<Record<string, string>> = {}): ResolvedParams {
   return Object.fromEntries(Object.entries(params).map(([name, value]) => [name, leafOf(value, secrets)]));
 }

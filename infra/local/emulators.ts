@@ -16,7 +16,7 @@ import { s3Server } from './s3/s3-server.ts';
 import { openVault, type Vault } from './secrets/vault.ts';
 import type { Machines } from './states/machines.ts';
 
-/** The services of AWS that function code calls. */
+/** The emulated AWS services. */
 export interface Emulators {
   readonly dataPlane: DataPlane;
   readonly objects: ObjectStore;
@@ -28,7 +28,7 @@ export interface Emulators {
   stop(): Promise<void>;
 }
 
-/** Starts them, in memory or below the folder of the options. `bus` receives what is put on an event bus, `machines` and `builds` run what is started. */
+/** Starts the emulators, with state in memory or in `folder`. */
 export async function startEmulators(
   { folder, ports = {}, secrets = {} }: LocalStackOptions,
   bus: Bus,

@@ -7,7 +7,7 @@ import type { Mappings } from './sqs/mappings.ts';
 import type { Machines } from './states/machines.ts';
 
 export interface IdleOptions {
-  /** Real milliseconds after which the stack counts as hung (default 300,000). */
+  /** Timeout in real milliseconds. Defaults to 300,000. */
   readonly withinMs?: number;
   /** True: messages that are not due yet do not count. */
   readonly ignoreDelayed?: boolean;
@@ -19,23 +19,21 @@ export interface Busy {
   readonly builds: Pick<Builds, 'running'>;
   readonly mappings: Pick<Mappings, 'fed'>;
   readonly emulators: { readonly dataPlane: Pick<DataPlane, 'depths' | 'nextDue'> };
-  /** Receipt handles of messages that wait for redelivery; undefined unless the stack skips waits. */
+  /** Receipt handles of messages awaiting redelivery. Set only with `skipWaits`. */
   readonly failedReceipts: ReadonlySet<string> | undefined;
 }
 
 const lookEveryMs = 10;
 
 /**
- * Resolves when no function or build runs, no execution moves and every queue that feeds a function is empty; queues that feed none (dead
- * letters) and executions that wait for a token do not matter.
- *
- * @throws Error naming what is left when the time is over.
+ * Waits until no function, build or execution is active and all consumed queues are empty. Ignores executions waiting for a token.
+ * @throws Error on timeout, listing the remaining work.
  */
 export async function becomeIdle(busy: Busy, { withinMs = 300_000, ignoreDelayed = false }: IdleOptions = {}): Promise<void> {
   const end = performance.now() + withinMs;
   for (;;) {
     const due = await nextDue(busy);
-    // In this order: a function, or an execution, sends its messages before it ends or parks, so none can appear unseen between the looks.
+    // Check producers before queues. They send before finishing, so no message can be missed between the checks.
     const running = busy.functions.running();
     const moving = busy.machines.moving();
     const building = busy.builds.running();
@@ -43,7 +41,7 @@ export async function becomeIdle(busy: Busy, { withinMs = 300_000, ignoreDelayed
     if (running === 0 && moving === 0 && building === 0 && queues.length === 0) return;
     if (performance.now() > end) {
       throw new Error(
-        `the stack is not idle after ${withinMs} ms: ${running} invocations, ${moving} moving executions, ${building} builds, messages in ${queues.join(', ') || 'no queue'}`,
+        `the local emulator is not idle after ${withinMs} ms: ${running} invocations, ${moving} active executions, ${building} builds, messages in ${queues.join(', ') || 'no queue'}`,
       );
     }
     skipTo(due);

@@ -1,10 +1,7 @@
 import { once } from 'node:events';
 import { type Attached, acquireFolder, acquireOrAttach } from './lock-file.ts';
 
-/**
- * A process that wants a folder: `<folder> acquire|attach [word]`. It prints one JSON line of what it got (a holder shares the
- * word), and keeps it until its input ends.
- */
+/** Usage: `<folder> acquire|attach [value to share]`. Prints the result as JSON and holds the lock until stdin closes. */
 const [folder = '', wish = 'acquire', word = ''] = process.argv.slice(2);
 const how = { command: `contender ${wish}` };
 const answer = wish === 'attach' ? await acquireOrAttach(folder, how) : await acquireFolder(folder, how);

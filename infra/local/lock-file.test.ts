@@ -50,8 +50,8 @@ const hold = async (): Promise<Held> => {
   return answer;
 };
 
-describe('a folder has one holder', () => {
-  test('whose pid, start, command and port stand in the one lock file, which only its owner can read', async () => {
+describe('the state folder lock', () => {
+  test('records pid, start time, command and port in an owner-only file', async () => {
     const held = await hold();
     const [file = ''] = lockFiles();
     expect(lockFiles()).toHaveLength(1);
@@ -61,13 +61,13 @@ describe('a folder has one holder', () => {
     await held.release();
   });
 
-  test('and the next one after a release', async () => {
+  test('can be acquired after a release', async () => {
     await (await hold()).release();
     await (await hold()).release();
     expect(lockFiles()).toEqual(['lock.2']);
   });
 
-  test('and a fresh one when it was killed', async () => {
+  test('can be acquired after its holder is killed', async () => {
     const first = await contender('acquire');
     expect(first.got.held).toBe(true);
     expect((await acquireFolder(folder, { command: 'test' })).held).toBe(false);
@@ -75,7 +75,7 @@ describe('a folder has one holder', () => {
     await (await hold()).release();
   });
 
-  test('and exactly one of several that find it dead at the same moment', async () => {
+  test('goes to exactly one contender for a dead holder', async () => {
     for (const round of [1, 2, 3]) {
       const all = await Promise.all(Array.from({ length: 4 }, () => contender('acquire')));
       const holders = all.filter(({ got }) => got.held);
@@ -85,7 +85,7 @@ describe('a folder has one holder', () => {
     }
   });
 
-  test('which is not a later process that happens to have its pid', async () => {
+  test('detects pid reuse', async () => {
     await (await hold()).release();
     const [file = ''] = lockFiles();
     const record = JSON.parse(readFileSync(join(folder, file), 'utf8'));
@@ -116,7 +116,7 @@ describe('a command that finds the folder taken', () => {
     expect((await next).got.held).toBe(true);
   });
 
-  test('counts no longer as attached when it dies', async () => {
+  test('is detached when it dies', async () => {
     const held = await hold();
     held.share({});
     const guest = await contender('attach');
@@ -127,7 +127,7 @@ describe('a command that finds the folder taken', () => {
     await held.release();
   });
 
-  test('and cannot read the lock file is refused', async () => {
+  test("is refused without the lock file's token", async () => {
     const held = await hold();
     held.share({ WORD: 'hello' });
     const answer = await acquireFolder(folder, { command: 'test' });

@@ -9,35 +9,33 @@ import { isAlive, listens, processStart } from './lock/process-start.ts';
 
 export type { Attachment } from './lock/attach.ts';
 
-/** The folder is ours: nobody else opens what lies in it. */
+/** This process holds the state folder's lock. */
 export interface Held {
   readonly held: true;
   readonly port: number;
-  /** Tells attached commands where the stack is. Until then they wait. */
+  /** Publishes the emulator's endpoints to attached commands, which wait until then. */
   share(environment: Readonly<Record<string, string>>): void;
-  /** Commands attached now. */
   attached(): number;
-  /** Waits until no command is attached, takes no more, and resolves: now the stack can be stopped. */
+  /** Resolves when no command is attached and no more can attach, so the emulator can stop. */
   alone(): Promise<void>;
-  /** Lets the next process have the folder, also when something is attached still. Call it when the stack has stopped. */
+  /** Releases the lock, even if commands are attached. Call it after stopping the emulator. */
   release(): Promise<void>;
 }
 
-/** Somebody else has it, and we use it with them. */
+/** Another process holds the lock, and this one uses its emulator. */
 export interface Attached extends Attachment {
   readonly held: false;
   readonly holder: LockRecord;
 }
 
-/** Somebody else has it. */
 export interface HeldByOther {
   readonly held: false;
   readonly holder: LockRecord;
 }
 
 /**
- * Takes the folder unless a living process has it. One lock file in it, `lock.<n>`, names the holder (pid, start, command)
- * and its local port; a holder that died is replaced, by one process even when several notice at once.
+ * Locks the folder unless a live process holds it. The file `lock.<n>` records the holder and its port. If the holder has died, exactly one
+ * contender takes over.
  */
 export async function acquireFolder(folder: string, { command }: { command: string }): Promise<Held | HeldByOther> {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
@@ -75,9 +73,8 @@ async function releaseFolder(folder: string, own: Lock, endpoint: HolderEndpoint
 }
 
 /**
- * Takes the folder, or attaches to whoever has it; waits while a holder is leaving.
- *
- * @throws LockkeeperError STATE_FOLDER when a holder neither answers nor leaves for `withinMs`.
+ * Locks the folder or attaches to its holder, waiting if the holder is shutting down.
+ * @throws LockkeeperError STATE_FOLDER if the holder neither responds nor exits within `withinMs`.
  */
 export async function acquireOrAttach(folder: string, how: { command: string; withinMs?: number }): Promise<Held | Attached> {
   const end = Date.now() + (how.withinMs ?? 30_000);
@@ -91,13 +88,13 @@ export async function acquireOrAttach(folder: string, how: { command: string; wi
   }
 }
 
-/** Where the system does not tell processes of one id apart, an endpoint that is not there does. */
+/** Without a process start time to detect pid reuse, checks whether the holder's port is listening. */
 async function isHeld(record: LockRecord): Promise<boolean> {
   if (record.released || !isAlive(record.pid, record.processStart)) return false;
   return record.processStart !== undefined || (await listens(record.port));
 }
 
 function unanswered(folder: string, { pid, startedAt, command }: LockRecord): LockkeeperError {
-  const message = `${folder} is in use by process ${pid} (${command}, since ${startedAt}), which does not answer`;
-  return new LockkeeperError({ code: 'STATE_FOLDER', message, hint: 'End that process, or name another folder with --state-dir.' });
+  const message = `${folder} is in use by process ${pid} (${command}, since ${startedAt}), which is not responding`;
+  return new LockkeeperError({ code: 'STATE_FOLDER', message, hint: 'Stop that process, or use another folder with --state-dir.' });
 }

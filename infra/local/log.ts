@@ -1,2 +1,2 @@
-/** Where the stack says what a person would look up in CloudWatch: failed batches, timed-out functions, errors of emulators. */
+/** Receives emulator diagnostics, such as failed batches and function timeouts. */
 export type LocalLog = (message: string, error?: unknown) => void;

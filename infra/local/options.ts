@@ -3,7 +3,7 @@ import type { HandlerLoader } from './lambda/runner.ts';
 import type { LocalLog } from './log.ts';
 import type { SynthesizedTemplate } from './template/template.ts';
 
-/** Ports to listen on; a free one where none is given. A second start in a process whose modules keep their clients wants the first one's. */
+/** Ports to listen on. Defaults to free ones. Reuse the ports when restarting in a process that has cached SDK clients. */
 export interface LocalPorts {
   readonly dynamodb?: number;
   readonly sqs?: number;
@@ -27,18 +27,18 @@ export interface LocalStackOptions {
   readonly secrets?: Readonly<Record<string, string>>;
   /** Entries that run in processes of their own instead of in this one. */
   readonly isolated?: readonly IsolatedFunction[];
-  /** What builds run, by the name that their project has (`lockkeeper:program` in its metadata): a file for node. */
+  /** Build scripts, keyed by each project's `lockkeeper:program` metadata. */
   readonly programs?: Readonly<Record<string, { readonly file: string; readonly execArgv?: readonly string[] }>>;
-  /** Folders in which builds look for programs, as `PATH` has them; those of this process where absent. */
+  /** `PATH` for builds. Defaults to this process's. */
   readonly buildPath?: string;
   readonly ports?: LocalPorts;
-  /** False: no timers; schedules run by `fire` alone. */
+  /** If false, schedules run only when `fire` is called. */
   readonly schedules?: boolean;
   /** True: `idle` advances the clock (clock.ts) over delays and visibility time-outs instead of waiting for them. */
   readonly skipWaits?: boolean;
   /** The account's quota of concurrent Lambda executions (default 1,000). */
   readonly accountConcurrency?: number;
   readonly log?: LocalLog;
-  /** How long `stop` waits for running invocations (default 5,000), and then for builds that it has asked to end (default 50,000), in milliseconds. */
+  /** Milliseconds that `stop` waits for invocations (default 5,000) and then for builds (default 100,000). */
   readonly stopWithinMs?: number;
 }

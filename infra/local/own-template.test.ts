@@ -7,7 +7,7 @@ import { type LocalStack, startLocalStack } from './stack.ts';
 let stack: LocalStack | undefined;
 afterEach(() => stack?.stop());
 
-test('the stack that is deployed starts here, and its webhook route leads to its function', async () => {
+test('the production template starts locally and routes webhooks to its function', async () => {
   const answering = async () => async () => ({ statusCode: 202, body: process.env['AWS_LAMBDA_FUNCTION_NAME'] });
   stack = await startLocalStack({
     template: synthesizeTemplate({ timing: awsTiming }),

@@ -1,6 +1,6 @@
 import type { Declaration, Template } from './template/template.ts';
 
-/** Hand-written templates for the tests of this folder. Each part is what CDK would synthesize, without what is inert here. */
+/** Minimal template fragments for emulator tests, in the form CDK synthesizes. */
 export const templateOf = (...parts: readonly Readonly<Record<string, Declaration>>[]): Template => ({ Resources: Object.assign({}, ...parts) });
 
 export interface FunctionParts {

@@ -26,7 +26,7 @@ const keyOf = async (stack: LocalStack): Promise<string | undefined> => {
   return (await client.send(new GetSecretValueCommand({ SecretId: 'key' }))).SecretString;
 };
 
-test('items, objects, generated secrets and queued messages are there after the next start', async () => {
+test('items, objects, generated secrets and messages survive a restart', async () => {
   const first = await startLocalStack({ template, folder, handlers: { worker: async () => async () => undefined } });
   await dynamodbOf(first).send(new PutItemCommand({ TableName: first.physical('State'), Item: item }));
   await s3Of(first).send(new PutObjectCommand({ Bucket: first.physical('Objects'), Key: 'k', Body: 'v' }));

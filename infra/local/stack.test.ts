@@ -19,7 +19,7 @@ async function start(options: LocalStackOptions): Promise<LocalStack> {
 }
 
 describe('everything comes from the template', () => {
-  test('a queue, a rule and a variable that are added to it are there locally', async () => {
+  test('an added queue, rule and variable are emulated', async () => {
     const template = templateOf(functionNamed('Worker'), jobsFor('Worker'));
     template.Resources['Audit'] = { Type: 'AWS::SQS::Queue' };
     template.Resources['Bus'] = { Type: 'AWS::Events::EventBus', Properties: { Name: 'release' } };
@@ -44,7 +44,7 @@ describe('everything comes from the template', () => {
     expect(running.events().map((event) => event['detail-type'])).toEqual(['run failed', 'run complete']);
   });
 
-  test('a type nobody here knows stops the start with its logical id, and nothing stays open', async () => {
+  test('an unsupported type fails startup with its logical id and cleans up', async () => {
     const template = templateOf({ Stream: { Type: 'AWS::Kinesis::Stream' } });
     await expect(startLocalStack({ template, handlers: {} })).rejects.toMatchObject({
       code: 'TEMPLATE_UNSUPPORTED',
@@ -61,7 +61,7 @@ describe('everything comes from the template', () => {
 const credentials = { accessKeyId: 'test', secretAccessKey: 'test' };
 
 describe('functions', () => {
-  test('get their event through JSON and answer through JSON', async () => {
+  test('have their event and result serialized as JSON', async () => {
     const running = await start({
       template: templateOf(functionNamed('Echo')),
       handlers: { echo: async () => async (event: { at: unknown }) => ({ got: event.at, gone: undefined, when: new Date(0) }) },
@@ -69,7 +69,7 @@ describe('functions', () => {
     expect(await running.invoke('echo', { at: new Date(0) })).toEqual({ got: '1970-01-01T00:00:00.000Z', when: '1970-01-01T00:00:00.000Z' });
   });
 
-  test('see their own variables, the endpoints, and what the caller adds, which wins', async () => {
+  test('see their variables, the endpoints and caller overrides', async () => {
     const running = await start({
       template: templateOf(functionNamed('A', { variables: { MINE: 'a', TTL: '900' } }), functionNamed('B', { variables: { MINE: 'b' } })),
       handlers: { a: async () => async () => ({ ...process.env }), b: async () => async () => process.env['MINE'] },
@@ -80,7 +80,7 @@ describe('functions', () => {
     expect(process.env['MINE']).toBeUndefined();
   });
 
-  test('invoked by a schedule get its input, and a failed attempt is repeated as often as the template says', async () => {
+  test("receive a schedule's input and are retried as configured", async () => {
     const inputs: unknown[] = [];
     const running = await start({
       template: templateOf(functionNamed('Sweep'), {
@@ -102,7 +102,7 @@ describe('functions', () => {
     expect(inputs).toEqual([{ kind: 'sweep' }, { kind: 'sweep' }]);
   });
 
-  test('invoked by a schedule are told when it was to happen, and what this stack cannot put into an input is refused', async () => {
+  test('receive the scheduled time; other context attributes are rejected', async () => {
     const inputs: { readonly at: string }[] = [];
     const scheduled = (input: string) =>
       start({
@@ -131,7 +131,7 @@ describe('secrets', () => {
     Hook: { Type: 'AWS::SecretsManager::Secret', Properties: { Name: 'lockkeeper/hook' } },
   });
 
-  test('are generated where the template says so, given by the caller, and not there otherwise', async () => {
+  test('exist only if generated or supplied', async () => {
     const running = await start({ template, handlers: {}, secrets: { 'lockkeeper/preview/TOKEN': 'given' } });
     const client = new SecretsManagerClient({ endpoint: running.environment['AWS_ENDPOINT_URL_SECRETS_MANAGER'] ?? '', region: 'us-east-1', credentials });
     const read = async (SecretId: string) => (await client.send(new GetSecretValueCommand({ SecretId }))).SecretString;
@@ -159,7 +159,7 @@ describe('the table', () => {
     expect(answers.filter(({ status }) => status === 'fulfilled')).toHaveLength(1);
   });
 
-  test('goes on after a client that went away in the middle of a request', async () => {
+  test('survives a client disconnecting mid-request', async () => {
     const running = await start({ template: templateOf(table), handlers: {} });
     await breakOff(running.ports.dynamodb);
     await dynamodbOf(running).send(new UpdateItemCommand({ TableName: running.physical('State'), Key: { pk: { S: 'a' }, sk: { S: 'b' } } }));
@@ -175,7 +175,7 @@ async function breakOff(port: number): Promise<void> {
   await once(socket, 'close');
 }
 
-test('AWS requests are counted by service and operation, those of pollers apart', async () => {
+test('AWS requests are counted by caller, service and operation', async () => {
   const running = await start({
     template: templateOf(functionNamed('Worker'), jobsFor('Worker'), table, bucket),
     handlers: { worker: async () => async () => undefined },
@@ -206,7 +206,7 @@ test('a batch that fails is logged with the function and the queue', async () =>
   expect(lines).toEqual(['Worker: a batch of lockkeeper-Jobs failed: Error: broken']);
 });
 
-test('idle that is not reached says what is left', async () => {
+test('an idle timeout reports the remaining work', async () => {
   const gate = Promise.withResolvers<void>();
   const running = await start({ template: templateOf(functionNamed('Worker'), jobsFor('Worker')), handlers: { worker: async () => () => gate.promise } });
   await sendTo(running, 'Jobs', 'x');

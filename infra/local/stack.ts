@@ -27,7 +27,7 @@ import { unsupported } from './template/unsupported.ts';
 
 export type { LocalPorts, LocalStackOptions } from './options.ts';
 
-/** A running stack. Code talks to it through the ordinary SDK clients, told where by `environment`. */
+/** A running local emulator. Point ordinary SDK clients at it with `environment`. */
 export interface LocalStack {
   /** Endpoints, region and credentials for any SDK client outside the functions. */
   readonly environment: Readonly<Record<string, string>>;
@@ -41,7 +41,7 @@ export interface LocalStack {
   functionEnvironment(entry: string): Record<string, string>;
   /** Loads a function ahead of its first invocation. */
   initialize(entry: string): Promise<void>;
-  /** Invokes a function by entry or logical id and waits for its answer. */
+  /** Invokes a function by entry name or logical id and returns its result. */
   invoke(entry: string, event: unknown): Promise<unknown>;
   /** Runs a schedule now. */
   fire(scheduleLogicalId: string): void;
@@ -52,26 +52,25 @@ export interface LocalStack {
   transitions(): number;
   /** Every queue's depth, dead-letter queues included, by logical id. */
   queueDepths(): Promise<Readonly<Record<string, QueueDepth>>>;
-  /** Resolves when no function or build runs, no execution moves and every queue that feeds a function is empty. @throws Error naming what is left in the end. */
+  /** Waits until no work is running or queued. @throws Error on timeout, listing the remaining work. */
   idle(options?: IdleOptions): Promise<void>;
-  /** Whether the stack was started with `skipWaits`. */
   readonly skipsWaits: boolean;
   /**
-   * While the stack only waits: when its next message is due, in epoch milliseconds, or Infinity if there is none.
-   * Undefined while it works, and always without `skipWaits`. That many `hungBuilds` do not count as work.
+   * When the next message is due (epoch ms), or Infinity if there is none. Undefined while work is running, or without `skipWaits`. Up to
+   * `hungBuilds` builds are ignored.
    */
   nextDue(hungBuilds?: number): Promise<number | undefined>;
-  /** Process of an isolated function, the one at work first. */
+  /** Process id of an isolated function, preferring a busy one. */
   pid(entry: string): number | undefined;
-  /** Processes of the builds that are at work. */
+  /** Process ids of running builds. */
   buildPids(): readonly number[];
   /** Events put on a bus, oldest first. */
   events(): readonly BusEvent[];
-  /** Stops everything; running invocations are waited for within a bound, messages in work come back after the next start. */
+  /** Stops after a bounded wait for invocations. In-flight messages are redelivered after a restart. */
   stop(): Promise<void>;
 }
 
-/** A tool that is asked to end finishes what it has begun, and its job still puts its answer: the bucket is there until then. */
+/** S3 stays up this long so that an interrupted tool can finish and its job can store the result. */
 const buildGraceMs = 100_000;
 
 interface Running {
@@ -90,9 +89,8 @@ interface Running {
 }
 
 /**
- * Runs a synthesized template in this process.
- *
- * @throws LockkeeperError TEMPLATE_UNSUPPORTED, with the logical id, for what it does not know; everything started is stopped again.
+ * Runs a synthesized template in this process. Cleans up if startup fails.
+ * @throws LockkeeperError TEMPLATE_UNSUPPORTED with the unsupported resource's logical id.
  */
 export async function startLocalStack(options: LocalStackOptions): Promise<LocalStack> {
   const template = templateSchema.parse(options.template);

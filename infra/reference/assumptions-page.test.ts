@@ -6,13 +6,13 @@ import { assumed, assumptionsIn } from './assumptions-page.ts';
 const root = join(import.meta.dirname, '..', '..');
 
 describe('the assumptions of the fake cloud (R1.9)', () => {
-  it('are told by every fake of a provider', () => {
+  it('are listed for every provider', () => {
     const fakes = globSync('infra/simulator/*/routes.ts', { cwd: root }).sort();
     expect(assumed().map(({ file }) => file)).toEqual(fakes);
-    expect(assumed().filter(({ assumptions, about }) => assumptions.length < 5 || !about.includes('verified: against'))).toEqual([]);
+    expect(assumed().filter(({ assumptions, about }) => assumptions.length < 5 || !/against|based on/.test(about))).toEqual([]);
   });
 
-  it('are numbered from one without a gap, each provider under a letter of its own, and each is marked', () => {
+  it('are numbered consecutively with one letter per provider', () => {
     const letters = assumed().map(({ assumptions }) => {
       const letter = assumptions[0]?.id[0] ?? '';
       expect(assumptions.map(({ id }) => id)).toEqual(assumptions.map((_, at) => `${letter}${at + 1}`));
@@ -31,7 +31,7 @@ describe('the assumptions of the fake cloud (R1.9)', () => {
     expect(assumptionsIn('f', `/**\n * A fake:\n *\n * - X1  ${text}\n */`).assumptions).toEqual([{ id: 'X1', text, verified }]);
   });
 
-  it('stop the page where one does not say', () => {
+  it('must state their verification status', () => {
     expect(() => assumptionsIn('f', '/**\n * A fake:\n *\n * - X1  So it is.\n */')).toThrow('f: X1 does not say whether it is verified');
   });
 });

@@ -4,7 +4,7 @@ import { generatedFrom, page, table } from './markdown.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
-/** One thing that the fake cloud takes for true of a provider (R1.9). */
+/** An assumption that the simulator makes about a provider. */
 export interface Assumption {
   /** A letter for the provider, and a number. */
   readonly id: string;
@@ -13,16 +13,15 @@ export interface Assumption {
   readonly verified: 'yes' | 'no' | 'in part';
 }
 
-/** The assumptions of one fake. */
 export interface Assumed {
-  /** Its file, from the root. */
+  /** Relative to the repository root. */
   readonly file: string;
-  /** What it stands for, and what its assumptions were held against. */
+  /** The simulated API and the sources used for verification. */
   readonly about: string;
   readonly assumptions: readonly Assumption[];
 }
 
-/** Reads what stands at the head of each fake's routes. @throws Error for an assumption that does not say whether it is verified. */
+/** Parses the header comment of each `routes.ts`. @throws Error if an assumption has no verification status. */
 export const assumed = (): readonly Assumed[] =>
   globSync('infra/simulator/*/routes.ts', { cwd: root })
     .sort()
@@ -41,7 +40,7 @@ function assumptionOf(file: string, entry: string): Assumption {
   return { id, text, verified: verdict(file, id, text) };
 }
 
-/** `Verified`, `shape verified`, `is verified` stand for yes; `not verified`, and a `not` after what is verified, for no. */
+/** Derives the status from phrases such as "verified" and "not verified". */
 function verdict(file: string, id: string, text: string): Assumption['verified'] {
   const no = /\bnot verified\b|\bverified\b[^.]*\bnot\b|\bthe rest is not\b|\b(?:status|codes?) \(?\d*\)? ?(?:is )?not\b/i.test(text);
   const yes = /(?<!\bnot )\bverified\b/i.test(text);
@@ -49,18 +48,18 @@ function verdict(file: string, id: string, text: string): Assumption['verified']
   return yes && no ? 'in part' : yes ? 'yes' : 'no';
 }
 
-/** `docs/assumptions.md`: every assumption, and what it rests on. */
+/** Generates `docs/assumptions.md`. */
 export function assumptionsPage(): string {
   const all = assumed();
   const counted = (verified: Assumption['verified']) => all.flatMap(({ assumptions }) => assumptions).filter((one) => one.verified === verified).length;
   return page(
-    generatedFrom('the heads of `infra/simulator/*/routes.ts`'),
-    '# What the fake cloud assumes',
-    `Tests talk to fakes, which share no code with the adapters (R1.8). What each fake takes for true of its provider is numbered, and marked as verified against what the provider publishes, or not: ${counted('yes')} are, ${counted('in part')} in part, ${counted('no')} are not. None was tried against a real account.`,
+    generatedFrom('the header comments of `infra/simulator/*/routes.ts`'),
+    '# Simulator assumptions',
+    `The provider simulators share no code with the adapters. Of their assumptions, ${counted('yes')} are verified against published sources, ${counted('in part')} in part and ${counted('no')} not at all. None was tested against a real account.`,
     ...all.map(
       ({ file, about, assumptions }) =>
         `## \`${file}\`\n\n${about}\n\n${table(
-          ['', 'Assumed', 'Verified'],
+          ['ID', 'Assumption', 'Verified'],
           assumptions.map(({ id, text, verified }) => [id, text, verified]),
         )}`,
     ),

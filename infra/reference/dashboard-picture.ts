@@ -1,4 +1,4 @@
-/** The header pictures of the dashboard: a lock in a canal, in each state, for light and for dark pages. Drawn here, so that they cannot drift apart. */
+/** Generates the dashboard's header images: a canal lock in each state, in light and dark themes. */
 import { type HeaderState, headerStates } from '../../shared/render/dashboard/tally.ts';
 
 type Page = 'light' | 'dark';
@@ -41,12 +41,12 @@ const colours: Readonly<Record<Page, Colours>> = {
 };
 
 const titles: Readonly<Record<HeaderState, string>> = {
-  'first-run': 'An empty lock: nothing has been looked at yet',
+  'first-run': 'An empty lock: no scans yet',
   failing: 'The gate is barred: something failed',
   deploying: 'A boat in the lock: something is being released',
   pending: 'A boat before the gate: something waits to be released',
-  drift: 'Water seeps through the closed gate: something was changed outside',
-  'in-sync': 'The gates are open and the water is level: everything is as it was released',
+  drift: 'A leaking gate: drift detected',
+  'in-sync': 'Open gates: everything is in sync',
 };
 
 /** Heights of the water, from the top, on the left of the gates, between them and on their right. */
@@ -79,7 +79,7 @@ const water = (from: number, to: number, top: number, { water: fill, wave }: Col
   `<path d="M${from} ${top}H${to}V${bed}H${from}z" fill="${fill}"/><path d="M${from} ${top}H${to}" stroke="${wave}" stroke-width="3"/>`;
 
 const post = (x: number, { line }: Colours): string => `<path d="M${x - 5} 40h10V${bed}h-10z" fill="${line}"/>`;
-/** A leaf that shuts the canal, or one that stands open along it. */
+/** Draws an open or closed gate. */
 const leaf = (x: number, shut: boolean, colour: string): string =>
   shut ? `<path d="M${x - 3} 56h6V${bed}h-6z" fill="${colour}"/>` : `<path d="M${x} 46h34" stroke="${colour}" stroke-width="6" stroke-linecap="round"/>`;
 

@@ -4,41 +4,40 @@ import { runStatuses } from './statuses.ts';
 
 type Consequence = CodeEntry['consequence'];
 
-/** In the order of the page: what happens next to whatever meets the code. */
+/** Sections in page order, by the effect of the error. */
 const groups: Readonly<Record<Consequence, { readonly title: string; readonly about: string }>> = {
-  refused: { title: 'Refused before anything runs', about: 'Nothing was written anywhere. Change what the message names and start again.' },
+  refused: { title: 'Rejected before the run', about: 'Nothing was changed. Fix the problem and run the command again.' },
   'line-failed': {
-    title: 'A line fails or is refused',
+    title: 'Line failures',
     about:
-      'No further line starts, running ones finish, and what this run created is removed again; a destroy goes on with what does not depend on the line. `EXTERNAL_FAILED` is the exception: the lines that wait for the event are skipped, and nothing is undone.',
+      'No new lines start, running lines finish, and resources created by the run are rolled back. A destroy continues with independent lines. `EXTERNAL_FAILED` skips the waiting lines and rolls nothing back.',
   },
   'run-failed': {
-    title: 'The run fails',
-    about: 'Not the fault of one line. What it had begun is in the ledger: the next run of the scope finishes or undoes it.',
+    title: 'Run failures',
+    about: 'Unfinished work is recorded in the ledger. The next run in the scope completes or undoes it.',
   },
-  again: { title: 'It comes back by itself', about: 'The job is put off, not failed.' },
-  fenced: { title: 'The lease is held or lost', about: 'Somebody else is at work in the scope. Nothing is forced, and nothing needs to be.' },
-  note: { title: 'A note', about: 'The command ends with 0.' },
+  again: { title: 'Automatic retries', about: 'The job is delayed and retried.' },
+  fenced: { title: 'Lease conflicts', about: 'Another run holds the scope. No manual unlock is needed.' },
+  note: { title: 'Warnings', about: 'The command exits with 0.' },
 };
 
 const exits = `
-| Exit | Means |
+| Exit | Meaning |
 |---|---|
-| 0 | done, or nothing to do; lines may wait for an outside event |
+| 0 | success; lines may still be waiting for an external event |
 | 1 | a line or the run failed |
-| 2 | refused before anything ran |
-| 3 | a lease is held by another run, or was lost to one |
-| 130 | interrupted with Ctrl-C: the run stays where it is |
+| 2 | rejected before the run, or waiting for a manual step |
+| 3 | another run holds or took over the lease |
+| 130 | interrupted with Ctrl-C; the run is not canceled |
 
-The code of a problem decides the exit only where the run stopped before any line was worked on. Once lines ran, a failed run
-ends with 1 whatever code its lines have, and one that lost its lease with 3.`;
+An error's own exit code applies only if no line has started. After that, a failed run exits with 1, or 3 if it lost its lease.`;
 
-/** `docs/errors.md`: every code, by what happens next. */
+/** Generates `docs/errors.md`. */
 export function errorsPage(): string {
   return page(
     generatedFrom('`shared/errors/codes.ts`'),
-    '# Codes and exit codes',
-    'Whatever Lockkeeper refuses or fails has a code. It stands in the terminal, in the comment and the check of a pull request, in receipts, and under `error.code` with `--json`. The message beside it names the line, the file and the place; a hint there may be more precise than the one here.',
+    '# Errors and exit codes',
+    'Error codes appear in the terminal, pull request comments, checks and receipts, and as `error.code` with `--json`. The hint printed with an error may be more specific than the one here.',
     exits,
     runStatuses(),
     ...Object.entries(groups).map(([consequence, { title, about }]) => `## ${title}\n\n${about}\n\n${codeTable(consequence as Consequence)}`),

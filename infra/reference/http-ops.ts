@@ -1,6 +1,5 @@
-/** What the reference page says about the ops that speak to any JSON API. Its examples are executed by tests. */
+/** Reference text for the HTTP ops. Tests run its examples. */
 
-/** One object, as in the example of `http.resource`. */
 export const resourceExample = `\`\`\`yaml
 version: 1
 providers:
@@ -23,7 +22,6 @@ changes:
     outputs: { token: { path: /token, sensitive: true } }
 \`\`\``;
 
-/** One item of a list, as in the example of `http.list_item`. */
 export const listItemExample = `\`\`\`yaml
 version: 1
 providers:
@@ -41,28 +39,25 @@ changes:
     item: "https://\${ctx.slug}.example"
 \`\`\``;
 
-const shared = [
-  'A path goes below the address of its API. `{name}` in it is a value of `vars` and stands for one step, whatever characters it has; `{id}` is the provider’s id. A field is a top-level name or a pointer ([RFC 6901](https://www.rfc-editor.org/rfc/rfc6901)).',
-  'The host must stand in `http_hosts` of the policy. An address that is not public (private, loopback, link-local, metadata, and IPv6 addresses with an IPv4 one inside) is refused whatever stands there: the name is resolved once for a connection, every answer is judged, and the connection goes to one of them. Redirects are not followed.',
-  'Paths, `vars`, `match` and the name of an item are names: they are stored and shown, and a secret in one is refused (`SECRET_IN_IDENTITY`). What the resource is, is told by the address of the API, its `account` and its name. Other headers, or another variable for the credential, change nothing of that.',
+const commonRules = [
+  'In all `http` ops, paths are relative to `base_url`, and a field is a top-level name or a [JSON Pointer](https://www.rfc-editor.org/rfc/rfc6901).',
+  'The host must be listed in the policy’s `http_hosts`. Private, loopback, link-local, metadata and IPv4-embedding IPv6 addresses are always refused, after DNS resolution. Redirects are not followed.',
+  'A resource is identified by `base_url`, `account`, its path, `vars`, and `match` or item name. These are stored and displayed, so they cannot contain secrets (`SECRET_IN_IDENTITY`).',
 ].join(' ');
 
 export const resourceText = [
-  'One object of any JSON API: the requests that find, make, change and remove it.',
-  shared,
-  'With `find` the object is the one of a list whose fields `match`; several are a mistake (`PARAM_INVALID`). Without it, it is what is at `read.path`. A create sends `match`, `fields` and `create.body` together; one that is refused because the object is there takes nothing over: the next run says `adopt`. `fields` are compared by their JSON and put back by `update`; a line without `update` refuses a difference. What the API never shows belongs into `create.body`: a field that is written and then shown otherwise is an error. A new object is looked at until `ready` says so; nothing waits in place, and after ten minutes the line fails (`WAIT_TIMEOUT`).',
-  'The ledger keeps how the object is found and removed, so that a destroy needs no plan.',
+  'Manages one object in any JSON API.',
+  '`find.match` must select at most one object; without `find`, the object is at `read.path`. A create sends `match`, `fields` and `create.body`. If the object already exists, the create fails and the next plan shows `adopt`. Differences in `fields` are errors unless the line has `update`. The API must return `fields` as written, so put write-only values in `create.body`. An object that never becomes ready fails with `WAIT_TIMEOUT`.',
+  'The ledger stores the lookup and delete requests, so a destroy needs no plan.',
   resourceExample,
 ].join('\n\n');
 
 export const listItemText = [
-  'One item of a list, of a text with separators, or of a map, that is a part of an object and that others write, too.',
-  shared,
-  'The whole collection is read, changed and written, at most three times; order and all other items stay. While it is written the object is locked for every line of every run that writes a part of it; who finds it locked comes back. What is written outside Lockkeeper in that moment is not held off: the look afterwards finds a lost item, not a lost other one. With `shape: map` and `send: field` one entry is sent as a merge patch. Removing the item from an object that is gone is success. The other items are reported as unmanaged.',
+  'Manages one item in a shared list, delimited string or map inside a parent object.',
+  'Lockkeeper reads, modifies and writes the collection, up to three times, preserving other items and their order. A lock excludes other runs, but a simultaneous write by another client can be lost. With `shape: map` and `send: field`, only the entry is sent, as a merge patch. Removal succeeds if the parent is gone. Other items are reported as unmanaged.',
   listItemExample,
 ].join('\n\n');
 
-/** One request, as in the example of `http.action`. */
 export const actionExample = `\`\`\`yaml
 version: 1
 providers:
@@ -83,8 +78,8 @@ changes:
 \`\`\``;
 
 export const actionText = [
-  'One request, for what has to happen once and leaves nothing that could be looked at: a cache is purged, a search index is built.',
-  'Whether it is due is told by the ledger alone, and nothing is ever read: it is sent when its `trigger` is another than the one it was last sent for in this scope. A plan says `run` of one that is due. It is recorded when the API has answered; a death in between sends it once more, so it happens at least once, and exactly once where the API takes an `idempotency_key`. A request that was sent is never rolled back: a run that fails names it. A destroy sends `undo` where there is one, at least once, and forgets the action then. It has no outputs.',
-  shared,
+  'Sends a one-time request, such as a cache purge.',
+  'The request is sent when `trigger` differs from the last one recorded for the scope; the plan then shows `run`. A crash can repeat the request or its `undo`, so set `idempotency_key` if the API supports it. A failed run lists the actions it sent and does not roll them back.',
+  commonRules,
   actionExample,
 ].join('\n\n');

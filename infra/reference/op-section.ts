@@ -13,38 +13,39 @@ interface JsonSchema {
   readonly additionalProperties?: JsonSchema | boolean;
 }
 
-/** One op of the reference page: parameters, outputs, provider block and credential, as the op itself declares them. */
-export function opSection(op: Op, about: string): string {
-  const params = fields(op.params, ['Parameter', 'Required', 'Takes', 'About']);
+/** Renders an op's parameters and outputs. */
+export function opSection(op: Op, about: string, withProvider: boolean): string {
+  const params = fields(op.params, ['Parameter', 'Required', 'Type', 'Description']);
   const outputs =
     Object.keys(op.outputs).length === 0
       ? op.stack
-        ? 'The outputs are those that `outputs` names.'
+        ? 'Outputs are those listed in `outputs`.'
         : 'No outputs.'
       : table(
-          ['Output', 'There', 'About'],
+          ['Output', 'Available', 'Description'],
           Object.entries(op.outputs).map(([name, { available, event, sensitive, about }]) => [
             code(name),
-            available === 'immediate' ? 'at once' : `after the ${event ?? 'outside event'}`,
-            sensitive ? `${about} Sensitive: never shown.` : about,
+            available === 'immediate' ? 'immediately' : `after the ${event ?? 'external event'}`,
+            sensitive ? `${about} Sensitive.` : about,
           ]),
         );
-  return [`### ${code(`${op.adapter}.${op.name}`)}`, about, params ?? 'No parameters.', outputs, block(op) ?? `No provider block.`, credentials(op)].join(
-    '\n\n',
-  );
+  const provider = withProvider
+    ? [block(op) ?? 'No provider block.', credentials(op)]
+    : [`${code(`providers.${op.adapter}`)} takes the same keys as for the previous op.`];
+  return [`### ${code(`${op.adapter}.${op.name}`)}`, about, params ?? 'No parameters.', outputs, ...provider].join('\n\n');
 }
 
 function credentials({ credentials, baseUrl, stack }: Op): string {
-  if (stack) return 'No credential: what the tool is given the policy says.';
-  if (!baseUrl) return 'Credential and address are those of the API’s block.';
+  if (stack) return 'Credentials come from [`stacks`](policy.md#stacks) in the policy, which is required.';
+  if (!baseUrl) return 'The API’s provider block sets the URL and credential.';
   if (credentials.length === 0) return 'No credential.';
   const needed = credentials
     .map(({ variable, createAt }) => (createAt === undefined ? code(variable) : `${code(variable)}, created at <${createAt}>`))
     .join('; ');
-  return `Credential: ${needed}. ${code(baseUrl.variable)} replaces ${code(baseUrl.default)}.`;
+  return `Credential: ${needed}. ${code(baseUrl.variable)} overrides ${code(baseUrl.default)}.`;
 }
 
-/** The properties of a map's schema as a table, those of maps inside it below their own; undefined where it has none. */
+/** Renders a schema's properties, including nested ones. Undefined if there are none. */
 function fields(schema: z.ZodType, head: readonly string[]): string | undefined {
   const rows = rowsOf(z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }) as JsonSchema, '');
   return rows.length === 0 ? undefined : table(head, rows);
@@ -57,25 +58,24 @@ function rowsOf({ properties = {}, required = [] }: JsonSchema, above: string): 
   ]);
 }
 
-/** A block that is one of several by name: its keys stand below `<api>`. */
+/** Renders the provider block's keys, under `<api>` for adapters with named APIs. */
 function block({ adapter, provider }: Op): string | undefined {
   const { additionalProperties: each } = z.toJSONSchema(provider, { io: 'input', unrepresentable: 'any' }) as JsonSchema;
-  const head = (of: string) => [`Key of ${code(of)}`, 'Required', 'Takes', 'About'];
+  const head = (of: string) => [`Key of ${code(of)}`, 'Required', 'Type', 'Description'];
   if (typeof each !== 'object') return fields(provider, head(`providers.${adapter}`));
   return table(head(`providers.${adapter}.<api>`), rowsOf(each, ''));
 }
 
 const kinds: Readonly<Record<string, string>> = { string: 'text', object: 'map', array: 'list', integer: 'number' };
 
-/** What a parameter takes, in words. */
 function takes(property: JsonSchema): string {
-  if (typeof property.additionalProperties === 'object') return `map of names to ${takes(property.additionalProperties)}`;
+  if (typeof property.additionalProperties === 'object') return `map of ${takes(property.additionalProperties)}`;
   const choices = property.anyOf ?? [property];
   const enumeration = choices.flatMap((choice) => choice.enum ?? []);
   if (enumeration.length > 0)
     return [...enumeration.map((one) => code(String(one))), ...(choices.some(({ type }) => type === 'array') ? ['list'] : [])].join(', ');
-  if (choices.some((choice) => choice.$ref?.endsWith('/tree'))) return 'values, lists and maps of values';
+  if (choices.some((choice) => choice.$ref?.endsWith('/tree'))) return 'any value';
   const types = choices.flatMap((choice) => choice.anyOf ?? [choice]).flatMap((choice) => choice.type ?? ('const' in choice ? 'boolean' : []));
   const forms = choices.some((choice) => choice.$ref?.endsWith('/from'));
-  return `${[...new Set(types.map((type) => kinds[type] ?? type))].join(', ')}${forms ? ' or a value form' : ''}`;
+  return `${[...new Set(types.map((type) => kinds[type] ?? type))].join(', ')}${forms ? ', reference' : ''}`;
 }

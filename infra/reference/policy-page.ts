@@ -1,10 +1,9 @@
-import type { z } from 'zod';
 import { policyFile } from '../../shared/policy/policy-file.ts';
 import { readPolicy } from '../../shared/policy/read.ts';
 import { defaultExpires, maxExpires, policyParts } from '../../shared/policy/schema.ts';
-import { code, generatedFrom, page, table } from './markdown.ts';
+import { code, generatedFrom, keyTable, page, table } from './markdown.ts';
 
-/** A policy in a page. The word after `yaml` tells it from a plan, for the tests that read every example. */
+/** The tag after `yaml` tells the documentation tests that the example is a policy. */
 const yaml = (text: string, kind = 'policy'): string => `\`\`\`yaml ${kind}\n${text.trim()}\n\`\`\``;
 
 const usual = yaml(`
@@ -50,7 +49,7 @@ environments:
     lease_ttl: 30m
 `);
 
-/** A file with mistakes, shown with what is said of it: the page holds the reader's own words. */
+/** The page shows the real parser's errors for this file. */
 const mistaken = `
 version: 1
 events:
@@ -66,38 +65,38 @@ const problems = (): string =>
     .problems.map(({ code: name, message, at }) => `${at?.file}:${at?.line}:${at?.column} ${name} ${message}`)
     .join('\n');
 
-/** `docs/policy.md`: the policy file in reference form. */
+/** Generates `docs/policy.md`. */
 export function policyPage(): string {
   return page(
     generatedFrom('the policy schema'),
     '# The policy file',
-    'The policy file is `lockkeeper.yaml` at the root of the repository. It says which events touch which environments, who decides, and what the lines of an environment may use. It is read from the **default branch**, whatever commit a run is for: a pull request cannot change the policy it is judged by. Editors read the same rules from [`lockkeeper.schema.json`](lockkeeper.schema.json).',
-    `## Without the file\n\nEverything is optional but \`version\`, and so is the file. Without it a repository is run as if this stood there: secrets are looked for under \`lockkeeper/<environment>/\` and nowhere else, no \`http\` host may be reached, any provider block may be used, and whoever has \`maintain\` or \`admin\` on the repository decides.\n\n${usual}`,
-    `A mistake in the file stops every run with file, line and column, until it is corrected on the default branch. No default takes the place of a policy that somebody wrote and got wrong: not for \`lockkeeper.yml\`, which is called wrongly, and not where the default branch cannot be read. On a terminal without \`--stack\` that branch is read as the remote had it when it was last fetched (\`git fetch origin\`), and only without a remote as this machine has it.`,
-    `## All of it\n\n${whole}`,
-    `## Keys of the file\n\n${keys(policyParts.file)}`,
-    `## Plans\n\n${keys(policyParts.plan)}\n\nWhere \`plans\` is there, it is the whole list: no plan called \`main\` is added to it. Names are unique, and so are paths. What a plan manages is kept under its name: take resources down before a plan leaves the list or changes its name.`,
-    `## Events\n\n${keys(policyParts.events)}\n\nA plan's own \`events\` come first, then those of the file, then the default, each event by itself; \`[]\` is no environment. An event names \`preview\`, \`production\`, or an environment that has a block under \`environments\`, be it \`{}\`. A pull request never touches \`production\`: its code has been reviewed by nobody, and a run reads the secrets of its environment. A push to another branch than the default one touches nothing.`,
-    `## Environments\n\n${keys(policyParts.environment)}`,
-    `### Approvers\n\n${keys(policyParts.approver)}\n\nWhoever decides through a deployed stack is known by their AWS principal alone. \`aws\` is compared with what \`aws sts get-caller-identity\` prints:\n\n${principals}\n\nOne principal is one person in the whole file; a role that several people assume says nothing about who they are.`,
+    '`lockkeeper.yaml`, in the repository root, sets which events run which environments, who approves, and what lines may use. It is always read from the **default branch**, so a pull request cannot change its own policy. Local runs use the last fetched remote default branch, or the local one if there is no remote. Editors can use [`lockkeeper.schema.json`](lockkeeper.schema.json).',
+    `## Defaults\n\nThe file is optional, and only \`version\` is required. By default, secrets come from \`lockkeeper/<environment>/\`, no \`http\` hosts are allowed, any provider block is allowed, and users with \`maintain\` or \`admin\` approve.\n\n${usual}`,
+    'An invalid policy, a file misnamed `lockkeeper.yml` or an unreadable default branch is an error. The defaults do not apply then.',
+    `## Example\n\n${whole}`,
+    `## Top-level keys\n\n${keyTable(policyParts.file)}`,
+    `## Plans\n\n${keyTable(policyParts.plan)}\n\n\`plans\` replaces the default \`main\` plan. Names and paths must be unique. State is stored by name, so destroy a plan's resources before renaming or removing it.`,
+    `## Events\n\n${keyTable(policyParts.events)}\n\nA plan's \`events\` override the top-level ones per event; \`[]\` disables an event. Environments other than \`preview\` and \`production\` need a block under \`environments\`, even an empty one. Pull requests cannot run \`production\`, which would expose its secrets to unreviewed code. Pushes to non-default branches start nothing.`,
+    `## Environments\n\n${keyTable(policyParts.environment)}`,
+    `### Approvers\n\n${keyTable(policyParts.approver)}\n\nA CLI approval is attributed by matching \`aws\` with the ARN from \`aws sts get-caller-identity\`:\n\n${principals}\n\nEach principal must map to one person throughout the file.`,
     sessionNames,
     channels,
-    `### Who decides\n\nPeople are counted by their GitHub login, whatever they answer through, and looked up when the answer is judged: by the step that tends the question, and once more right before anything is applied. Somebody who has lost the role, the team or the access meanwhile is not counted any more ([why](adr/0058-people-are-counted.md)). \`required\` people must approve; one rejection ends the run. The author of the commit and whoever triggered the run do not count, unless \`allow_self\` says so; they may still reject. A run that writes several protected environments asks once: whoever answers must be allowed to in each, and the most that one of them requires is required. At a person’s own machine their own word is enough.`,
-    `### Looking again\n\nWith \`recheck\` every line is inspected once more between the decision and the first write, and a plan that would be different now is asked about again. Whatever it says, each line’s own changes must be among the approved ones right before they are written.`,
-    `### Teams\n\n${keys(policyParts.team)}\n\nA team belongs to the organization that owns the repository. Who is in it is looked up when a decision is judged, and where GitHub does not answer nobody of it counts. Its members answer on GitHub; whoever of them answers through AWS or in Slack needs an entry with \`aws\` or \`slack\` in some environment, which says who they are and makes them an approver of that environment alone.`,
-    `### Credentials\n\nA provider’s credential is called by its variable, and is looked for as \`lockkeeper/<environment>/<variable>\`. With \`credentials\`, a line whose adapter needs another one is refused before any is read. A variable that a provider block names itself (\`…_env\`) may stand in \`credentials\` or, as \`env://NAME\`, in \`secrets\`.`,
-    `### Leases\n\nA run holds its scope by a lease, renewed while it works; after a worker’s death the scope is free when the lease has run out. \`lease_ttl\` is of runs that apply in that environment. It is refused below five minutes and below nine times the line time-out the stack was deployed with, which only that stack knows: \`lockkeeper validate\` holds it to five minutes.`,
-    `### Slack\n\n${keys(policyParts.slack)}`,
-    `### Stacks\n\n${keys(policyParts.stacks)}\n\nA [stack](stacks.md) is a line whose op runs an infrastructure tool: \`terraform.root\`, \`pulumi.stack\`. The tool runs the code of the commit, so an environment without this block has none. Its environment holds what stands here and nothing of Lockkeeper’s own.`,
-    `### Drift\n\n${keys(policyParts.drift)}\n\nWhat may differ:\n\n${keys(policyParts.ignored)}`,
-    `### Secrets\n\n\`env://NAME\` is looked for under the prefix of the run's own environment, so that no line can name another environment's secret, listed or not. \`*\` stands for any characters, none included.\n\nAn address of another source could be anybody's: \`aws-sm://\` and \`ssm://\` need no entry where they name something under \`lockkeeper/<environment>/\`, and must be listed anywhere else, as \`doppler://\` and \`op://\` must be. What lies under \`lockkeeper/\` for another environment, or for Lockkeeper itself, no entry opens.`,
-    `### Provider blocks\n\nA plan's provider block is allowed when it holds one of the blocks listed for its adapter: every key of that one, with the same value, maps inside it alike. It may hold more. An adapter that has no block of its own is allowed with \`[{}]\`. Values are compared as they are written: a project that plans name by its id and by its name needs a block for each.`,
-    `### Hosts\n\nA host is that of the \`base_url\` an \`http\` line uses, with the port where it is not the usual one of \`http\` or \`https\`. Hosts are listed one by one. A line whose host cannot be told from the plan (\`base_url_env\`) is refused.`,
-    `### Refusals\n\nA line that uses what its environment does not allow ends the run with \`POLICY_DENIED\`, before any secret is read. The message names the line, what it may not use, and the list to change.`,
-    `## Mistakes\n\n${yaml(mistaken, 'mistaken-policy')}\n\nis refused with every mistake at once:\n\n\`\`\`text\n${problems()}\n\`\`\``,
-    `A mistake stops whatever would make something. What removes goes on: a closed pull request's preview is destroyed, but for a scope that holds lines which were protected when they were last applied, about which nobody can be asked then ([why](adr/0033-a-destroy-under-a-broken-policy.md)).`,
-    `Something that is allowed and hardly does what it seems to (an environment called \`Production\`; \`protected: false\` under \`production\`) is a warning, \`POLICY_DOUBTFUL\`.`,
-    `The file is UTF-8, one YAML 1.2 document, and at most ${policyFile.maxBytes / 1024} KiB. A question stays open for ${code(maxExpires)} at most.`,
+    `### Counting approvals\n\nApprovers are counted by GitHub login across all channels. Eligibility is checked when a decision is processed and again before applying, so a user who has lost access no longer counts. One rejection ends the run. Without \`allow_self\`, the commit author and the user who triggered the run can reject but not approve. A run that writes several protected environments needs approvers eligible in all of them, and the highest \`required\`. A local run needs only its user's approval.`,
+    `### Recheck\n\nEach line's changes are always checked against the approved plan just before they are written. \`recheck\` also inspects all lines before the first write, and requests a new approval if the plan changed.`,
+    `### Teams\n\n${keyTable(policyParts.team)}\n\nThe team must belong to the repository's organization. Its members do not count while GitHub is unavailable. To approve through AWS or Slack, a member needs an approver entry with \`aws\` or \`slack\` in some environment. That entry identifies them everywhere but grants rights only there.`,
+    `### Credentials\n\nProvider credentials are read from \`lockkeeper/<environment>/<variable>\`. If \`credentials\` is set, only those listed are allowed. A variable named in a provider block (\`…_env\`) can be listed there or in \`secrets\`, as \`env://NAME\`.`,
+    `### Leases\n\nA run locks its scope with a lease that it renews. After a crash, the scope is free once the lease expires. \`lockkeeper validate\` checks the five-minute minimum of \`lease_ttl\`. The installation also requires nine times its line timeout.`,
+    `### Slack\n\n${keyTable(policyParts.slack)}`,
+    `### Stacks\n\n${keyTable(policyParts.stacks)}\n\n[Stack lines](stacks.md) (\`terraform.root\`, \`pulumi.stack\`) execute code from the commit, so they require this block. The tool receives these settings and none of Lockkeeper's own environment.`,
+    `### Drift\n\n${keyTable(policyParts.drift)}\n\nIgnore rules:\n\n${keyTable(policyParts.ignored)}`,
+    `### Secrets\n\n\`env://NAME\` always resolves within the run's environment. \`doppler://\` and \`op://\` references must be listed in \`secrets\`, as must \`aws-sm://\` and \`ssm://\` references outside \`lockkeeper/<environment>/\`. \`*\` matches zero or more characters. No entry grants access to Lockkeeper's own secrets or another environment's.`,
+    `### Provider blocks\n\nA plan's provider block must contain every key and value of one listed block, recursively. Extra keys are allowed, so \`[{}]\` allows any block. Values are compared literally: list a project by both ID and name if plans use both.`,
+    `### Hosts\n\nList the host of each \`base_url\`, with its port if non-default. There are no wildcards. A line whose host cannot be determined is refused.`,
+    `### Violations\n\nA violation ends the run with \`POLICY_DENIED\` before any secret is read. The message names the line and the list to change.`,
+    `## Validation errors\n\n${yaml(mistaken, 'mistaken-policy')}\n\nAll errors are reported together:\n\n\`\`\`text\n${problems()}\n\`\`\``,
+    'An invalid policy blocks runs until it is fixed on the default branch. Previews of closed pull requests are still destroyed, unless their lines were protected when last applied and so need approval.',
+    'Likely mistakes, such as an environment named `Production` or `protected: false` under `production`, produce the warning `POLICY_DOUBTFUL`.',
+    `The file is one UTF-8 YAML 1.2 document of up to ${policyFile.maxBytes / 1024} KiB. Approval requests expire after at most ${code(maxExpires)}.`,
   );
 }
 
@@ -114,7 +113,7 @@ const sessionNames = [
 const channels = [
   '### Approval channels',
   table(
-    ['Channel', 'Used by', 'The person is identified by'],
+    ['Channel', 'Used by', 'Identified by'],
     [
       [code('aws'), code('lockkeeper approve <digest> --stack <name>'), 'AWS, from the request’s signature'],
       [code('comment'), `${code('/lockkeeper approve')} on the pull request`, 'GitHub’s API'],
@@ -127,19 +126,11 @@ const channels = [
 ].join('\n\n');
 
 const principals = table(
-  ['Written', 'Is'],
+  ['ARN', 'Matches'],
   [
     [code('arn:aws:iam::<account>:user/<name>'), 'that user'],
-    [code('arn:aws:iam::<account>:role/<name>'), 'every session of that role, whatever its session is called'],
+    [code('arn:aws:iam::<account>:role/<name>'), 'any session of that role'],
     [code('arn:aws:sts::<account>:assumed-role/<role>/<session>'), 'that one session'],
     [code('arn:aws:sts::<account>:federated-user/<name>'), 'that federated user'],
   ],
 );
-
-function keys(schema: z.ZodObject): string {
-  const rows = Object.entries(schema.shape).map(([name, property]) => {
-    const optional = (property as z.ZodType).safeParse(undefined).success;
-    return [code(name), optional ? 'no' : 'yes', (property as z.ZodType).meta()?.description ?? ''];
-  });
-  return table(['Key', 'Required', 'About'], rows);
-}

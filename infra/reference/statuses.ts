@@ -1,4 +1,4 @@
-/** What the reference pages say of statuses, kinds of drift and states of values. The compiler sees to it that none is left out. */
+/** Descriptions of statuses, drift kinds and input states for the reference pages. */
 import { byStatus } from '../../functions/cli/output/exit-code.ts';
 import type { DriftKind } from '../../shared/model/ledger/drift.ts';
 import type { AppliedStatus, InputState, PlannedStatus, RunStatus } from '../../shared/model/run/report.ts';
@@ -6,55 +6,55 @@ import { driftLabels, statusStyles } from '../../shared/render/text/labels.ts';
 import { code, table } from './markdown.ts';
 
 const planned: Readonly<Record<PlannedStatus, string>> = {
-  create: 'It would be made.',
-  delete: 'A removal would take something of it away.',
-  update: 'It would be changed.',
-  adopt: 'It is there, no ledger knows it, and the line would take it over and change it.',
-  unchanged: 'It is as the line says.',
-  pending: 'What it would do is not known before another line is done, or an outside event has come: `waitingOn`, `waitingFor`.',
-  todo: 'A manual step that nobody has done.',
-  run: 'A one-off action whose trigger has not run in this scope.',
+  create: 'Will be created.',
+  delete: 'Will be deleted.',
+  update: 'Will be changed.',
+  adopt: 'Exists but is unmanaged. Will be adopted and changed.',
+  unchanged: 'Matches the plan.',
+  pending: 'Unknown until another line (`waitingOn`) or external event (`waitingFor`) completes.',
+  todo: 'An unconfirmed manual step.',
+  run: 'A one-time action that is due.',
   blocked: 'Refused, with the code that an apply would give.',
-  error: 'It could not be looked at.',
+  error: 'Could not be inspected.',
 };
 
 const applied: Readonly<Record<AppliedStatus, string>> = {
   applied: 'Done.',
-  unchanged: 'There was nothing to do.',
-  waiting: 'An outside event, or a person, has to come first; the run goes on by itself then.',
-  failed: 'It failed; what the run created is removed again.',
-  rolled_back: 'What it created is removed again, since another line failed.',
-  rollback_failed: 'What it created could not be removed, stays managed and is named.',
-  skipped: 'It was not begun.',
-  blocked: 'Refused, and nothing of it written.',
-  destroyed: 'Removed. What was taken over is given back as it was found, and what was only kept is left; either is forgotten.',
-  destroy_failed: 'It could not be removed, and stays managed.',
+  unchanged: 'No changes were needed.',
+  waiting: 'Resumes after an external event or manual step.',
+  failed: 'Failed, causing a rollback.',
+  rolled_back: 'Rolled back because another line failed.',
+  rollback_failed: 'Could not be rolled back. Its resources stay managed.',
+  skipped: 'Not started.',
+  blocked: 'Refused before writing.',
+  destroyed: 'Deleted. Adopted resources are restored and `keep` values are left in place.',
+  destroy_failed: 'Could not be deleted. Stays managed.',
 };
 
 const drifts: Readonly<Record<DriftKind, string>> = {
-  unmanaged: 'It is there, no ledger knows it, and no line touches it. It is never touched; `lockkeeper init` takes it up.',
-  changed: 'It was edited, or with `replaced` made again, since Lockkeeper wrote it. Refused with `DRIFT_CHANGED`.',
-  missing: 'It was deleted outside. The line makes it again.',
-  orphan: 'Its line left the plan. It is left alone until a prune or a destroy.',
+  unmanaged: 'Not in any ledger or line, and never modified. Adopt it with `lockkeeper init`.',
+  changed: 'Edited or recreated (`replaced`) outside Lockkeeper. Blocks the line with `DRIFT_CHANGED`.',
+  missing: 'Deleted outside Lockkeeper. The line recreates it.',
+  orphan: 'Its line was removed from the plan. Stays until a prune or destroy.',
 };
 
 const inputs: Readonly<Record<InputState['state'], string>> = {
-  literal: 'As it stands in the plan.',
-  resolved: 'Another line has given it.',
-  pending: 'Another line has yet to give it.',
+  literal: 'Written in the plan.',
+  resolved: 'Provided by another line.',
+  pending: 'Waiting for another line.',
   secret: 'A secret; its value is never shown.',
-  kept: 'Whatever is live stays.',
+  kept: 'The live value is kept.',
 };
 
 const runs: Readonly<Record<RunStatus, string>> = {
   complete: 'Everything is done.',
-  partial: 'Some lines wait; an event starts the next round. Where they wait for a person it exits 2.',
-  awaiting: 'It waits for an approval.',
-  failed: 'A line failed or was refused, or the run did.',
-  rejected: 'A person said no; nothing was applied.',
-  cancelled: 'A person stopped it before its next write; what it had applied stays.',
-  expired: 'Nobody answered in time; nothing was applied.',
-  superseded: 'A later run, of a newer commit or of the same one, or the end of the pull request took its place.',
+  partial: 'Some lines are waiting. Exits with 2 for a manual step.',
+  awaiting: 'Waiting for approval.',
+  failed: 'A line or the run failed.',
+  rejected: 'An approver rejected the plan. Nothing was applied.',
+  cancelled: 'A user stopped the run. Applied changes stay.',
+  expired: 'Not approved in time. Nothing was applied.',
+  superseded: 'A later run replaced it, or the pull request closed.',
   stale: 'A newer commit is applied already.',
   'fenced-out': 'It lost its lease to another run.',
 };
@@ -64,26 +64,26 @@ const rows = <Name extends string>(texts: Readonly<Record<Name, string>>, more: 
 
 export const planStatuses = (): string =>
   table(
-    ['Status', 'Shown as', 'Means'],
+    ['Status', 'Shown as', 'Meaning'],
     rows(planned, (name) => statusStyles[name].word),
   );
 export const lineStatuses = (): string =>
   table(
-    ['Status', 'Shown as', 'Means'],
+    ['Status', 'Shown as', 'Meaning'],
     rows(applied, (name) => statusStyles[name].word),
   );
 export const driftKinds = (): string =>
   table(
-    ['Kind', 'Shown as', 'Means'],
+    ['Kind', 'Shown as', 'Meaning'],
     rows(drifts, (name) => driftLabels[name]),
   );
 export const inputStates = (): string =>
   table(
-    ['State', 'Means'],
+    ['State', 'Meaning'],
     Object.entries(inputs).map(([name, text]) => [code(name), text]),
   );
 export const runStatuses = (): string =>
   table(
-    ['Status of a run', 'Exit', 'Means'],
+    ['Run status', 'Exit', 'Meaning'],
     rows(runs, (name) => String(byStatus[name])),
   );

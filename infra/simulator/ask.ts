@@ -1,9 +1,8 @@
-/** An answer as a test looks at it. */
 export interface Asked {
   readonly status: number;
   readonly headers: Headers;
   readonly text: string;
-  /** The body as JSON; undefined when it is none. */
+  /** The parsed body, or undefined if it is not JSON. */
   readonly json: unknown;
 }
 

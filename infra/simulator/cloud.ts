@@ -10,30 +10,29 @@ import type { Backend } from './wire/server.ts';
 import { load, save } from './world/file.ts';
 import { type Scene, scene, type World } from './world/world.ts';
 
-/** Where the cloud begins, where it is kept, and what time it is there. */
 export interface CloudOptions {
-  /** What the cloud holds at the start; `demoSeed()` when absent. */
+  /** Initial state. Defaults to `demoSeed()`. */
   readonly state?: World;
-  /** Keeps the cloud in this file: read at the start when it exists (`state` is then not used), written at every change. */
+  /** Saves the state here after each change. An existing file overrides `state`. */
   readonly file?: string;
   /** The time, in milliseconds since the epoch. */
   readonly now?: () => number;
-  /** Told of every request as it arrives; the answer is put into the exchange when it is sent. */
+  /** Called when a request arrives. The response is added to the exchange later. */
   readonly watch?: (exchange: Exchange) => void;
-  /** Told of every request that a rule leaves without an answer: a test that owns the clock lets its time-out come then. */
+  /** Called when a rule makes a request hang, so that a test can trigger its timeout. */
   readonly hung?: (method: string, path: string) => void;
 }
 
-/** A held request: what lets it go on, or drops it. */
+/** Resumes (true) or drops (false) a held request. */
 type Held = (go: boolean) => void;
 
-/** The running cloud: what it holds, what was asked of it, and what it was told to do. */
+/** The simulator's state, request log and fault rules. */
 export class Cloud {
   readonly urls: Record<Provider, string> = { neon: '', vercel: '', clerk: '', github: '', rest: '', slack: '' };
   readonly log: LoggedRequest[] = [];
   book = emptyRulebook();
   held: Held[] = [];
-  /** Told whenever a request is held. */
+  /** Called whenever a request is held. */
   watchers: (() => void)[] = [];
   world: World;
   readonly #options: CloudOptions;
@@ -53,13 +52,13 @@ export class Cloud {
     if (this.#options.file !== undefined) save(this.#options.file, this.world);
   }
 
-  /** Performs nothing from now on: requests that were held or delayed are cut off. */
+  /** Stops processing and drops held or delayed requests. */
   close(): void {
     this.#open = false;
     this.letGo(false);
   }
 
-  /** Lets every held request go, on or away, and returns how many there were. */
+  /** Resumes or drops all held requests and returns their count. */
   letGo(on: boolean): number {
     const released = this.held;
     this.held = [];
@@ -112,7 +111,7 @@ export class Cloud {
     if (found === undefined) return error(404, `there is no ${request.method} ${request.path}`, 'not_found');
     const before = this.world.source.counter;
     const answer = found.handler({ ...request, params: found.params }, this.scene());
-    // A read can change the world too: the first question about a commit starts its build.
+    // A read can change state too: the first query about a commit starts its build.
     const changed = request.method !== 'GET' || this.world.source.counter !== before;
     if (answer.status < 400 && changed) this.keep();
     return answer;

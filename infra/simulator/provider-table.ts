@@ -14,14 +14,13 @@ import type { Routes } from './wire/router.ts';
 import type { Provider } from './wire/rule.ts';
 import type { Scene } from './world/world.ts';
 
-/** What makes one provider out of an HTTP server. */
 export interface ProviderFace {
-  /** Part of every URL that rules, logs and routes do not see. */
+  /** Base path, stripped before rules, logs and routing. */
   readonly prefix: string;
   readonly routes: Routes<Scene>;
   /** The provider's error shape. */
   error(status: number, message: string, code?: string): Answer;
-  /** The 401 a request deserves, if any. */
+  /** Returns an authentication error, if any. */
   refuse(request: Incoming, scene: Scene): Answer | undefined;
 }
 
@@ -64,7 +63,7 @@ export const faces: Readonly<Record<Provider, ProviderFace>> = {
   },
 };
 
-/** Any bearer that is not empty is let in. */
+/** Accepts any non-empty bearer token. */
 function unlessBearer(refusal: () => Answer) {
   return (request: Incoming): Answer | undefined => (/^bearer \S+$/i.test(request.headers['authorization'] ?? '') ? undefined : refusal());
 }

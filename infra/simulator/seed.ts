@@ -12,7 +12,7 @@ export const demo = {
   vercelProjectName: 'storefront',
   vercelTeam: 'team_7GhJk2LmNp4QrSt6UvWx8YzA',
   clerkInstance: 'ins_2mNpQrStUvWxYzAbCdEfGhIjKlM',
-  /** On Clerk's list before anybody ran anything. */
+  /** A pre-existing redirect URL. */
   clerkRedirect: 'https://storefront.acme.example/sso-callback',
   owner: 'acme',
   repository: 'storefront',

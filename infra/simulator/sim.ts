@@ -1,8 +1,6 @@
 /**
- * The fake cloud: Neon, Vercel, Clerk, GitHub, Slack and any other JSON API as HTTP servers on 127.0.0.1, and a control endpoint beside them.
- *
- * It is written from the providers' descriptions and shares no code with the adapters and surfaces that talk to it: a
- * misunderstanding must not be encoded twice. Each provider's `routes.ts` numbers what it assumes.
+ * Simulates Neon, Vercel, Clerk, GitHub, Slack and generic JSON APIs on 127.0.0.1. It shares no code with the clients, so a misreading of an
+ * API is not copied into both. Each provider's `routes.ts` lists its assumptions.
  */
 import { Cloud, type CloudOptions } from './cloud.ts';
 import { type Control, controlOf } from './control/control.ts';
@@ -25,14 +23,14 @@ export interface Sim {
   readonly control: Control;
   /** A copy of everything the cloud holds. */
   state(): World;
-  /** Every request that was meant to change something, in the order of arrival. */
+  /** Write requests in arrival order. */
   writes(query?: LogQuery): LoggedWrite[];
   /** Every request with its body, in the order of arrival. */
   requests(query?: LogQuery): LoggedRequest[];
   stop(): Promise<void>;
 }
 
-/** Starts the fake cloud. Rejects when a port is taken or the file is no fake cloud. */
+/** Starts the simulator. Rejects if a port is in use or the state file is invalid. */
 export async function startSim(options: SimOptions = {}): Promise<Sim> {
   const cloud = new Cloud(options);
   const { ports = {} } = options;

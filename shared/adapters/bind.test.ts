@@ -33,19 +33,19 @@ function bound(
 }
 
 describe('a bound op', () => {
-  it('speaks to its provider with its credential', async () => {
+  it('sends its credential to its provider', async () => {
     const { call, sent } = bound(redirectAllow);
     expect(await redirectAllow.identity(call)).toEqual({ instance: 'ins_1' });
     expect(sent).toMatchObject([{ url: 'https://api.clerk.com/v1/instance', headers: { authorization: 'Bearer sk_1' } }]);
   });
 
-  it('speaks to the base URL that its variable names', async () => {
+  it('uses the base URL override', async () => {
     const { call, sent } = bound(redirectAllow, { baseUrl: 'http://127.0.0.1:4010/v1/' });
     await redirectAllow.identity(call);
     expect(sent[0]?.url).toBe('http://127.0.0.1:4010/v1/instance');
   });
 
-  it('speaks to nothing real beside the fake cloud: a provider without a fake of its own has a place there (R1.7)', async () => {
+  it('uses the generic simulator for a provider without its own (R1.7)', async () => {
     const { call, sent } = bound(redirectAllow, { simulatedApis: 'http://127.0.0.1:4010/rest' });
     await redirectAllow.identity(call);
     expect(sent[0]?.url).toBe('http://127.0.0.1:4010/rest/api.clerk.com/v1/instance');
@@ -63,13 +63,13 @@ describe('a bound op', () => {
     expect(call.context).toBe(context);
   });
 
-  it('without its credential names variable, place and line', () => {
+  it('reports a missing credential with its variable, source and line', () => {
     expect(() => bound(redirectAllow, { credentials: {} })).toThrow(
       expect.objectContaining({ code: 'PROVIDER_AUTH', message: expect.stringMatching(/`login` needs CLERK_SECRET_KEY.*dashboard\.clerk\.com/) }),
     );
   });
 
-  it('without what its provider block needs names the key and the line', () => {
+  it('reports a missing provider setting with its key and line', () => {
     expect(() => bound(branch)).toThrow(
       expect.objectContaining({ code: 'PLAN_INVALID', message: expect.stringMatching(/`login`.*`providers\.neon\.project`/) }),
     );

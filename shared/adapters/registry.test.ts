@@ -9,7 +9,7 @@ describe('the registry', () => {
     expect(registry.find('toString', 'branch')).toBeUndefined();
   });
 
-  it('lists adapters and ops for a message that says what there is', () => {
+  it('lists adapters and ops for error messages', () => {
     expect(registry.adapters()).toEqual(['clerk', 'http', 'manual', 'neon', 'pulumi', 'terraform', 'vercel']);
     expect(registry.ops('vercel')).toEqual(['deploy', 'env', 'promote']);
     expect(registry.ops('netlify')).toEqual([]);

@@ -11,7 +11,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-it('is read by tar as it was packed: names of any length and in any script, links, and what may be run', () => {
+it('system tar reads long and Unicode names, links and executable bits', () => {
   const long = `${'deep/'.repeat(40)}ä ${'x'.repeat(90)}.tf`;
   const packed = packedFiles([
     { path: 'main.tf', body: Buffer.from('a = 1\n') },

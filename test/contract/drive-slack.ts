@@ -3,7 +3,7 @@ import { deliverPull, openPull, planOf } from '../e2e/harness/actions.ts';
 import type { EmulatorHarness } from '../e2e/harness/harness.ts';
 import { askInSlack, newestCard, press } from '../e2e/harness/slack.ts';
 
-/** A question in Slack, which is rejected there. The policy goes as it came: the rest of the drive asks nobody there. */
+/** Requests approval in Slack and rejects it there, then restores the policy. */
 export async function inSlack(stage: EmulatorHarness): Promise<void> {
   const policy = stage.sim.state().github.repositories[0];
   const before = policy?.commits[String(policy.branches['main'])]?.files['lockkeeper.yaml'] ?? null;

@@ -11,12 +11,12 @@ import type { Play, recordedTool } from '../support/tools/terraform/play.ts';
 const hangs = { hangs: true, deaf: true } as const;
 const applies = { recording: 'terraform/apply-create.ndjson' } as const;
 
-/** What the tool does in the course of the drive: the first plan hangs, and the second and third apply; none of them hears that it is to end. */
+/** Scripts the tool: the first plan and the second and third applies hang and ignore stop requests. */
 export const stackPlay: Play = { ...created, plan: [hangs, { plan: 'the saved plan' }], apply: [applies, hangs, hangs, applies] };
 
 type Tool = ReturnType<typeof recordedTool>;
 
-/** Everything that is done to AWS for stacks. */
+/** Exercises every AWS call for stack lines. */
 export async function driveStacks(stage: EmulatorHarness, tool: Tool): Promise<void> {
   allowStacks(stage, { protected: true });
   await cancelled(stage, await begun(stage, tool, 'plan-hangs', 'plan'));
@@ -29,7 +29,7 @@ export async function driveStacks(stage: EmulatorHarness, tool: Tool): Promise<v
   await takenOver(stage, await begun(stage, tool, 'loses-its-lease', 'apply'));
 }
 
-/** A pull request whose tool is at work, and hangs. */
+/** Opens a pull request whose tool hangs. */
 async function begun(stage: EmulatorHarness, tool: Tool, branch: string, call: 'plan' | 'apply'): Promise<Pull> {
   const count = () => tool.calls().filter((one) => one.call === call).length;
   const before = count();
@@ -46,7 +46,7 @@ async function cancelled(stage: EmulatorHarness, pull: Pull): Promise<void> {
   await stage.runOf(pull.sha);
 }
 
-/** Its lease runs out while its apply is at work, and the run of the next commit has it: that one ends the job before it begins. */
+/** The lease expires during an apply. The next commit's run takes it and stops the old job. */
 async function takenOver(stage: EmulatorHarness, pull: Pull): Promise<void> {
   const [build] = stage.stack.buildPids();
   const first = await stage.runOf(pull.sha, () => true);

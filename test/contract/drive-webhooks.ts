@@ -14,7 +14,7 @@ const tell = <Kind extends WebhookKind>(stage: EmulatorHarness, kind: Kind, inpu
 
 const newest = async (stage: EmulatorHarness, sha: string, other: Run): Promise<Run> => stage.runOf(sha, (run) => run.id !== other.id);
 
-/** A pull request that is merged, asked about and approved; run again by its check, by all checks and by a comment. */
+/** Merges and approves a pull request, then re-runs it by check, check suite and comment. */
 export async function pushes(stage: EmulatorHarness, decideOn: Decide): Promise<void> {
   const pull = openPull(stage, 'merged', live('merged'));
   const { sha, before = '' } = stage.sim.control.edit('github.merge', { number: pull.number });
@@ -29,7 +29,7 @@ export async function pushes(stage: EmulatorHarness, decideOn: Decide): Promise<
   await again(stage);
 }
 
-/** A failed run of a pull request, and who may run it again. */
+/** Retries a failed pull request run, which checks the user's permission. */
 async function again(stage: EmulatorHarness): Promise<void> {
   stage.sim.control.rule({ provider: 'clerk', on: 'POST /redirect_urls', fail: { status: 422 }, times: 1 });
   const pull = openPull(stage, 'again', redirect('again'));
@@ -43,7 +43,7 @@ async function again(stage: EmulatorHarness): Promise<void> {
   await until('the third run', async () => (await stage.runs({ commit: pull.sha })).filter((run) => run.phase === 'done').length === 3 || undefined);
 }
 
-/** A delivery that failed; a pull request that nobody told of; and the schedule, which finds both. */
+/** The sweep recovers a failed delivery and a pull request with no webhook. */
 export async function unheard(stage: EmulatorHarness): Promise<void> {
   const { control } = stage.sim;
   const failed = openPull(stage, 'undelivered', redirect('undelivered'));

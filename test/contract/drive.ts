@@ -37,7 +37,7 @@ import { drivePromotion } from './drive-promotion.ts';
 import { inSlack } from './drive-slack.ts';
 import { pushes, unheard } from './drive-webhooks.ts';
 
-/** Everything that a function does to AWS is done here at least once: the life of a pull request, and what goes wrong in one. */
+/** Exercises every AWS call that the functions make, through successful and failing pull request runs. */
 export async function drive(stage: EmulatorHarness): Promise<void> {
   await life(stage);
   await night(stage);
@@ -73,7 +73,7 @@ async function life(stage: EmulatorHarness): Promise<void> {
   await recovery(stage, refused.pull);
 }
 
-/** What a person at a terminal asks for after damage: every version of the scope's receipt is read. */
+/** Recovery, which reads every version of the scope's receipt. */
 async function recovery(stage: EmulatorHarness, pull: Pull): Promise<void> {
   const queues = { control: (message: object) => send(stage, 'ControlQueueUrl', message), lines: async () => undefined };
   const id = await createRun({ table: stage.table, queues, clock: systemClock, ids: ulids() }, ulids().fresh(), {
@@ -89,7 +89,7 @@ async function recovery(stage: EmulatorHarness, pull: Pull): Promise<void> {
   await stage.runOf(pull.sha, (run) => run.id === id && run.phase === 'done');
 }
 
-/** A pull request that is closed and of which nobody hears, until the nightly clean-up. */
+/** The nightly cleanup finds a closed pull request whose webhook was lost. */
 async function night(stage: EmulatorHarness): Promise<void> {
   const { pull } = await openAndRun(stage, 'left', planOf(db('left').replace(' }', ', role: neondb_owner }')));
   stage.sim.control.edit('github.close', { number: pull.number });
@@ -103,7 +103,7 @@ async function rollback(stage: EmulatorHarness): Promise<void> {
   stage.sim.control.clear();
 }
 
-/** A secret of the parameter store, which has none of that name: asked for, and its line is blocked. */
+/** A missing Parameter Store secret blocks its line. */
 async function parameter(stage: EmulatorHarness): Promise<void> {
   const wants = "  - { id: env, adapter: vercel, op: env, branch: parameter, values: { A: { secret: 'ssm:///lockkeeper/preview/NOT_THERE' } } }\n";
   await openAndRun(stage, 'parameter', planOf(wants));
@@ -123,7 +123,7 @@ async function deployment(stage: EmulatorHarness): Promise<void> {
   await stage.runOf(pull.sha, (run) => run.phase === 'done');
 }
 
-/** A second commit comes while the first is applied: its run waits for the lease. A message of the first comes twice meanwhile. */
+/** A second commit's run waits for the lease, while a message of the first is duplicated. */
 async function queueAtTheDoor(stage: EmulatorHarness): Promise<void> {
   stage.sim.control.rule({ provider: 'neon', on: 'GET /projects/*/branches', hold: true });
   const pull = openPull(stage, 'busy', planOf(db('busy')));
@@ -140,7 +140,7 @@ async function queueAtTheDoor(stage: EmulatorHarness): Promise<void> {
   await untilRunsIdle(stage, next, 2);
 }
 
-/** What a push released is deleted outside, and a scan finds it: policy turns scans on, and the schedule asks for the first. */
+/** A scheduled scan detects a resource deleted outside Lockkeeper. */
 async function scan(stage: EmulatorHarness): Promise<void> {
   const [repository] = stage.sim.state().github.repositories;
   const usual = repository?.commits[repository.branches['main'] ?? '']?.files ?? {};
@@ -167,7 +167,7 @@ async function lostDelivery(stage: EmulatorHarness): Promise<void> {
   await stage.runOf(pull.sha);
 }
 
-/** A run whose first line the provider puts off again and again: nobody has a claim in between. */
+/** A busy provider keeps deferring the first line, leaving it unclaimed between attempts. */
 async function putOff(stage: EmulatorHarness, name: string): Promise<{ pull: Pull; run: Run }> {
   stage.sim.control.rule({ provider: 'neon', on: 'GET /projects/*/branches', fail: { status: 429, retryAfter: 45 }, times: 50 });
   const pull = openPull(stage, name, planOf(db(name), callback(name, '[db]')));
@@ -177,7 +177,7 @@ async function putOff(stage: EmulatorHarness, name: string): Promise<{ pull: Pul
   return { pull, run };
 }
 
-/** A line whose message died while nobody was at it. */
+/** An unclaimed line's message is dead-lettered. */
 async function deadLine(stage: EmulatorHarness): Promise<void> {
   const { pull, run } = await putOff(stage, 'dead-line');
   await send(stage, 'LinesDeadLetterQueueUrl', lineMessage(run, 'db'));
@@ -185,7 +185,7 @@ async function deadLine(stage: EmulatorHarness): Promise<void> {
   stage.sim.control.clear();
 }
 
-/** A control step whose message came again, and died, while another delivery of it was at work. */
+/** A duplicate control message is dead-lettered while the original is running. */
 async function stepTwice(stage: EmulatorHarness): Promise<void> {
   stage.sim.control.rule({ provider: 'github', on: 'POST /repos/*/*/check-runs', hold: true });
   const pull = openPull(stage, 'step-twice', planOf(db('step-twice')));
@@ -202,7 +202,7 @@ async function stepTwice(stage: EmulatorHarness): Promise<void> {
   await stage.runOf(pull.sha);
 }
 
-/** A step that died while its run was waiting for a line: the run stops. */
+/** A dead-lettered control step fails a run that is waiting for a line. */
 async function deadStep(stage: EmulatorHarness): Promise<void> {
   const { pull, run } = await putOff(stage, 'dead-step');
   await send(stage, 'ControlDeadLetterQueueUrl', stepMessage(run));
@@ -211,7 +211,7 @@ async function deadStep(stage: EmulatorHarness): Promise<void> {
   await stage.runOf(pull.sha);
 }
 
-/** A plan, and two applies of which the second is of an older commit: plan files that lie in the bucket, as a terminal's do. */
+/** CLI-style runs with stored plan files: a plan, an apply, and an apply of an older commit. */
 async function fromTerminal(stage: EmulatorHarness): Promise<void> {
   const older = stage.sim.control.edit('github.push', { branch: 'terminal', files: { 'a.md': '1' } }).sha;
   const newer = stage.sim.control.edit('github.push', { branch: 'terminal', files: { 'a.md': '2' } }).sha;
@@ -237,7 +237,7 @@ async function command(stage: EmulatorHarness, intent: 'plan' | 'apply', commit:
   await until(`the ${intent} is done`, async () => ((await readRun(stage.table, id))?.phase === 'done' ? true : undefined));
 }
 
-/** A line that deploys by itself, since nothing builds a push there; and its end. */
+/** Applies and destroys a line that starts its own build. */
 async function deployed(stage: EmulatorHarness): Promise<void> {
   const deploys = planOf(`  - { id: env, adapter: vercel, op: env, custom_environment: qa, sensitive: true, values: { A: one } }
   - { id: site, adapter: vercel, op: deploy, custom_environment: qa, depends_on: [env] }\n`);
@@ -248,7 +248,7 @@ async function deployed(stage: EmulatorHarness): Promise<void> {
   stage.sim.control.set({ vercel: { builds: 'auto', outcome: 'wait' } });
 }
 
-/** A run that writes in production: approved by a maintainer whom policy knows; and once more, rejected by whoever sits at the machine. */
+/** One production run is approved by a maintainer, and another is rejected locally. */
 async function gated(stage: EmulatorHarness): Promise<void> {
   const live = (mode: string) => planOf(`  - { id: live, adapter: vercel, op: env, target: production, values: { LIVE_MODE: ${mode} } }\n`);
   const policy = `version: 1\nenvironments: { staging: { approvers: [{ github: robin, aws: '${robin.principal}' }] } }\n`;
@@ -278,7 +278,7 @@ async function decideOn(stage: EmulatorHarness, run: Run, verdict: Decision['ver
   await send(stage, 'ControlQueueUrl', stepMessage(run));
 }
 
-/** Many variables, so that a list has a second page; a sensitive one; a provider that refuses, fails and forgets. */
+/** Covers pagination, sensitive variables and provider faults. */
 async function outsideTheRules(stage: EmulatorHarness): Promise<void> {
   stage.sim.control.set({ vercel: { pageSize: 2 }, neon: { pageSize: 1 }, clerk: { pageSize: 1 }, github: { pageSize: 1 } });
   const { pull } = await openAndRun(stage, 'pages', chain('pages'));
@@ -300,7 +300,7 @@ const stepMessage = (run: Run) => ({ format: 1, run: run.id, group: run.reposito
 
 const lineMessage = (run: Run, line: string) => ({ format: 1, run: run.id, round: run.round, phase: run.phase, line, group: run.repository.id });
 
-/** Puts a message into a queue of the stack, as whoever watches it: not as one of its functions. */
+/** Sends a message as the test, so that it is not attributed to a function. */
 async function send(stage: EmulatorHarness, output: string, body: object): Promise<void> {
   await sqs(stage.stack.environment).send(new SendMessageCommand({ QueueUrl: String(stage.stack.outputs[output]), MessageBody: JSON.stringify(body) }));
 }

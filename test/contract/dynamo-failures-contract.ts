@@ -20,14 +20,14 @@ export function dynamoFailuresContract(name: string, start: () => Promise<Proxie
       ['performed, answered 500', true],
       ['hung up', false],
       ['answered 500', false],
-    ])('a write is sent once and its answer is lost: %s', async (loss, effect) => {
+    ])('a write is not resent after a lost response: %s', async (loss, effect) => {
       const { table, proxy } = await under.connect();
       proxy.next(loss);
       await expect(table.write(key(loss), { put: {} }, absent)).rejects.toBeInstanceOf(ResponseLost);
       expect(await under.table.get(key(loss))).toEqual(effect ? key(loss) : undefined);
     });
 
-    test('a write that is never answered ends with its time-out', async () => {
+    test('a write without a response times out', async () => {
       const { table, proxy } = await under.connect(50);
       proxy.next('never answered');
       await expect(table.write(key('slow'), { put: {} }, absent)).rejects.toBeInstanceOf(ResponseLost);
@@ -41,7 +41,7 @@ export function dynamoFailuresContract(name: string, start: () => Promise<Proxie
       expect(await table.get(key('read'))).toEqual({ ...key('read'), n: 1 });
     });
 
-    test('a write that was refused, or that never left, is no lost answer', async () => {
+    test('a rejected or unsent write is not reported as a lost response', async () => {
       const tooLarge = under.table.write(key('large'), { put: { filling: 'x'.repeat(450_000) } }, always);
       await expect(tooLarge).rejects.toMatchObject({ code: 'STORE_UNREACHABLE', message: expect.stringMatching(/P \/ large.*ValidationException/) });
 

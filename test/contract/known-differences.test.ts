@@ -6,7 +6,7 @@ import { embeddedMachineUnkept, fauxqsUnkept, machineUnkeptBy, memoryQueuesUnkep
 const page = readFileSync(join(import.meta.dirname, '../../docs/reliability.md'), 'utf8');
 const tables = page.match(/(?:^\|.*\n)+/gm) ?? [];
 
-test('docs/reliability.md names what each implementation does not keep, and nothing that it keeps', () => {
+test('docs/reliability.md lists exactly the known emulator differences', () => {
   const lists = { MiniStack: machineUnkeptBy('MiniStack 1.5.33'), 'embedded stack': embeddedMachineUnkept, fauxqs: fauxqsUnkept, memory: memoryQueuesUnkept };
   const known = Object.entries(lists).flatMap(([who, unkept]) => Object.entries(unkept).map(([promise, instead]) => ({ promise, who, instead })));
   const table = tables.find((candidate) => known.some(({ promise }) => candidate.includes(`| ${promise} |`))) ?? '';

@@ -13,7 +13,7 @@ const miniStackMachine: Unkept<MachinePromise> = {
   'of two that complete a token at once one hears that it is gone': 'both may hear that they did it; the state goes on once',
 };
 
-/** What the state machine of an endpoint does not keep, by the name that the endpoint gives itself. */
+/** Known Step Functions differences, by emulator name. */
 export const machineUnkeptBy = (endpoint: string): Unkept<MachinePromise> => (endpoint.startsWith('MiniStack') ? miniStackMachine : {});
 
 export const memoryQueuesUnkept: Unkept<QueuePromise> = {

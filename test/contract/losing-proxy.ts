@@ -3,7 +3,7 @@ import { request as secureRequest } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { SQSClient } from '@aws-sdk/client-sqs';
 
-/** How the next request fails: performed and its answer lost, hung up on unperformed, or never answered. */
+/** How the next request fails: response lost, request dropped, or hung. */
 export type Loss = 'answer lost' | 'hung up' | 'never answered' | 'answered 500' | 'performed, answered 500';
 
 export interface LosingProxy {
@@ -15,7 +15,7 @@ export interface LosingProxy {
   stop(): Promise<void>;
 }
 
-/** Stands before an endpoint and passes everything on as it is, but for the losses a test asks for. */
+/** A proxy that forwards requests and injects losses on demand. */
 export async function losingProxy(target: string): Promise<LosingProxy> {
   const { host, hostname, port, protocol } = new URL(target);
   const forward = protocol === 'https:' ? secureRequest : request;

@@ -1,4 +1,4 @@
-/** The approval flow on Step Functions or what stands for it, seen from outside: its queue is read, its executions are looked at. */
+/** Observes the approval flow on Step Functions or an emulator through its queue and executions. */
 import {
   CreateStateMachineCommand,
   DeleteStateMachineCommand,
@@ -17,10 +17,10 @@ import { losingProxy } from './losing-proxy.ts';
 import type { StateMachineUnderTest } from './state-machine-contract.ts';
 import { withCleanup } from './with-cleanup.ts';
 
-/** Guard and re-plan of the impatient flow wait so long. */
+/** Approval check and replan timeout in the short-timeout flow. */
 export const workSeconds = 1;
 
-/** The approval flow, and the same with less patience. */
+/** The approval flow and its short-timeout variant. */
 export function flows(controlQueueUrl: string): { readonly patient: string; readonly impatient: string } {
   const patient = JSON.stringify(approvalStates({ controlQueueUrl, partition: 'aws' }));
   return { patient, impatient: patient.replaceAll('"TimeoutSeconds":86400', `"TimeoutSeconds":${workSeconds}`) };
@@ -35,7 +35,7 @@ export interface MachinePlace {
   readonly impatient: string;
 }
 
-/** What the contract looks at, of machines that are there, with a proxy before Step Functions that loses answers. */
+/** Connects to existing state machines through a proxy that can drop responses. */
 export async function machineBehind(environment: Environment, place: MachinePlace, pollSeconds = 0): Promise<StateMachineUnderTest> {
   const proxy = await losingProxy(endpointOf(environment, 'SFN'));
   const clients = { sfn: proxy.signed(sfn({ ...environment, AWS_ENDPOINT_URL_SFN: proxy.url })), sqs: sqs(environment) };
@@ -91,7 +91,7 @@ export async function machineBehind(environment: Environment, place: MachinePlac
   };
 }
 
-/** A queue and both flows of their own at an endpoint, removed afterwards. */
+/** Creates a temporary queue and both state machines. */
 export function machineAt({ environment, roleArn, pollSeconds }: AwsTarget): Promise<StateMachineUnderTest> {
   return withCleanup(async (defer) => {
     const stamp = uniqueName();

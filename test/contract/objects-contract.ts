@@ -3,9 +3,9 @@ import type { Objects } from '../../shared/ports/objects.ts';
 
 export interface ObjectsUnderTest {
   readonly objects: Objects;
-  /** Loses the answer of the next put, which takes effect or never does. */
+  /** Drops the next put's response, with or without applying the put. */
   loseNextPut(effect: 'done' | 'never'): void;
-  /** What its caller hears then: the adapter finds out, the port in memory says that nobody knows. */
+  /** The S3 adapter resolves a lost response itself. The in-memory port reports it to the caller. */
   readonly afterLoss: 'stored' | 'STORE_UNREACHABLE';
   stop(): Promise<void>;
 }
@@ -25,7 +25,7 @@ export function objectsContract(name: string, start: () => Promise<ObjectsUnderT
     });
     afterAll(() => under?.stop());
 
-    test('what is not there is undefined and has no versions', async () => {
+    test('a missing key is undefined and has no versions', async () => {
       const key = fresh();
       expect(await objects.get(key)).toBeUndefined();
       expect(await objects.versions(key)).toEqual([]);
@@ -47,7 +47,7 @@ export function objectsContract(name: string, start: () => Promise<ObjectsUnderT
       expect((await objects.get(key))?.body).toBe('one');
     });
 
-    test('a put over the tag that was read replaces; over an older tag, or over nothing, it does not', async () => {
+    test('a conditional put succeeds only with the current ETag', async () => {
       const key = fresh();
       expect(await objects.put(key, 'x', { ifMatch: '"d41d8cd98f00b204e9800998ecf8427e"' })).toEqual({ stored: false });
       const first = await objects.put(key, 'one', { ifAbsent: true });
@@ -67,7 +67,7 @@ export function objectsContract(name: string, start: () => Promise<ObjectsUnderT
       for (const { at } of versions) expect(Number.isInteger(at)).toBe(true);
     });
 
-    test('a version is read by its name, also when a newer one lies on top', async () => {
+    test('an older version can be read by id', async () => {
       const key = fresh();
       const first = await objects.put(key, 'one', { ifAbsent: true });
       await objects.put(key, 'two', { ifMatch: first.stored ? first.etag : '' });
@@ -75,7 +75,7 @@ export function objectsContract(name: string, start: () => Promise<ObjectsUnderT
       expect(await objects.get(fresh(), first.stored ? first.version : '')).toBeUndefined();
     });
 
-    test('of 20 that replace the same version at once exactly one is stored', async () => {
+    test('exactly one of 20 concurrent replacements succeeds', async () => {
       const key = fresh();
       const first = await objects.put(key, 'first', { ifAbsent: true });
       const answers = await Promise.all(Array.from({ length: 20 }, (_, by) => objects.put(key, `by ${by}`, { ifMatch: first.stored ? first.etag : '' })));
@@ -83,7 +83,7 @@ export function objectsContract(name: string, start: () => Promise<ObjectsUnderT
       expect((await objects.get(key))?.body).toBe(`by ${answers.findIndex((answer) => answer.stored)}`);
     });
 
-    test('of 20 that create a key at once exactly one is stored', async () => {
+    test('exactly one of 20 concurrent creates succeeds', async () => {
       const key = fresh();
       const answers = await Promise.all(Array.from({ length: 20 }, (_, by) => objects.put(key, `by ${by}`, { ifAbsent: true })));
       expect(answers.filter((answer) => answer.stored)).toHaveLength(1);
@@ -91,40 +91,34 @@ export function objectsContract(name: string, start: () => Promise<ObjectsUnderT
       expect(await objects.versions(key)).toHaveLength(1);
     });
 
-    describe('a lost answer', () => {
+    describe('a lost response', () => {
       const heard = (asked: ReturnType<Objects['put']>): Promise<unknown> =>
         asked.then(
           ({ stored }) => (stored ? 'stored' : 'refused'),
           (error: { code: string }) => error.code,
         );
 
-      test.each(['done', 'never'] as const)(
-        'of a create-only put (effect: %s) leaves one version, ours, when its caller puts it until it hears',
-        async (effect) => {
-          const key = fresh();
-          under.loseNextPut(effect);
-          expect(await heard(objects.put(key, 'ours', { ifAbsent: true }))).toBe(under.afterLoss);
-          await objects.put(key, 'ours', { ifAbsent: true });
-          expect((await objects.get(key))?.body).toBe('ours');
-          expect(await objects.versions(key)).toHaveLength(1);
-        },
-      );
+      test.each(['done', 'never'] as const)('to a create-only put (effect: %s) leaves one version after retries', async (effect) => {
+        const key = fresh();
+        under.loseNextPut(effect);
+        expect(await heard(objects.put(key, 'ours', { ifAbsent: true }))).toBe(under.afterLoss);
+        await objects.put(key, 'ours', { ifAbsent: true });
+        expect((await objects.get(key))?.body).toBe('ours');
+        expect(await objects.versions(key)).toHaveLength(1);
+      });
 
-      test.each(['done', 'never'] as const)(
-        'of a replacing put (effect: %s) leaves one version more when its caller puts it until it hears',
-        async (effect) => {
-          const key = fresh();
-          const first = await objects.put(key, 'one', { ifAbsent: true });
-          const over = { ifMatch: first.stored ? first.etag : '' };
-          under.loseNextPut(effect);
-          expect(await heard(objects.put(key, 'two', over))).toBe(under.afterLoss);
-          await objects.put(key, 'two', over);
-          expect((await objects.get(key))?.body).toBe('two');
-          expect(await objects.versions(key)).toHaveLength(2);
-        },
-      );
+      test.each(['done', 'never'] as const)('to a replacing put (effect: %s) adds one version after retries', async (effect) => {
+        const key = fresh();
+        const first = await objects.put(key, 'one', { ifAbsent: true });
+        const over = { ifMatch: first.stored ? first.etag : '' };
+        under.loseNextPut(effect);
+        expect(await heard(objects.put(key, 'two', over))).toBe(under.afterLoss);
+        await objects.put(key, 'two', over);
+        expect((await objects.get(key))?.body).toBe('two');
+        expect(await objects.versions(key)).toHaveLength(2);
+      });
 
-      test('of a put that was refused is not taken for ours', async () => {
+      test('to a rejected put is not treated as success', async () => {
         const key = fresh();
         await objects.put(key, 'theirs', { ifAbsent: true });
         under.loseNextPut('done');

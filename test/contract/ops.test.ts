@@ -29,7 +29,7 @@ const candidates: readonly Candidate[] = [
     provider: vercel,
     params: { values: { DATABASE_URL: { secret: 'env://DATABASE_URL' }, LEVEL: 3 } },
     secrets: { 'env://DATABASE_URL': 'postgres://u:correct-horse@db.example/app' },
-    // Lists that give no values: each is asked for alone.
+    // Lists return ciphertext, so values are fetched individually.
     arrange: (sim) => sim.control.set({ vercel: { decryptLists: false } }),
   },
   {
@@ -113,7 +113,7 @@ for (const { adapter, op: name, provider, arrange, destroy = 'removes', secondCr
   describeOpContract({ ...rest, op, credential, destroy, secondCreate, world: () => simWorld(op, provider, arrange) });
 }
 
-it('every op of resources there is keeps the contract (R1.115)', () => {
+it('every resource op has a contract test (R1.115)', () => {
   const ops = registry.adapters().flatMap((adapter) => registry.ops(adapter).map((name) => registry.find(adapter, name) as Op));
   const known = ops.filter((op) => !op.manual && !op.action && !op.stack && !op.promotes && !adapters.includes(op)).map((op) => `${op.adapter}.${op.name}`);
   expect([...new Set(candidates.map(({ adapter, op }) => `${adapter}.${op}`))].sort()).toEqual(known.sort());

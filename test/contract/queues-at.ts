@@ -1,4 +1,4 @@
-/** The two queues and their dead letters at SQS or what stands for it, seen as Lambda's pollers see them. */
+/** Reads the queues and dead-letter queues on SQS or an emulator, as Lambda's pollers do. */
 import {
   CreateQueueCommand,
   DeleteMessageCommand,
@@ -20,7 +20,7 @@ import { withCleanup } from './with-cleanup.ts';
 
 const operations = { control: 'SendMessage', lines: 'SendMessageBatch' } as const;
 
-/** Queues of their own at an endpoint, behind a proxy that loses answers, removed afterwards. */
+/** Creates temporary queues behind a proxy that can drop responses. */
 export const queuesAt = (target: AwsTarget): Promise<QueuesUnderTest> => withCleanup((defer) => createQueues(target, defer));
 
 async function createQueues({ environment, pollSeconds }: AwsTarget, defer: (step: () => unknown) => void): Promise<Omit<QueuesUnderTest, 'stop'>> {

@@ -5,12 +5,12 @@ import { testPromise, type Unkept } from './unkept.ts';
 
 export type QueueName = 'control' | 'lines';
 
-/** A message that is hidden from everybody else until it is finished, handed back, or its time is over. */
+/** An in-flight message. */
 export interface Received {
   readonly message: unknown;
   /** How often it has been received, this time included. */
   readonly receives: number;
-  /** What the queue knows of its group. */
+  /** The message group id. */
   readonly group: string | undefined;
   /** Makes it visible again after so many seconds. */
   handBack(seconds: number): Promise<void>;
@@ -21,22 +21,22 @@ export interface QueuesUnderTest {
   readonly queues: Queues;
   /** Receives before a message is dead. */
   readonly receives: Readonly<Record<QueueName, number>>;
-  /** Receives up to ten messages, hidden for so many seconds. `waiting`: as soon as there is one, within a bound. */
+  /** Receives up to ten messages with the given visibility timeout. `waiting` polls until one arrives. */
   receive(queue: QueueName, hiddenSeconds: number, how?: 'waiting'): Promise<Received[]>;
   /** Takes the dead letters of a queue. */
   dead(queue: QueueName): Promise<unknown[]>;
   /** How many messages wait for their delay to end. */
   delayed(queue: QueueName): Promise<number>;
-  /** Loses the answer of the next request that sends to the queue, which takes effect. */
+  /** Performs the next send but drops its response. */
   loseNextSend(queue: QueueName): void;
-  /** What its caller hears then: the SDK sends again, the port in memory says that nobody knows. */
+  /** The SDK retries after a lost response. The in-memory port reports it to the caller. */
   readonly afterLoss: 'sent' | 'STORE_UNREACHABLE';
-  /** Lets so much time pass where it does not pass by itself. */
+  /** Advances a simulated clock, if there is one. */
   pass(seconds: number): void;
   stop(): Promise<void>;
 }
 
-/** What not every implementation is known to keep. */
+/** Guarantees that some implementations lack. */
 export type QueuePromise = 'a message has its repository as its group' | 'what SQS refuses of a batch is refused, and the rest is queued';
 
 /** What every implementation of the Queues port must do, and the queues behind it. */
@@ -109,7 +109,7 @@ export function queuesContract(name: string, start: () => Promise<QueuesUnderTes
     });
 
     describe('a message that was received', () => {
-      test('is hidden, comes again when it is handed back, counts its receives, and is gone when it is finished', async () => {
+      test('is hidden, can be deferred, counts receives and can be deleted', async () => {
         const message = line();
         await under.queues.lines([message]);
         for (const receives of [1, 2, 3]) {
@@ -123,7 +123,7 @@ export function queuesContract(name: string, start: () => Promise<QueuesUnderTes
         expect(await under.dead('lines')).toEqual([]);
       });
 
-      test('and is not finished comes again by itself when its time is over', async () => {
+      test('is redelivered after its visibility timeout', async () => {
         const message = control();
         await under.queues.control(message);
         await only('control', 1);
@@ -133,7 +133,7 @@ export function queuesContract(name: string, start: () => Promise<QueuesUnderTes
         await again.finish();
       });
 
-      test('comes again after the time that it is handed back for, however long it was to be hidden', async () => {
+      test('is redelivered after the deferral delay, overriding the original timeout', async () => {
         const message = line();
         await under.queues.lines([message]);
         await (await only('lines', 600)).handBack(1);
@@ -143,7 +143,7 @@ export function queuesContract(name: string, start: () => Promise<QueuesUnderTes
         await again.finish();
       });
 
-      test('and finished is no mistake to hand back, and stays gone', async () => {
+      test('can be deferred harmlessly after deletion', async () => {
         await under.queues.lines([line()]);
         const received = await only('lines');
         await received.finish();
@@ -151,7 +151,7 @@ export function queuesContract(name: string, start: () => Promise<QueuesUnderTes
         expect(await taken('lines')).toEqual([]);
       });
 
-      test('and handed back leaves the others of its batch finished', async () => {
+      test('can be deferred without affecting the rest of its batch', async () => {
         const messages = [line('a'), line('b'), line('c')];
         await under.queues.lines(messages);
         const batch: Received[] = [];
@@ -160,7 +160,7 @@ export function queuesContract(name: string, start: () => Promise<QueuesUnderTes
         expect(await taken('lines')).toEqual([messages[1]]);
       });
 
-      test.each(['control', 'lines'] as const)('as often as the %s queue allows is dead, and no earlier', async (queue) => {
+      test.each(['control', 'lines'] as const)("is dead-lettered exactly at the %s queue's receive limit", async (queue) => {
         const sent = { control: control(), lines: line() };
         const message = sent[queue];
         await (queue === 'control' ? under.queues.control(sent.control) : under.queues.lines([sent.lines]));
@@ -176,21 +176,21 @@ export function queuesContract(name: string, start: () => Promise<QueuesUnderTes
       });
     });
 
-    describe('a lost answer', () => {
+    describe('a lost response', () => {
       const heard = (asked: Promise<unknown>): Promise<unknown> =>
         asked.then(
           () => 'sent',
           (error: { code: string }) => error.code,
         );
 
-      test('of a send leaves the message there, once or more', async () => {
+      test('to a send queues the message at least once', async () => {
         const message = control();
         under.loseNextSend('control');
         expect(await heard(under.queues.control(message))).toBe(under.afterLoss);
         expect(new Set((await taken('control')).map((one) => JSON.stringify(one)))).toEqual(new Set([JSON.stringify(message)]));
       });
 
-      test('of a batch leaves each of its messages there, once or more', async () => {
+      test('to a batch queues each message at least once', async () => {
         const messages = [line(), line(), line()];
         under.loseNextSend('lines');
         expect(await heard(under.queues.lines(messages))).toBe(under.afterLoss);
@@ -210,7 +210,7 @@ export function queuesContract(name: string, start: () => Promise<QueuesUnderTes
       instead: async () => expect(await groups()).toEqual([undefined, undefined]),
     });
 
-    /** U+FFFF is a character that SQS takes in no message. */
+    /** SQS rejects U+FFFF in messages. */
     const withOneRefused = () => [line('a'), line('\uffff'), line('c')];
     testPromise(unkept, 'what SQS refuses of a batch is refused, and the rest is queued', {
       async kept() {

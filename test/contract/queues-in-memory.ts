@@ -1,4 +1,4 @@
-/** The two queues in memory, taken from and put back to as the simulator, the house and the workbench do it. */
+/** Adapts the in-memory queues for the contract. */
 import { groupOf } from '../support/ports/fair-queue.ts';
 import { manualClock } from '../support/ports/manual-clock.ts';
 import { memoryQueues } from '../support/ports/memory-queues.ts';
@@ -8,7 +8,7 @@ import type { QueueName, QueuesUnderTest, Received } from './queues-contract.ts'
 export function queuesInMemory(): QueuesUnderTest {
   const clock = manualClock();
   const memory = memoryQueues(clock);
-  /** What was received and is neither finished nor visible again, and until when. */
+  /** In-flight messages and their visibility deadlines. */
   const hidden = new Map<Mail, number>();
 
   function comeBack(): void {

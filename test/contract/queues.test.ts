@@ -29,7 +29,7 @@ describe('sending to SQS', () => {
   });
   afterAll(() => server.stop());
 
-  test('a queue that is not there is an unreachable store', async () => {
+  test('a missing queue throws STORE_UNREACHABLE', async () => {
     const client = sqs({ ...emulated, AWS_ENDPOINT_URL_SQS: `http://127.0.0.1:${server.port}` });
     const nowhere = `http://127.0.0.1:${server.port}/000000000000/nowhere`;
     const queues = sqsQueues({ client, control: nowhere, lines: nowhere, clock: manualClock() });

@@ -30,7 +30,7 @@ export function bucketAt({ environment }: AwsTarget): Promise<Bucket> {
   });
 }
 
-/** The adapter to a bucket, behind a proxy that loses answers. */
+/** The S3 adapter behind a proxy that can drop responses. */
 async function behindProxy(open: () => Promise<Bucket>) {
   const bucket = await open();
   const proxy = await losingProxy(endpointOf(bucket.environment, 'S3'));
@@ -41,14 +41,14 @@ async function behindProxy(open: () => Promise<Bucket>) {
 
 const isPut = ({ method }: { method?: string | undefined }) => method === 'PUT';
 
-/** The Objects contract on S3, and how the adapter handles lost answers. */
+/** The Objects contract on S3, including lost responses. */
 export function s3Contract(at: string, open: () => Promise<Bucket>): void {
   objectsContract(at, async () => {
     const { objects, proxy, stop } = await behindProxy(open);
     return { objects, loseNextPut: (effect) => proxy.next(effect === 'done' ? 'answer lost' : 'hung up', isPut), afterLoss: 'stored', stop };
   });
 
-  describe(`a put to S3 on ${at} whose answer is lost`, () => {
+  describe(`a put to S3 on ${at} whose response is lost`, () => {
     async function withLosses(use: (objects: Objects, proxy: LosingProxy) => Promise<void>): Promise<void> {
       const { objects, proxy, stop } = await behindProxy(open);
       await use(objects, proxy).finally(stop);
@@ -74,14 +74,14 @@ export function s3Contract(at: string, open: () => Promise<Bucket>): void {
         expect(await objects.versions('a.json')).toHaveLength(1);
       }));
 
-    test('is not taken for ours when somebody else was first', () =>
+    test('fails if another writer won', () =>
       withLosses(async (objects, proxy) => {
         await objects.put('a.json', 'theirs', { ifAbsent: true });
         proxy.next('answer lost', isPut);
         expect(await objects.put('a.json', 'ours', { ifAbsent: true })).toEqual({ stored: false });
       }));
 
-    test('ends as an unreachable store when no attempt is answered', () =>
+    test('throws STORE_UNREACHABLE if every response is lost', () =>
       withLosses(async (objects, proxy) => {
         for (let attempt = 0; attempt < 4; attempt++) proxy.next('answered 500', isPut);
         await expect(objects.put('a.json', 'ours', { ifAbsent: true })).rejects.toMatchObject({ code: 'STORE_UNREACHABLE' });

@@ -13,7 +13,7 @@ export interface ScriptedEndpoint {
   stop(): Promise<void>;
 }
 
-/** An AWS endpoint of the JSON protocol that answers what the test says: `status` 200 with a body, or an error by its type. */
+/** An AWS JSON endpoint with scripted responses. */
 export async function scriptedEndpoint(answer: (request: ScriptedRequest) => { status?: number; body: unknown }): Promise<ScriptedEndpoint> {
   const requests: ScriptedRequest[] = [];
   const server = createServer(async (incoming, outgoing) => {

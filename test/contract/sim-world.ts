@@ -7,7 +7,7 @@ import { credentialsOf } from '../../shared/runtime/line-call.ts';
 
 export const credential = 'sk_live_9aPq2LmX7c';
 
-/** The fake cloud as a world for one op. Nothing waits: the client's pauses are over at once. */
+/** Adapts the simulator for one op's contract tests, skipping retry delays. */
 export async function simWorld(
   op: Op,
   provider: ProviderBlock,

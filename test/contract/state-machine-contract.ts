@@ -5,25 +5,25 @@ import { testPromise, type Unkept } from './unkept.ts';
 
 export interface StateMachineUnderTest {
   readonly machine: StateMachine;
-  /** The same flow, in which guard and re-plan wait no longer than `workSeconds`. */
+  /** The same flow with approval check and replan limited to `workSeconds`. */
   readonly impatient: StateMachine;
   readonly workSeconds: number;
   /** Takes the next message that a state has sent; waits for it, within a bound. */
   sent(): Promise<unknown>;
-  /** What the queue knows of the group of the message that was taken last. */
+  /** The group id of the last received message. */
   group(): string | undefined;
-  /** Takes what else has been sent by now. */
+  /** Drains the remaining messages. */
   left(): Promise<unknown[]>;
-  /** Waits within a bound until the execution of that name has ended. Whatever it sent can be taken then. */
+  /** Waits until the execution has ended and its messages are available. */
   ended(name: string): Promise<void>;
-  /** Loses the answer of the next such request, which takes effect. */
+  /** Performs the next matching request but drops its response. */
   loseNext(method: 'start' | 'succeed'): void;
-  /** Lets so much time pass where it does not pass by itself. */
+  /** Advances a simulated clock, if there is one. */
   pass(seconds: number): void;
   stop(): Promise<void>;
 }
 
-/** What not every implementation is known to keep. */
+/** Guarantees that some implementations lack. */
 export type MachinePromise =
   | 'a message of a state has the repository as its group'
   | 'a question that runs out is told to the controller, one answered in time is not, and its token is gone'
@@ -42,13 +42,13 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
     });
     afterAll(() => under?.stop());
 
-    /** A run that no other test has, the name of its execution, and what this takes. */
+    /** A unique run with its execution name and input. */
     function fresh(expiresSeconds = 3600) {
       const run = `run-${stamp}-${++count}`;
       return { run, name: `${run}-1`, input: (enter: string) => ({ enter, run, group: '4711', expiresSeconds }) };
     }
 
-    /** The next message, which is of this run and execution and wakes for this step. */
+    /** Receives the next message and checks its run, execution and step. */
     async function woken({ run, name }: ReturnType<typeof fresh>, step: string): Promise<{ token: string; entered: string }> {
       const message = controlMessage.parse(await under.sent());
       expect(message).toEqual({ format: 2, run, group: '4711', step, token: expect.any(String), entered: expect.any(String), execution: name });
@@ -56,7 +56,7 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
       return { token, entered };
     }
 
-    /** It has ended, and nobody was told anything else. */
+    /** Asserts that the execution ended without further messages. */
     async function over({ name }: ReturnType<typeof fresh>): Promise<void> {
       await under.ended(name);
       expect(await under.left()).toEqual([]);
@@ -67,7 +67,7 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
       await over(one);
     };
 
-    test('a question is asked, guarded, planned again, asked again, guarded and done with', async () => {
+    test('completes after approval, replanning and a second approval', async () => {
       const one = fresh();
       await under.machine.start(one.name, one.input('ask'));
       const steps = ['ask', 'guard', 'replan', 'ask', 'guard', 'done'];
@@ -84,7 +84,7 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
       await finish(one, (await woken(one, enter)).token);
     });
 
-    test('an input that names no step starts an execution that ends, and keeps its name', async () => {
+    test('an unknown entry step ends the execution and uses up its name', async () => {
       const one = fresh();
       expect(await under.machine.start(one.name, one.input('sideways'))).toBe('started');
       await over(one);
@@ -100,14 +100,14 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
       await finish(one, token);
     });
 
-    test('of 10 that start a name at once one starts it', async () => {
+    test('one of 10 concurrent starts with the same name succeeds', async () => {
       const one = fresh();
       const answers = await Promise.all(Array.from({ length: 10 }, () => under.machine.start(one.name, one.input('ask'))));
       expect(answers).toContain('started');
       await finish(one, (await woken(one, 'ask')).token);
     });
 
-    test('a token is completed once: who comes later hears that it is gone, and changes nothing', async () => {
+    test('completing a token again returns gone and has no effect', async () => {
       const one = fresh();
       await under.machine.start(one.name, one.input('ask'));
       const { token } = await woken(one, 'ask');
@@ -143,7 +143,7 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
       instead: async () => expect(await groupOfQuestion()).toBeUndefined(),
     });
 
-    test('a token that nobody gave out is gone', async () => {
+    test('an unknown token is gone', async () => {
       expect(await under.machine.succeed('no token at all', { next: 'done' })).toBe('gone');
     });
 
@@ -155,10 +155,10 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
       expect(await under.left()).toEqual([]);
     });
 
-    describe('a lost answer', () => {
+    describe('a lost response', () => {
       const heard = (asked: Promise<unknown>): Promise<unknown> => asked.catch((error: { code: string }) => error.code);
 
-      test('of a start has started one execution, whatever its caller hears', async () => {
+      test('to a start leaves exactly one execution', async () => {
         const one = fresh();
         under.loseNext('start');
         expect(['started', 'exists', 'STORE_UNREACHABLE']).toContain(await heard(under.machine.start(one.name, one.input('ask'))));
@@ -167,7 +167,7 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
         await finish(one, token);
       });
 
-      test('of a completed token has let its state go on once, whatever its caller hears', async () => {
+      test('to a token completion advances the state once', async () => {
         const one = fresh();
         await under.machine.start(one.name, one.input('ask'));
         const { token } = await woken(one, 'ask');
@@ -189,7 +189,7 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
       await finish(one, second.token);
     });
 
-    test('an answer that names no step ends the execution, and nobody is asked', async () => {
+    test('a result with an unknown step ends the execution without a message', async () => {
       const one = fresh();
       await under.machine.start(one.name, one.input('ask'));
       expect(await under.machine.succeed((await woken(one, 'ask')).token, { next: 'sideways' })).toBe('done');
@@ -210,7 +210,7 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
       },
     });
 
-    test.each(['guard', 'replan'])('a %s that nobody answers in its time ends the execution: nobody is told, and its token is gone', async (step) => {
+    test.each(['guard', 'replan'])('a %s timeout ends the execution silently and invalidates its token', async (step) => {
       const one = fresh();
       await under.impatient.start(one.name, one.input(step));
       const { token } = await woken(one, step);
@@ -230,7 +230,7 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
       }
     }
 
-    /** Two questions of as many seconds, the first of which is answered before the second is asked: its time is over when that one's is. */
+    /** Starts two requests with equal timeouts and completes the first. The second's expiry proves that the first's time has passed. */
     async function askedFor() {
       const { answered, seconds } = await answeredInTime();
       const unanswered = fresh(seconds);
@@ -250,7 +250,7 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
       },
       async instead() {
         const { answered, guard, unanswered, question } = await askedFor();
-        // A guard that is given as long, later, and whose time-out is kept, tells that the question's time is over.
+        // A later approval check with the same timeout shows when the request should have expired.
         const witness = fresh();
         await under.impatient.start(witness.name, witness.input('guard'));
         await woken(witness, 'guard');

@@ -66,7 +66,7 @@ stateMachineContract(
 describe('the state machine in memory', () => {
   const input = { enter: 'ask', run: 'run-1', group: '4711', expiresSeconds: 60 };
 
-  test('tells the controller of a question that ran out, whose token is gone', async () => {
+  test('reports an expired approval request and invalidates its token', async () => {
     const { clock, sent, states } = inMemory();
     await states.machine.start('run-1-1', input);
     clock.advance(59_999);
@@ -79,7 +79,7 @@ describe('the state machine in memory', () => {
     expect(states.open.size).toBe(0);
   });
 
-  test('that restarts knows no token and no name', async () => {
+  test('forgets tokens and names on restart', async () => {
     const { sent, states } = inMemory();
     await states.machine.start('run-1-1', input);
     states.restart();

@@ -14,7 +14,7 @@ export interface ProxiedTable extends TableUnderTest {
   connect(writeTimeout?: number): Promise<{ table: Table; proxy: LosingProxy }>;
 }
 
-/** A new table at the target, reached through a proxy that loses answers, and deleted by `stop`. */
+/** Creates a temporary table behind a proxy that can drop responses. */
 export function tableAt({ environment }: AwsTarget): Promise<ProxiedTable> {
   return withCleanup(async (defer) => {
     const name = uniqueName();

@@ -6,7 +6,7 @@ import { countingIds } from '../support/ports/counting-ids.ts';
 
 export interface TableUnderTest {
   readonly table: Table;
-  /** Loses the answer of the next write, which takes effect or never does. */
+  /** Drops the next write's response, with or without applying the write. */
   loseNextWrite(effect: 'done' | 'never'): void;
   stop(): Promise<void>;
 }
@@ -35,7 +35,7 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
     describe('conditions', () => {
       const content = { text: 'a', count: 5, yes: true };
       const cases: [string, Condition, boolean, boolean][] = [
-        // what, condition, holds for the item, holds where there is none
+        // Columns: title, condition, result with the item, result without it.
         ['always', always, true, true],
         ['present', present, true, false],
         ['absent', absent, false, true],
@@ -77,13 +77,13 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
       });
     });
 
-    test('a put replaces the whole item and gives the one before', async () => {
+    test('a put replaces the item and returns the old one', async () => {
       const key = await stored({ a: 1, b: 2 });
       expect(await table.write(key, { put: { c: 3 } }, present)).toEqual({ applied: true, before: { ...key, a: 1, b: 2 } });
       expect(await table.get(key)).toEqual({ ...key, c: 3 });
     });
 
-    test('an update changes what it names, takes away what it names, and keeps the rest', async () => {
+    test('an update sets and removes only the named attributes', async () => {
       const key = await stored({ keep: 'k', change: 1, gone: true });
       const answer = await table.write(
         key,
@@ -94,27 +94,27 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
       expect(await table.get(key)).toEqual({ ...key, keep: 'k', change: 2, added: { deep: ['x', null, 1.5] } });
     });
 
-    test('words that DynamoDB reserves are names like any other', async () => {
+    test('reserved words work as attribute names', async () => {
       const key = await stored({ status: 'x', name: 'n', order: 'o', until: 1 });
       await table.write(key, { set: { status: 'y' }, remove: ['name'] }, all(equal('status', 'x'), has('order'), below('until', 2)));
       expect(await table.get(key)).toEqual({ ...key, status: 'y', order: 'o', until: 1 });
     });
 
-    test('a delete gives what it deleted, and nothing where nothing was', async () => {
+    test('a delete returns the old item, if any', async () => {
       const key = await stored({ a: 1 });
       expect(await table.write(key, { delete: true }, present)).toEqual({ applied: true, before: { ...key, a: 1 } });
       expect(await table.get(key)).toBeUndefined();
       expect(await table.write(key, { delete: true }, always)).toEqual({ applied: true });
     });
 
-    test('an update under no condition makes the item that was not there', async () => {
+    test('an unconditional update creates a missing item', async () => {
       const key = fresh();
       expect(await table.write(key, { set: { a: 1 } }, always)).toEqual({ applied: true });
       expect(await table.get(key)).toEqual({ ...key, a: 1 });
     });
 
     describe('sets', () => {
-      test('members are added and dropped, and a set that lost its last member is no attribute', async () => {
+      test('removing the last member removes the attribute', async () => {
         const key = await stored({});
         await table.write(key, { add: { open: ['a', 'b'] } }, present);
         await table.write(key, { add: { open: ['b', 'c'] }, set: { n: 1 } }, present);
@@ -126,14 +126,14 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
         expect((await table.write(key, { set: { empty: true } }, lacks('open'))).applied).toBe(true);
       });
 
-      test('an empty set, put or set, is no attribute; adding nobody changes nothing', async () => {
+      test('empty sets are not stored, and adding no members changes nothing', async () => {
         const key = await stored({ put: new Set(), full: new Set(['x']) });
         expect(await table.get(key)).toEqual({ ...key, full: new Set(['x']) });
         await table.write(key, { set: { full: new Set(), other: new Set() }, add: { nobody: [] }, drop: { nobody: [] } }, present);
         expect(await table.get(key)).toEqual(key);
       });
 
-      test('dropping from an item that is not there, under present, makes none', async () => {
+      test('a conditional removal does not create a missing item', async () => {
         const key = fresh();
         expect(await table.write(key, { drop: { open: ['a'] } }, present)).toEqual({ applied: false });
         expect(await table.get(key)).toBeUndefined();
@@ -146,7 +146,7 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
       });
     });
 
-    test('of 50 that raise the same number at once exactly one wins', async () => {
+    test('exactly one of 50 concurrent increments wins', async () => {
       const key = await stored({ n: 0 });
       for (let round = 0; round < 3; round++) {
         const answers = await Promise.all(Array.from({ length: 50 }, (_, by) => table.write(key, { set: { n: round + 1, by } }, equal('n', round))));
@@ -155,7 +155,7 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
       }
     });
 
-    test('of 50 that put an item where none is exactly one wins', async () => {
+    test('exactly one of 50 concurrent creates wins', async () => {
       const key = fresh();
       const answers = await Promise.all(Array.from({ length: 50 }, (_, by) => table.write(key, { put: { by } }, absent)));
       expect(answers.filter((answer) => answer.applied)).toHaveLength(1);
@@ -172,7 +172,7 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
         expect(await table.query(pk, 'NONE#')).toEqual([]);
       });
 
-      test('more than a page of one megabyte comes whole', async () => {
+      test('results over one megabyte are paginated', async () => {
         const { pk } = fresh();
         const keys = Array.from({ length: 8 }, (_, index) => ({ pk, sk: `LINE#${index}` }));
         await Promise.all(keys.map((key) => table.write(key, { put: { filling: 'x'.repeat(300_000) } }, always)));
@@ -213,7 +213,7 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
       });
     });
 
-    test('what was written is read at once, by its key and in its partition', async () => {
+    test('reads by key and partition are strongly consistent', async () => {
       const { pk } = fresh();
       await Promise.all(
         Array.from({ length: 5 }, async (_, index) => {
@@ -232,7 +232,7 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
       const swap = (key: Key, read: Item | undefined, content: Record<string, unknown>) =>
         write({ table, ids }, key, { put: content }, read ? equal('writeId', String(read['writeId'])) : absent);
 
-      test('lets no raise of a number be lost, of however many that read and write it without a transaction', async () => {
+      test('loses no concurrent increments', async () => {
         const key = fresh();
         const raise = async (): Promise<void> => {
           for (;;) {
@@ -248,7 +248,7 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
         expect((await table.get(key))?.['n']).toBe(20);
       });
 
-      test('is refused over what somebody else wrote since it was read, the same content or another', async () => {
+      test('fails after an intervening write, even of identical content', async () => {
         const key = fresh();
         await swap(key, undefined, { n: 1 });
         const read = await table.get(key);
@@ -256,7 +256,7 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
         expect(await swap(key, read, { n: 1 })).toEqual({ won: false, found: { ...key, n: 1, writeId: theirs.won && theirs.writeId } });
       });
 
-      test('sent twice is refused the second time, and known as our own by its writeId', async () => {
+      test('recognizes its own duplicate by writeId', async () => {
         const key = fresh();
         const change = { put: { n: 1, writeId: 'ours' } };
         expect(await table.write(key, change, absent)).toEqual({ applied: true });
@@ -264,7 +264,7 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
         expect(await table.get(key)).toEqual({ ...key, n: 1, writeId: 'ours' });
       });
 
-      test.each(['done', 'never'] as const)('has won though its answer was lost, its effect %s at first', async (effect) => {
+      test.each(['done', 'never'] as const)('succeeds despite a lost response (first effect: %s)', async (effect) => {
         const key = fresh();
         under.loseNextWrite(effect);
         const first = await swap(key, undefined, { n: 1 });
@@ -281,7 +281,7 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
         expect(await table.get(key)).toBeUndefined();
       });
 
-      test('has not won where it was refused and the refusal was lost', async () => {
+      test('fails if its rejection was lost', async () => {
         const key = fresh();
         const theirs = await swap(key, undefined, { by: 'them' });
         under.loseNextWrite('done');
@@ -289,11 +289,11 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
       });
     });
 
-    describe('a lost answer', () => {
+    describe('a lost response', () => {
       test.each([
         ['done', { n: 1 }],
         ['never', undefined],
-      ] as const)('is told apart from a refusal, be the effect there or not: %s', async (effect, content) => {
+      ] as const)('is distinguished from a rejection: %s', async (effect, content) => {
         const key = fresh();
         under.loseNextWrite(effect);
         await expect(table.write(key, { put: { n: 1 } }, absent)).rejects.toBeInstanceOf(ResponseLost);

@@ -1,13 +1,10 @@
-/** What an implementation is known not to keep of a contract: said by name, with the reason, and shown by a test of its own. */
+/** Known contract violations of an implementation, each with a reason and its own test. */
 import { test } from 'vitest';
 
-/** By promise, what it does instead. */
+/** The actual behavior, by guarantee. */
 export type Unkept<Promised extends string> = Readonly<Partial<Record<Promised, string>>>;
 
-/**
- * Tests one promise that not everybody keeps. Where it is not kept, what happens instead is tested: whoever comes to keep it fails that
- * test, and leaves the list.
- */
+/** Tests a guarantee, or the known deviation from it. If an implementation is fixed, the test fails until its entry is removed. */
 export function testPromise<Promised extends string>(
   unkept: Unkept<Promised>,
   promise: Promised,
@@ -18,7 +15,7 @@ export function testPromise<Promised extends string>(
   else test(`NOT KEPT: ${promise}: ${what}`, instead);
 }
 
-/** The lists of what is known, printed where somebody looks at an endpoint. */
+/** Formats the known deviations for test output. */
 export function sayUnkept(name: string, contract: string, unkept: Unkept<string>): void {
   for (const [promise, what] of Object.entries(unkept)) process.stdout.write(`${name} does not keep of the ${contract}: ${promise}: ${what}\n`);
 }

@@ -1,22 +1,22 @@
-/** A provider in memory, of the usual make, for an adapter's tests: no socket, no fake cloud. */
+/** An in-memory REST provider for adapter tests. */
 import { LockkeeperError, type ProviderHttp, type ProviderRequest } from 'lockkeeper/adapter';
 
 type Json = Readonly<Record<string, unknown>>;
 
 /**
- * Paths whose last step ends with `s` are lists of objects: GET gives a page of them, POST makes one under a new id. Every other path is
- * an object: GET, PATCH (fields laid over those that are there) and DELETE.
+ * A path ending in `s` is a collection: GET returns a page and POST creates an object. Any other path is an object that supports GET, PATCH
+ * (merge) and DELETE.
  */
 export interface MemoryApi extends ProviderHttp {
-  /** Objects by their paths; a test may put some there. */
+  /** Objects by path. Tests may seed this map. */
   readonly objects: Map<string, Json>;
   /** Method and path of every request so far. */
   readonly asked: readonly string[];
-  /** What befalls the answer of the next write, which is performed all the same. */
+  /** Loses or corrupts the next write's response. The write still takes effect. */
   fault: 'lost' | 'nonsense' | undefined;
 }
 
-/** @param unique the field of which no two objects of a list may have the same value: a second create is refused. */
+/** @param unique a field that must be unique within a collection. Duplicates are rejected. */
 export function memoryApi({ unique, pageSize = 2 }: { readonly unique?: string; readonly pageSize?: number } = {}): MemoryApi {
   const objects = new Map<string, Json>();
   const asked: string[] = [];
@@ -27,7 +27,7 @@ export function memoryApi({ unique, pageSize = 2 }: { readonly unique?: string; 
   function perform({ method, path, query, body }: ProviderRequest<unknown>): unknown {
     const object = objects.get(path);
     if (/s$/.test(path)) return method === 'POST' ? create(path, body as Json) : page(path, Number(query?.['cursor'] ?? 0));
-    if (!object) throw refused('PROVIDER_NOT_FOUND', `${path} is not there`);
+    if (!object) throw refused('PROVIDER_NOT_FOUND', `${path} was not found`);
     if (method === 'DELETE') objects.delete(path);
     if (method === 'PATCH' || method === 'PUT') objects.set(path, { ...(method === 'PATCH' ? object : {}), ...(body as Json), id: object['id'] });
     return objects.get(path) ?? {};
@@ -57,7 +57,7 @@ export function memoryApi({ unique, pageSize = 2 }: { readonly unique?: string; 
       const { fault } = api;
       if (request.method !== 'GET' && fault !== undefined) {
         api.fault = undefined;
-        throw refused(fault === 'lost' ? 'PROVIDER_TRANSIENT' : 'PROVIDER_RESPONSE', `the answer was ${fault}`);
+        throw refused(fault === 'lost' ? 'PROVIDER_TRANSIENT' : 'PROVIDER_RESPONSE', `simulated response fault: ${fault}`);
       }
       const judged = request.answer.safeParse(answer);
       if (!judged.success) throw refused('PROVIDER_RESPONSE', `${request.method} ${request.path}: ${judged.error.message}`);

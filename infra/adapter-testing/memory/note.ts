@@ -24,12 +24,11 @@ const noteRecord = z.object({ id: z.string(), title: z.string(), text: z.string(
 type NoteRecord = z.infer<typeof noteRecord>;
 const noteList = z.object({ items: z.array(noteRecord), next: z.string().nullish() });
 
-/** What a read found. */
 interface Live {
   readonly found?: NoteRecord;
 }
 
-/** `notes.note`: one note of a notebook. Its title names it, its text may be a secret. */
+/** `notes.note`: a note in a notebook, identified by its title. Its text may be secret. */
 export const note: Op<Live> = {
   adapter: 'notes',
   name: 'note',
@@ -38,26 +37,26 @@ export const note: Op<Live> = {
   baseUrl: { variable: 'NOTES_API_URL', default: 'https://api.notes.example' },
   provider: z.strictObject({ notebook: z.string().min(1).describe("The notebook's id.") }),
   params: z.strictObject({
-    title: value(z.string().min(1)).describe('What the note is called.'),
-    text: value(z.string()).describe('What it says.'),
+    title: value(z.string().min(1)).describe('Title that identifies the note.'),
+    text: value(z.string()).describe('Content of the note.'),
   }),
   outputs: { id: { available: 'immediate', about: "The note's id." } },
   keyParams: ['title'],
   nothingLive: {},
   defaults: (params) => params,
   writesEnvironment: () => undefined,
-  // Part of the identity of every note: two notebooks may hold notes of one title.
+  // The notebook is part of a note's identity, because titles can repeat across notebooks.
   identity: async ({ provider }) => ({ notebook: String(provider['notebook']) }),
   read,
   diff,
   apply,
-  // By its id; by its key where an interrupted create left no id.
+  // Look up by id, or by key if an interrupted create recorded no id.
   lookup: async ({ id, key }, call) => {
     const found = (await notesOf(call)).find((one) => (id === undefined ? keyOf(one.title) === key : one.id === id));
     return found && { ...resourceOf(found), key };
   },
   destroy: async ({ id }, call) => {
-    // What is gone is destroyed already.
+    // Destroying a missing note succeeds.
     if ((await notesOf(call)).some((one) => one.id === id))
       await call.http.send({ method: 'DELETE', path: `${placeOf(call)}${path`/${id}`}`, answer: z.unknown() });
   },
@@ -78,11 +77,11 @@ async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Live>
 function diff(params: ResolvedParams, { live: { found } }: Reading<Live>): readonly ResourceChange[] {
   const title = keyText(params, 'title');
   const text = textOf(params);
-  // What another line has yet to give is pending: no hash can be foretold for it.
+  // The hash is unknown while the text is waiting for another line's output.
   const hash = text.kind === 'known' ? { hash: hashOf(title, known(text, 'text')) } : {};
   const change = { key: keyOf(title), label: labelOf(title), ...hash };
   if (found && text.kind === 'known' && found.text === known(text, 'text')) return [{ ...change, kind: 'unchanged', fields: [] }];
-  // What is there may be a secret that somebody put there: it is never shown.
+  // The live text could be secret, so it is never shown.
   const field = { path: 'text', before: found ? ({ state: 'sensitive' } as const) : ({ state: 'absent' } as const), after: sideOf(text) };
   return [{ ...change, kind: found ? 'update' : 'create', fields: [{ ...field, ...fieldHashes(found?.text, text) }] }];
 }
@@ -100,13 +99,12 @@ async function apply(params: ResolvedParams, reading: Reading<Live>, changes: re
 
 function textOf(params: ResolvedParams): Value {
   const text = oneValue(params, 'text');
-  if (text === undefined || text.kind === 'keep') throw invalid('`text` is what the note says: it cannot be left out, nor kept.');
+  if (text === undefined || text.kind === 'keep') throw invalid('`text` is required and cannot be `keep`.');
   return text;
 }
 
 const placeOf = (call: Pick<OpCall, 'identity'>): string => path`/notebooks/${call.identity['notebook'] ?? ''}/notes`;
 
-/** Every note, over all pages. */
 async function notesOf(call: Pick<OpCall, 'http' | 'identity'>): Promise<readonly NoteRecord[]> {
   const notes: NoteRecord[] = [];
   for (let cursor: string | undefined; ; ) {

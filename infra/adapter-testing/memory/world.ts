@@ -2,7 +2,7 @@ import type { ProviderBlock, ReleaseContext } from 'lockkeeper/adapter';
 import { context, type TrialWorld } from '../op-contract.ts';
 import type { MemoryApi } from './api.ts';
 
-/** A provider in memory as a world for the contract's suite. */
+/** Adapts an in-memory provider for the contract suite. */
 export function memoryWorld(api: MemoryApi, provider: ProviderBlock, release: Partial<ReleaseContext> = {}): TrialWorld {
   return {
     call: { http: api, provider, context: { ...context, ...release }, now: () => 1_767_225_600_000 },

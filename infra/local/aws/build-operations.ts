@@ -4,7 +4,7 @@ import { arn } from '../template/place.ts';
 import { type Operation, ServiceError } from './json-service.ts';
 
 const variable = z.strictObject({ name: z.string(), value: z.string(), type: z.literal('PLAINTEXT').default('PLAINTEXT') });
-// Strict: an override that is not acted on would be a build that is not what was asked for.
+// Strict, so that an unsupported override is rejected rather than ignored.
 const startBuild = z.strictObject({
   projectName: z.string(),
   idempotencyToken: z.string().optional(),
@@ -16,7 +16,6 @@ const stopBuild = z.looseObject({ id: z.string() });
 
 const idPattern = /^[\w-]+:[\w-]+$/;
 
-/** CodeBuild, as far as it is called. */
 export function buildOperations(builds: Builds): Record<string, Operation> {
   const operations: Record<string, Operation> = {
     StartBuild(given) {

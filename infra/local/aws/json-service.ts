@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { readAll } from '../http/read-all.ts';
 
-/** An answer the SDK turns into an exception of that name. */
+/** An error response that the SDK turns into an exception of the same name. */
 export class ServiceError extends Error {
   override readonly name = 'ServiceError';
   readonly code: string;
@@ -16,7 +16,7 @@ export class ServiceError extends Error {
 /** One operation: parsed input to output. */
 export type Operation = (input: unknown) => unknown;
 
-/** Takes a request that is none of the JSON protocol; false: it is not for this one either. */
+/** Handles a request that is not AWS JSON. Returns false if it does not recognize it. */
 export type OtherProtocol = (request: IncomingMessage, response: ServerResponse) => boolean;
 
 /** Serves operations of AWS's JSON protocol, named as in the header `x-amz-target`: `secretsmanager.GetSecretValue`. */
@@ -29,7 +29,7 @@ async function answer(operations: Readonly<Record<string, Operation>>, request: 
     const target = String(request.headers['x-amz-target'] ?? '');
     const body = (await readAll(request)).toString();
     const operation = Object.hasOwn(operations, target) ? operations[target] : undefined;
-    if (!operation) throw new ServiceError('UnknownOperationException', `${target || 'a request without a target'} is not served here`);
+    if (!operation) throw new ServiceError('UnknownOperationException', `${target || 'a request without a target'} is not supported by the local emulator`);
     send(response, 200, operation(body === '' ? {} : JSON.parse(body)));
   } catch (thrown) {
     const code = thrown instanceof ServiceError ? thrown.code : 'ValidationException';

@@ -24,7 +24,6 @@ const putEvents = z.looseObject({
   ),
 });
 
-/** Secrets Manager, as far as it is called. */
 export function secretOperations(vault: Vault): Record<string, Operation> {
   const store = (name: string, value: string) => {
     vault.write('secret', name, value);
@@ -50,7 +49,6 @@ export function secretOperations(vault: Vault): Record<string, Operation> {
   };
 }
 
-/** The SSM parameter store, as far as it is called. */
 export function parameterOperations(vault: Vault): Record<string, Operation> {
   return {
     'AmazonSSM.GetParameter': (input) => {
@@ -62,7 +60,6 @@ export function parameterOperations(vault: Vault): Record<string, Operation> {
   };
 }
 
-/** EventBridge, as far as it is called. */
 export function eventOperations(bus: Bus): Record<string, Operation> {
   return {
     'AWSEvents.PutEvents': (input) => ({

@@ -6,10 +6,10 @@ import { account } from '../template/place.ts';
 import type { OtherProtocol } from './json-service.ts';
 import { sessionTokenOf } from './session-token.ts';
 
-/** Roles of the account that the stack pretends to be in; any other account's nobody can assume from here. */
+/** Only roles in the emulated account can be assumed. */
 const ownRole = new RegExp(`^arn:aws:iam::${account}:role/[\\w+=,.@/-]+$`);
 
-/** STS, as far as it is called: what it hands out opens nothing. It speaks AWS's query protocol, a form in and XML out. */
+/** Emulates STS over the query protocol (form request, XML response). It issues dummy credentials. */
 export const roleService: OtherProtocol = (request, response) => {
   if (!/^application\/x-www-form-urlencoded/.test(request.headers['content-type'] ?? '')) return false;
   void answer(request, response);
@@ -19,7 +19,7 @@ export const roleService: OtherProtocol = (request, response) => {
 async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
   const form = new URLSearchParams((await readAll(request)).toString());
   const role = form.get('RoleArn') ?? '';
-  if (form.get('Action') !== 'AssumeRole') return send(response, 400, error('InvalidAction', 'That is not served here'));
+  if (form.get('Action') !== 'AssumeRole') return send(response, 400, error('InvalidAction', 'This action is not supported by the local emulator'));
   if (!ownRole.test(role))
     return send(response, 403, error('AccessDenied', `User: arn:aws:iam::${account}:root is not authorized to perform: sts:AssumeRole on resource: ${role}`));
   const id = randomUUID().replaceAll('-', '').toUpperCase();

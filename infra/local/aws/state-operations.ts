@@ -9,18 +9,17 @@ const oneExecution = z.looseObject({ executionArn: z.string(), error: z.string()
 const taskSuccess = z.looseObject({ taskToken: z.string(), output: z.string() });
 const taskFailure = z.looseObject({ taskToken: z.string(), error: z.string().default('States.TaskFailed'), cause: z.string().default('') });
 
-/** What Step Functions takes as the name of an execution, as far as names are given here. */
+/** The subset of valid execution names that Lockkeeper uses. */
 const namePattern = /^[A-Za-z0-9_-]{1,80}$/;
 
-/** Step Functions, as far as it is called. */
 export function stateOperations(machines: Machines): Record<string, Operation> {
   const operations: Record<string, Operation> = {
     StartExecution(given) {
       const { stateMachineArn, name = randomUUID(), input } = startExecution.parse(given);
-      if (!namePattern.test(name)) throw new ServiceError('InvalidName', `${name} is no name for an execution`);
+      if (!namePattern.test(name)) throw new ServiceError('InvalidName', `${name} is not a valid execution name`);
       const started = machines.start(stateMachineArn, name, parsed(input, 'InvalidExecutionInput'));
       if (started === 'no machine') throw new ServiceError('StateMachineDoesNotExist', `There is no state machine ${stateMachineArn}`);
-      if (started === 'exists') throw new ServiceError('ExecutionAlreadyExists', `There was an execution ${name} already`);
+      if (started === 'exists') throw new ServiceError('ExecutionAlreadyExists', `Execution ${name} already exists`);
       return { executionArn: started.arn, startDate: seconds(started.startedAt) };
     },
     DescribeExecution(given) {
@@ -55,8 +54,8 @@ export function stateOperations(machines: Machines): Record<string, Operation> {
   };
 
   function complete(token: string, answer: Answer): object {
-    if (!isTaskToken(token)) throw new ServiceError('InvalidToken', 'That is no task token');
-    if (!machines.tokens.complete(token, answer)) throw new ServiceError('TaskDoesNotExist', 'Nobody waits for this task token');
+    if (!isTaskToken(token)) throw new ServiceError('InvalidToken', 'Invalid task token');
+    if (!machines.tokens.complete(token, answer)) throw new ServiceError('TaskDoesNotExist', 'No task is waiting for this token');
     return {};
   }
   return Object.fromEntries(Object.entries(operations).map(([name, operation]) => [`AWSStepFunctions.${name}`, operation]));
@@ -70,6 +69,6 @@ function parsed(text: string, code: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    throw new ServiceError(code, 'That is not JSON');
+    throw new ServiceError(code, 'Invalid JSON');
   }
 }

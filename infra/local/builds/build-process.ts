@@ -1,32 +1,31 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { credentials } from '../template/place.ts';
 
-/** A build at work. */
 export interface BuildProcess {
   readonly pid: number | undefined;
-  /** Exit status of its process, null when a signal ended it: once nothing that it started is left. */
+  /** Resolves with the exit code (null after a signal) once the process and its children have ended. */
   readonly ended: Promise<number | null>;
-  /** Asks the process to end what it is at. */
+  /** Requests a graceful shutdown. */
   ask(): void;
-  /** Ends its whole group. */
+  /** Kills the process group. */
   kill(): void;
 }
 
-/** Starts what builds of an entry run. */
+/** Starts the build program for an entry point. */
 export type BuildProgram = (entry: string, variables: Readonly<Record<string, string>>) => BuildProcess;
 
 export interface ProgramOptions {
-  /** Program of each entry: its file, and options of node for it. */
+  /** Script and Node.js options for each entry point. */
   readonly programs: Readonly<Record<string, { readonly file: string; readonly execArgv?: readonly string[] }>>;
-  /** Where the bucket is: of all services a build's role may use this one alone. */
+  /** The S3 endpoint, the only service a build may use. */
   readonly s3: () => string;
-  /** The folders in which the tools of this machine are looked for, as `PATH` has them. */
+  /** `PATH` for builds. */
   readonly path: string;
 }
 
 /**
- * Runs builds as processes of this machine, each in a group of its own, with an environment made from nothing. A build is over when nobody holds
- * its standard error any more: whatever a job leaves at work holds it open. Nothing of what it says is kept, as in AWS, where its logs are off.
+ * Runs each build in its own process group with a clean environment. A build ends when its stderr closes, which includes waiting for child
+ * processes. Output is discarded, as in AWS.
  */
 export function buildProgram({ programs, s3, path }: ProgramOptions): BuildProgram {
   return (entry, variables) => {
@@ -51,11 +50,11 @@ function killGroup({ pid }: ChildProcess): void {
   try {
     if (pid !== undefined) process.kill(-pid, 'SIGKILL');
   } catch {
-    // Nobody is left in it.
+    // The group has already exited.
   }
 }
 
-/** Ends the build should this process die: the pipe closes then, without a line before it. */
+/** Kills the build if this process dies, which closes the pipe before a line is written. */
 const script = 'read -r line && exit 0; kill -KILL "-$1" 2>/dev/null';
 
 function guarded({ pid }: ChildProcess): { release(): void } {

@@ -10,7 +10,7 @@ import type { ToolJobState, ToolRunner } from '../../../shared/ports/tool-runner
 import { manualClock } from '../../../test/support/ports/manual-clock.ts';
 import { type LocalStack, startLocalStack } from '../stack.ts';
 
-/** Writes down what it was given, then does what the first letter of its token says. */
+/** Records its environment, then behaves according to the first letter of its token. */
 const program = `
 import { appendFileSync } from 'node:fs';
 import { spawn } from 'node:child_process';
@@ -99,7 +99,7 @@ const isThere = (pid: number | undefined): boolean => {
   }
 };
 
-describe('builds, asked for as in AWS', () => {
+describe('emulated CodeBuild builds', () => {
   it('are processes that see the project’s variables, the token, the bucket, and nothing of this process', async () => {
     const job = await start('ok');
     await until(job, 'succeeded');
@@ -118,13 +118,13 @@ describe('builds, asked for as in AWS', () => {
     expect(AWS_ENDPOINT_URL_S3).toBe(stack.environment['AWS_ENDPOINT_URL_S3']);
   });
 
-  it('are one build for one token, however often it is started (P9)', async () => {
+  it('start once per idempotency token (P9)', async () => {
     const [first, second] = await Promise.all([start('hold'), start('hold')]);
     expect(second).toBe(first);
     expect(stack.buildPids()).toHaveLength(1);
   });
 
-  it('end as failed, as stopped with all that they had started, and are unknown where there was none', async () => {
+  it('report failed, stopped and unknown builds, and stop child processes', async () => {
     await until(await start('fail'), 'failed');
     const job = await start('child');
     expect(await tools.state(job)).toBe('running');
@@ -139,7 +139,7 @@ describe('builds, asked for as in AWS', () => {
     expect(await tools.state('no build at all')).toBe('unknown');
   });
 
-  it('tell of their end through the rule, and of that of another project nobody', async () => {
+  it('send completion events only for projects that match the rule', async () => {
     await tools.start({ token: 'elsewhere', purpose: 'apply', timeoutMs: 1 });
     await until(await start('fail'), 'failed');
     await stack.idle();
@@ -157,8 +157,8 @@ describe('builds, asked for as in AWS', () => {
   });
 });
 
-describe('roles, asked for as in AWS', () => {
-  it('can be assumed in the account that the stack pretends to be in, and in no other', async () => {
+describe('emulated STS roles', () => {
+  it('can be assumed only in the emulated account', async () => {
     const roles = assumedRoles(sts(stack.environment));
     const own = await roles.assume('arn:aws:iam::000000000000:role/lockkeeper-stack-preview', 'run 1/line');
     expect(Object.keys(own)).toEqual(['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN']);

@@ -4,10 +4,9 @@ import type { LocalLog } from '../log.ts';
 import { arn } from '../template/place.ts';
 import type { BuildProcess, BuildProgram } from './build-process.ts';
 
-/** What a project of the template says of its builds. */
 export interface BuildProject {
   readonly name: string;
-  /** What its builds run, by the name in the project's metadata. */
+  /** The program named in the project's metadata. */
   readonly entry: string;
   readonly variables: Readonly<Record<string, string>>;
   readonly timeoutMinutes: number;
@@ -40,19 +39,19 @@ export interface BuildStart {
   readonly timeoutMinutes?: number;
 }
 
-/** Builds of CodeBuild, each a process on this machine. A new start knows none of an earlier one's. */
+/** Emulates CodeBuild with local processes. Builds do not survive a restart. */
 export interface Builds {
   readonly limits: BuildLimits;
   add(project: BuildProject): void;
-  /** `mismatch`: the token was used within the last five minutes for another start. */
+  /** Returns `mismatch` if the token was used with different parameters in the last five minutes. */
   start(asked: BuildStart): Build | 'no project' | 'mismatch' | 'over quota';
   find(id: string): Build | undefined;
-  /** Asks for a build's end; undefined when there is none. */
+  /** Returns undefined for an unknown build. */
   stopBuild(id: string): Build | undefined;
-  /** Builds whose processes have not ended, and process ids of theirs. */
+  /** Number of builds whose processes are still running. */
   running(): number;
   pids(): number[];
-  /** Asks every build to end, ends after `withinMs` what has not, and waits until nothing of it is left. */
+  /** Stops all builds gracefully, kills any that remain after `withinMs`, and waits for them to exit. */
   stop(withinMs: number): Promise<void>;
 }
 
@@ -60,11 +59,11 @@ interface Running {
   build: Build;
   readonly variables: Readonly<Record<string, string>>;
   readonly process: BuildProcess;
-  /** How it is to be told, where we have ended it. */
+  /** The status to report if the emulator stopped the build. */
   ending?: 'STOPPED' | 'TIMED_OUT';
 }
 
-/** How long CodeBuild knows a start by its token. */
+/** How long CodeBuild remembers an idempotency token. */
 const TOKEN_MS = 5 * 60_000;
 
 export function createBuilds(program: BuildProgram, bus: Pick<Bus, 'put' | 'stamped'>, log: LocalLog, now: () => number = Date.now): Builds {

@@ -13,7 +13,7 @@ const isThere = (pid: number): boolean => {
   }
 };
 
-test('a build ends with the process that runs the stack, however that ends: nobody is left who goes on writing (P9)', async () => {
+test('a build is killed when the emulator process dies (P9)', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-killed-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const file = join(folder, 'job.mjs');

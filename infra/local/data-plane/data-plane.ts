@@ -24,7 +24,7 @@ export interface Reply {
   readonly error?: unknown;
 }
 
-/** Table and queues in a thread of their own: the emulators and the functions each use a processor core. */
+/** Runs DynamoDB and SQS in a worker thread, so that they do not share a core with the functions. */
 export interface DataPlane {
   readonly dynamodb: string;
   readonly sqs: string;
@@ -88,7 +88,7 @@ export async function startDataPlane(settings: DataPlaneSettings): Promise<DataP
     counts: () => call('counts'),
     resetCounts: () => call('resetCounts'),
     async stop() {
-      await call('stop').catch(() => undefined); // a thread that is dead has stopped
+      await call('stop').catch(() => undefined); // the thread may already have exited
       await worker.terminate();
     },
   };

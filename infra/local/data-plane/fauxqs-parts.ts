@@ -1,7 +1,7 @@
 import type { Server } from 'node:http';
 import { type SqsRequest, storeTraceHeader } from '../sqs/trace-header.ts';
 
-/** One queue of the emulator, as far as it is touched here. */
+/** The part of a fauxqs queue that is used here. */
 export interface EmulatedQueue {
   setAttributes(attributes: Record<string, string>): void;
   enqueue(message: unknown): void;
@@ -29,7 +29,7 @@ interface EmulatorApp {
   close(): Promise<void>;
 }
 
-/** The emulator's parts, put together here because its own `startFauxqs` listens on every interface of the machine. */
+/** fauxqs internals. They are assembled here because `startFauxqs` listens on all network interfaces. */
 export interface EmulatorParts {
   readonly store: QueueStore;
   readonly topics: unknown;
@@ -38,9 +38,7 @@ export interface EmulatorParts {
   message(body: string): unknown;
 }
 
-/**
- * Loads the emulator. Its package exports one module; the parts lie beside that one (version pinned in package.json).
- */
+/** Loads unexported fauxqs modules by path, which is why its version is pinned. */
 export async function loadEmulator(): Promise<EmulatorParts> {
   const main = import.meta.resolve('fauxqs');
   const part = (file: string): Promise<Record<string, unknown>> => import(new URL(file, main).href);

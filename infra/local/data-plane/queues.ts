@@ -4,7 +4,7 @@ import { account, arn } from '../template/place.ts';
 import { type EmulatorParts, loadEmulator } from './fauxqs-parts.ts';
 import type { RequestCounter } from './request-counts.ts';
 
-/** Messages of one queue: to be received now, received and not deleted, and not due yet. */
+/** Message counts of one queue. */
 export interface QueueDepth {
   readonly visible: number;
   readonly inFlight: number;
@@ -14,13 +14,13 @@ export interface QueueDepth {
 export interface Queues {
   readonly url: string;
   readonly port: number;
-  /** Creates the queue, or gives the one of an earlier start these attributes; its messages stay. */
+  /** Creates the queue, or updates an existing one and keeps its messages. */
   create(name: string, attributes: Record<string, string>): void;
   send(name: string, body: string): void;
   depths(): Record<string, QueueDepth>;
   /** When the next hidden message of these queues becomes visible; undefined while one is visible, or in flight and not known to have failed. */
   nextDue(names: readonly string[], failedReceipts: ReadonlySet<string>): number | undefined;
-  /** Lets every waiting long poll answer at once, empty. */
+  /** Makes all pending long polls return empty. */
   endPolls(): void;
   stop(): Promise<void>;
 }
@@ -65,12 +65,12 @@ export async function startQueues(folder: string | undefined, port: number | und
 }
 
 function depthOf(queue: { processTimers(): void; inspectMessages(): { ready: unknown[]; delayed: unknown[]; inflight: unknown[] } }): QueueDepth {
-  queue.processTimers(); // moves what has become due; otherwise only a receive does
+  queue.processTimers(); // fauxqs otherwise updates visibility only on receive
   const { ready, inflight, delayed } = queue.inspectMessages();
   return { visible: ready.length, inFlight: inflight.length, delayed: delayed.length };
 }
 
-/** Loads what an earlier start left *before* the store writes through, since a write-through of a loaded queue drops its messages. */
+/** Loads saved state before enabling write-through, which would otherwise drop the loaded messages. */
 function restore({ store, topics, openPersistence }: EmulatorParts, folder: string): { close(): void } {
   mkdirSync(folder, { recursive: true });
   const persistence = openPersistence(folder);

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 
-/** Who sent a request: code of functions and commands, or the pollers that stand for Lambda's queue mappings. */
+/** `functions` includes CLI commands. `pollers` are the emulated event source mappings. */
 export type Caller = 'functions' | 'pollers';
 
 /** Requests by caller, then by `<service>.<operation>`, for example `dynamodb.UpdateItem`. */

@@ -38,11 +38,11 @@ export async function startTables(folder: string | undefined, port: number | und
 async function createTable({ url }: Listening, spec: TableSpec): Promise<void> {
   const created = await call(url, 'CreateTable', spec);
   if (created.status !== 200 && !created.text.includes('ResourceInUseException')) throw new Error(`table ${spec.TableName}: ${created.text}`);
-  // A new table is CREATING for a tick, whatever the times above.
+  // A new table is briefly CREATING even with `createTableMs: 0`.
   while (!(await call(url, 'DescribeTable', { TableName: spec.TableName })).text.includes('"TableStatus":"ACTIVE"')) await setImmediate();
 }
 
-/** The emulator wants a signature header of the right shape and checks nothing in it. */
+/** dynalite requires a well-formed signature header but does not verify it. */
 const unsigned = 'AWS4-HMAC-SHA256 Credential=local, SignedHeaders=host, Signature=none';
 
 async function call(url: string, operation: string, input: unknown): Promise<{ status: number; text: string }> {

@@ -5,7 +5,7 @@ import { startQueues } from './queues.ts';
 import { createRequestCounter } from './request-counts.ts';
 import { startTables } from './tables.ts';
 
-/** Program of the data plane's thread: table and queues on a processor core of their own. */
+/** Entry point of the worker thread that runs DynamoDB and SQS. */
 const port = parentPort;
 if (!port) throw new Error('the data plane runs as a thread');
 

@@ -24,17 +24,16 @@ export interface BusRule {
 
 export interface Bus {
   addRule(rule: BusRule): void;
-  /** Takes an event, remembers it, gives it to the targets of every rule that matches; returns its id. */
+  /** Records an event, delivers it to matching rules and returns its id. */
   put(busName: string, event: BusEvent): string;
   stamped(event: { source: string; detailType: string; detail: unknown; resources?: readonly string[] }): BusEvent;
-  /** The newest events put, oldest first. */
+  /** Recent events, oldest first. */
   events(): readonly BusEvent[];
 }
 
-/** How many events are remembered for whoever asks. */
 const remembered = 10_000;
 
-/** The event bus, of whatever name: events live in memory only, as they do in AWS. */
+/** Emulates all event buses in memory. */
 export function createBus(targets: Targets): Bus {
   const rules: BusRule[] = [];
   const events: BusEvent[] = [];

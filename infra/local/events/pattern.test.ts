@@ -15,6 +15,6 @@ test.each([
   expect(matches(pattern, event)).toBe(expected);
 });
 
-test('a pattern with operators this stack does not run is refused rather than ignored', () => {
+test('a pattern with unsupported operators is rejected', () => {
   expect(patternSchema.safeParse({ source: [{ prefix: 'lock' }] }).success).toBe(false);
 });

@@ -2,7 +2,7 @@ import { z } from 'zod';
 
 const values = z.array(z.union([z.string(), z.number(), z.boolean(), z.null()]));
 
-/** The part of EventBridge's patterns that runs here: lists of exact values, on top-level fields and inside `detail`. */
+/** The supported subset of EventBridge patterns: lists of exact values, at any depth. */
 export const patternSchema: z.ZodType<Pattern> = z.lazy(() => z.record(z.string(), z.union([values, patternSchema])));
 export interface Pattern {
   readonly [field: string]: readonly (string | number | boolean | null)[] | Pattern;

@@ -25,6 +25,6 @@ test('a started schedule runs at its rate until it is stopped', () => {
   vi.useRealTimers();
 });
 
-test('firing what the template does not schedule is an error that names it', () => {
+test('firing an unknown schedule reports its name', () => {
   expect(() => createSchedules().fire('Ghost')).toThrow(/^Ghost: /);
 });

@@ -2,7 +2,7 @@ import { unsupported } from '../template/unsupported.ts';
 
 export interface ScheduleEntry {
   readonly id: string;
-  /** `rate(15 minutes)`; `cron(…)` and `at(…)` run by `fire` alone. */
+  /** Only `rate(…)` runs on a timer. `cron(…)` and `at(…)` run when `fire` is called. */
   readonly expression: string;
   fire(): void;
 }
@@ -19,7 +19,7 @@ export interface Schedules {
 const minute = 60_000;
 const units: Readonly<Record<string, number>> = { minute, hour: 60 * minute, day: 24 * 60 * minute };
 
-/** Milliseconds between two runs; undefined for what is no rate. */
+/** Returns the interval in ms, or undefined unless the expression is `rate(…)`. */
 export function intervalOf(expression: string): number | undefined {
   const [, count, unit] = /^rate\((\d+) (minute|hour|day)s?\)$/.exec(expression) ?? [];
   const length = unit === undefined ? undefined : units[unit];

@@ -5,7 +5,7 @@ import type { Parts, Resource } from '../resources/kind.ts';
 import { unsupported } from '../template/unsupported.ts';
 import { transformed } from './transformed.ts';
 
-/** Where a rule or a schedule sends an event, and what it sends in its place. */
+/** A rule or schedule target, with an optional replacement input. */
 export const targetSchema = z.looseObject({
   Arn: z.string(),
   Input: z.string().optional(),
@@ -15,7 +15,7 @@ export type Target = z.infer<typeof targetSchema>;
 
 /** Delivers events to functions (asynchronously) and queues. */
 export interface Targets {
-  /** @throws LockkeeperError TEMPLATE_UNSUPPORTED when nothing here can receive from that target. */
+  /** @throws LockkeeperError TEMPLATE_UNSUPPORTED if the target is not a known function or queue. */
   check(owner: string, target: Target): void;
   deliverAll(targets: readonly Target[], event: unknown): void;
 }
@@ -34,7 +34,7 @@ export function createTargets(find: Parts['find'], functions: FunctionHost, data
   };
   return {
     check(owner, target) {
-      if (!deliveryTo(target)) throw unsupported(owner, `nothing here can receive events for its target ${target.Arn}`);
+      if (!deliveryTo(target)) throw unsupported(owner, `the local emulator cannot deliver events to ${target.Arn}`);
     },
     deliverAll(targets, event) {
       for (const target of targets) {

@@ -1,8 +1,6 @@
 /**
- * EventBridge's input transformer, for templates that are JSON: each `<name>` that stands for itself is replaced by the JSON of what lies at its
- * path (`$.detail.state`), null where nothing does.
- *
- * @throws SyntaxError where what comes out is no JSON.
+ * Applies an EventBridge input transformer to a JSON template. Each `<name>` becomes the JSON at its path, or null.
+ * @throws SyntaxError if the result is not JSON.
  */
 export function transformed(
   { InputPathsMap, InputTemplate }: { readonly InputPathsMap: Readonly<Record<string, string>>; readonly InputTemplate: string },

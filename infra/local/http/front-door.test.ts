@@ -66,7 +66,7 @@ describe('the event of a route', () => {
   });
 });
 
-describe('the answer of a function', () => {
+describe("a function's response", () => {
   const answered = async (answer: unknown, url = `${stack.httpUrl}/hook/7`) => {
     respond = () => answer;
     return fetch(url, { method: 'POST' });

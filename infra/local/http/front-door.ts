@@ -6,7 +6,7 @@ import { answerOf, eventOf } from './payload.ts';
 import { readAll } from './read-all.ts';
 import type { Routes } from './routes.ts';
 
-/** The one local port behind which every HTTP API route and function URL lies. */
+/** Serves all HTTP API routes and function URLs on one port. */
 export function frontDoor(routes: Routes, functions: FunctionHost, log: LocalLog): Server {
   return createServer((request, response) => {
     serve(routes, functions, log, request, response).catch((error) => {

@@ -4,13 +4,13 @@ import type { IncomingMessage } from 'node:http';
 import { z } from 'zod';
 import { account } from '../template/place.ts';
 
-/** Where a request goes and what of its URL the function sees. */
+/** The target function and path details for a request. */
 export interface RouteMatch {
   readonly functionId: string;
   readonly routeKey: string;
   readonly path: string;
   readonly pathParameters?: Readonly<Record<string, string>>;
-  /** What a failed invocation looks like from outside: 500 behind an HTTP API, 502 behind a function URL. */
+  /** Status returned if the invocation fails: 500 for an HTTP API, 502 for a function URL. */
   readonly failureStatus: 500 | 502;
   /** The route has `AWS_IAM` authorization. */
   readonly iam?: true;
@@ -49,7 +49,7 @@ export function eventOf(request: IncomingMessage, url: URL, body: Buffer, match:
   };
 }
 
-/** No content type counts as text, as in AWS. */
+/** A missing content type counts as text, as in AWS. */
 const isText = (type = 'text/plain'): boolean => /^(text\/|application\/(json|xml|javascript|x-www-form-urlencoded|[\w.-]+\+(json|xml)))/i.test(type);
 
 function queryOf(url: URL): Record<string, string> | undefined {
@@ -71,7 +71,7 @@ export interface HttpAnswer {
   readonly body: Buffer;
 }
 
-/** What a function's answer is over HTTP: one with a status as it says, any other value as JSON with status 200. */
+/** Converts a handler's result to a response. A result without a status becomes JSON with status 200. */
 export function answerOf(answer: unknown): HttpAnswer {
   const parsed = shaped.safeParse(answer);
   if (!parsed.success) {

@@ -35,6 +35,6 @@ test('a function behind a function URL sees the path below it', () => {
   expect(routes.match('GET', '/_url/Url')?.path).toBe('/');
 });
 
-test('without a $default route an unknown path belongs to nobody', () => {
+test('an unknown path has no match without a $default route', () => {
   expect(createRoutes().match('GET', '/')).toBeUndefined();
 });

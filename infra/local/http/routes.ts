@@ -1,6 +1,6 @@
 import type { RouteMatch } from './payload.ts';
 
-/** Which function a method and a path belong to. */
+/** Maps methods and paths to functions. */
 export interface Routes {
   /** `key` as the template has it: `POST /webhook`, `ANY /runs/{run}`, `GET /files/{rest+}` or `$default`. */
   addRoute(key: string, functionId: string, authorization?: 'NONE' | 'AWS_IAM'): void;

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Context } from 'aws-lambda';
 
-/** A function of the template, as far as running it is concerned. */
+/** The settings needed to run a function from the template. */
 export interface FunctionSpec {
   /** Logical id. */
   readonly id: string;
@@ -16,7 +16,7 @@ export interface FunctionSpec {
   readonly variables: Readonly<Record<string, string>>;
 }
 
-/** The parts of a context that are data: they also cross to a process of its own. */
+/** The serializable part of a Lambda context, which can be sent to a child process. */
 export interface InvocationFacts {
   readonly requestId: string;
   /** `_X_AMZN_TRACE_ID`, which the AWS SDK forwards with every request. */
@@ -51,7 +51,6 @@ export function contextOf(facts: InvocationFacts): Context {
   };
 }
 
-/** An invocation that did not answer within the function's time-out. */
 export class FunctionTimedOut extends Error {
   override readonly name = 'FunctionTimedOut';
 

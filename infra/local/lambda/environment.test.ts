@@ -11,7 +11,7 @@ afterEach(() => {
   delete process.env['LK_TEST'];
 });
 
-test('each function sees its own variables, also after it has waited, and the process’s beneath them', async () => {
+test("each function sees its own variables over the process's, across awaits", async () => {
   process.env['LK_TEST'] = 'process';
   const seen = await Promise.all(
     ['a', 'b'].map((value) =>
@@ -24,7 +24,7 @@ test('each function sees its own variables, also after it has waited, and the pr
   expect(seen).toEqual(['a', 'process']);
 });
 
-test('what a function sets, also twice, or deletes stays with it', () => {
+test('environment changes stay local to the function', () => {
   const variables = { LK_TEST: 'own' };
   withVariables(variables, () => {
     process.env['LK_TEST'] = 'once';
@@ -43,7 +43,7 @@ test('a function’s variables are enumerated with the process’s', () => {
   });
 });
 
-test('the process has its environment back when the last stack has released it', () => {
+test('process.env is restored when the last emulator releases it', () => {
   const second = shareProcessEnvironment();
   second();
   second();

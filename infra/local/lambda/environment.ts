@@ -14,9 +14,7 @@ export const currentTraceHeader = new AsyncLocalStorage<string | undefined>();
 let users = 0;
 let original: NodeJS.ProcessEnv | undefined;
 
-/**
- * Makes process.env answer per function until the returned release is called. Several stacks in one process share it.
- */
+/** Gives each function its own view of `process.env` until the returned function is called. Reference-counted across emulators. */
 export function shareProcessEnvironment(): () => void {
   users += 1;
   if (users === 1) {

@@ -5,18 +5,17 @@ import { unsupported } from '../template/unsupported.ts';
 import { type FunctionSpec, FunctionTimedOut, factsOf } from './context.ts';
 import type { ExecutionEnvironment, Runner } from './runner.ts';
 
-/** Runs the functions of the stack. A function is named by its logical id or by its entry. */
+/** Runs Lambda functions, addressed by logical id or entry name. */
 export interface FunctionHost {
   declare(spec: FunctionSpec): void;
   /** Initialises an execution environment ahead of the first invocation. */
   initialize(name: string): Promise<void>;
   /**
-   * Invokes and waits. The time-out starts after initialisation. Event and answer make a round trip through JSON, as they do in AWS.
-   *
-   * @throws FunctionTimedOut, TooManyRequestsException, RecursiveInvocationException, or whatever the handler throws.
+   * Invokes synchronously. The timeout starts after initialization. The event and result pass through JSON, as in AWS.
+   * @throws FunctionTimedOut, TooManyRequestsException, RecursiveInvocationException, or the handler's error.
    */
   invoke(name: string, event: unknown): Promise<unknown>;
-  /** How often a failed asynchronous invocation of a function is repeated; twice where nothing is said. */
+  /** Sets the retry count for asynchronous invocations. Lambda's default is 2. */
   retry(name: string, times: number): void;
   /** Invokes asynchronously. */
   invokeLater(name: string, event: unknown): void;
@@ -25,19 +24,18 @@ export interface FunctionHost {
   pids(name: string): number[];
   /** Every variable a function sees. */
   variables(name: string): Record<string, string>;
-  /** Waits for what runs, for `withinMs` at most, then gives it up. */
+  /** Waits up to `withinMs` for running invocations, then abandons them. */
   stop(withinMs: number): Promise<void>;
 }
 
 export type RunnerFor = (spec: FunctionSpec, environment: Readonly<Record<string, string>>) => Runner;
 
-/** What Lambda does of itself. */
 const retriesByDefault = 2;
 
 /** Lambda's highest limit for the Init phase. Its on-demand limit of 10 seconds would only measure how busy this machine is. */
 const initTimeoutMs = 900_000;
 
-/** `shared` are variables of every function, below its own; `extra` stand above them. */
+/** Environment precedence, lowest first: `shared`, the function's own variables, `extra`. */
 export function createFunctionHost(
   runnerFor: RunnerFor,
   shared: () => Readonly<Record<string, string>>,
@@ -137,7 +135,7 @@ export function createFunctionHost(
       const timer = setTimeout(bound.resolve, withinMs);
       await Promise.race([Promise.all(running), bound.promise]);
       clearTimeout(timer);
-      stopping.reject(new Error('the stack has stopped'));
+      stopping.reject(new Error('the local emulator has stopped'));
       for (const { runner } of functions.values()) runner?.stop();
     },
   };

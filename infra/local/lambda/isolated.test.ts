@@ -15,7 +15,7 @@ interface Work {
   readonly function: string;
 }
 
-/** What the function has reported, and what the provider does with it before it answers. */
+/** The function's reports, and a hook that runs before the server responds. */
 let works: Work[];
 let meet: (work: Work) => void | Promise<void>;
 let provider: Listening;
@@ -68,7 +68,7 @@ test('an isolated function runs in a process of its own, with its variables, and
   expect(works[1]?.pid).toBe(works[0]?.pid);
 });
 
-test('killed in the middle of its work, its message is delivered again, to a fresh process', async () => {
+test('killing a running function redelivers its message to a new process', async () => {
   await start();
   meet = ({ attempt }) => {
     if (attempt === '1') process.kill(stack.pid('worker') ?? 0, 'SIGKILL');
@@ -82,7 +82,7 @@ test('killed in the middle of its work, its message is delivered again, to a fre
   expect(works[1]?.pid).not.toBe(works[0]?.pid);
 });
 
-test('one that hangs past its time-out is killed', async () => {
+test('a function that exceeds its timeout is killed', async () => {
   await start();
   const held = Promise.withResolvers<void>();
   meet = ({ attempt }) => {

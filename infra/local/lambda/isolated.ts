@@ -16,7 +16,6 @@ export interface IsolatedFunction {
 /** What the parent sends: the module to load, then invocations. */
 export type ChildRequest = { readonly module: string } | { readonly event: unknown; readonly facts: InvocationFacts; readonly clockOffsetMs: number };
 
-/** What the child answers. */
 export type ChildAnswer = { readonly answer: unknown } | { readonly error: { readonly name: string; readonly message: string; readonly stack?: string } };
 
 interface Child {
@@ -25,7 +24,7 @@ interface Child {
   reserved: boolean;
 }
 
-/** Runs a function in child processes: one invocation a process at a time, idle ones used again, killed ones replaced. */
+/** Runs a function in a pool of child processes, each handling one invocation at a time. */
 export function isolated(spec: FunctionSpec, isolation: IsolatedFunction, environment: Readonly<Record<string, string>>): Runner {
   const children = new Set<Child>();
 
@@ -79,7 +78,7 @@ function answerOf(child: ChildProcess, request: ChildRequest, spec: FunctionSpec
   };
   const ended = (code: number | null, signal: string | null) => {
     done();
-    reject(new Error(`${spec.name}: its process ended (${signal ?? `code ${code}`}) before it answered`));
+    reject(new Error(`${spec.name}: its process ended (${signal ?? `code ${code}`}) before it responded`));
   };
   child.on('message', answered).on('exit', ended).on('error', reject);
   child.send(request, (error) => error && reject(error));

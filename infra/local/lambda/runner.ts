@@ -1,7 +1,7 @@
 import { contextOf, type InvocationFacts } from './context.ts';
 import { currentTraceHeader, withVariables } from './environment.ts';
 
-/** A function's handler, whatever event and answer it is written for. */
+/** A Lambda handler with any event and result type. */
 export type LambdaHandler = (event: never, context: never, ...rest: never[]) => unknown;
 export type HandlerLoader = () => Promise<LambdaHandler>;
 
@@ -21,7 +21,7 @@ export interface ExecutionEnvironment {
 export interface Runner {
   /** Reserves a warm environment, or starts a cold one. */
   reserve(): ExecutionEnvironment;
-  /** Processes the function runs in, those at work first; none for one that runs in this process. */
+  /** Child process ids, busy ones first. Empty for an in-process function. */
   pids(): number[];
   stop(): void;
 }
@@ -41,7 +41,7 @@ export function inProcess(load: HandlerLoader, environment: Readonly<Record<stri
           return withVariables(variables, () => currentTraceHeader.run(facts.traceHeader, async () => handler(event as never, contextOf(facts) as never)));
         },
         release: () => undefined,
-        // Code in this process cannot be stopped: a late answer is ignored.
+        // In-process code cannot be stopped, so a late result is ignored.
         discard() {
           loaded = undefined;
         },

@@ -4,18 +4,18 @@ import { z } from 'zod';
 import { tokenHeader } from './holder-endpoint.ts';
 import type { LockRecord } from './lock-record.ts';
 
-/** The use of a folder that another process holds. */
+/** A connection to the process that holds the state folder. */
 export interface Attachment {
-  /** The holder's endpoints: the ordinary SDK clients work with them. */
+  /** Variables that point SDK clients at the holder's emulator. */
   readonly environment: Readonly<Record<string, string>>;
-  /** Ends the attachment; the holder may leave. */
+  /** Disconnects, allowing the holder to exit. */
   detach(): void;
 }
 
-/** Attaches to a holder; undefined when it is leaving or gone, and the folder can be asked for again. */
+/** Returns undefined if the holder is exiting or gone. The caller should then try to take the lock again. */
 export async function attach({ port, token }: LockRecord): Promise<Attachment | undefined> {
   const request = get({ host: '127.0.0.1', port, path: '/attach', headers: { [tokenHeader]: token }, agent: false });
-  request.on('error', () => undefined); // no answer says the same
+  request.on('error', () => undefined); // handled below as a missing response
   const response = await answered(request);
   if (response?.statusCode !== 200) {
     request.destroy();
@@ -26,7 +26,7 @@ export async function attach({ port, token }: LockRecord): Promise<Attachment | 
   return { environment: z.record(z.string(), z.string()).parse(JSON.parse(line)), detach: () => request.destroy() };
 }
 
-/** Reads on afterwards, so that the connection stays; one that breaks (the holder is gone) is told by the next request to its endpoints. */
+/** Keeps the connection open after the first line. If the holder dies, the next SDK request reports it. */
 function firstLine(response: IncomingMessage): Promise<string | undefined> {
   const { promise, resolve } = Promise.withResolvers<string | undefined>();
   let text = '';

@@ -1,16 +1,15 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { type Listening, listenOnLoopback } from '../http/loopback.ts';
 
-/** What the holder of a folder offers to other commands on its port. */
+/** The HTTP endpoint through which other commands attach to the lock holder. */
 export interface HolderEndpoint {
   readonly port: number;
-  /** Gives variables to everybody who has asked or asks later. */
+  /** Publishes the variables to waiting and future clients. */
   share(environment: Readonly<Record<string, string>>): void;
-  /** Commands attached now. */
   attached(): number;
   /** Lets no further command attach; resolves when none is attached any more. */
   alone(): Promise<void>;
-  /** Ends the endpoint and whatever is still attached. */
+  /** Closes the endpoint and all attachments. */
   close(): Promise<void>;
 }
 
@@ -18,8 +17,8 @@ export interface HolderEndpoint {
 export const tokenHeader = 'x-lockkeeper-token';
 
 /**
- * `GET /environment` answers the shared variables as JSON. `GET /attach` answers the same as one line and then stays open: as
- * long as the connection lives, the holder does. Both wait until there is something to share; 503 says that the holder is leaving.
+ * `GET /environment` returns the shared variables as JSON. `GET /attach` does too, then stays open to keep the holder running. Both wait for
+ * `share`. A 503 means the holder is shutting down.
  */
 export async function openHolderEndpoint(token: string): Promise<HolderEndpoint> {
   const shared = Promise.withResolvers<string>();
@@ -33,8 +32,8 @@ export async function openHolderEndpoint(token: string): Promise<HolderEndpoint>
   async function serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     if (request.headers[tokenHeader] !== token) return refuse(response, 403, 'the token is not the one in the lock file');
     if (request.url === '/environment') return void response.writeHead(200, { 'content-type': 'application/json' }).end(await shared.promise);
-    if (request.url !== '/attach') return refuse(response, 404, 'ask for /environment or /attach');
-    if (leaving) return refuse(response, 503, 'the holder is leaving');
+    if (request.url !== '/attach') return refuse(response, 404, 'use /environment or /attach');
+    if (leaving) return refuse(response, 503, 'the holder is shutting down');
     attached.add(response);
     response.on('close', () => {
       attached.delete(response);

@@ -2,7 +2,7 @@ import { linkSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync 
 import { join } from 'node:path';
 import { z } from 'zod';
 
-/** Who uses a folder, and where to reach it. */
+/** The lock holder and how to reach it. */
 const recordSchema = z.object({
   pid: z.int(),
   /** ISO 8601. */
@@ -12,13 +12,12 @@ const recordSchema = z.object({
   port: z.int(),
   /** Proves to the holder that the caller can read the folder. */
   token: z.string(),
-  /** Which of all processes that ever had this pid, where the system tells. */
+  /** Detects pid reuse, if the OS provides it. */
   processStart: z.string().optional(),
   released: z.boolean(),
 });
 export type LockRecord = z.infer<typeof recordSchema>;
 
-/** A lock file: its number, and what it says. */
 export interface Lock {
   readonly number: number;
   readonly record: LockRecord;
@@ -41,17 +40,15 @@ export function readLock(folder: string): Lock | undefined {
     try {
       return { number, record: recordSchema.parse(JSON.parse(readFileSync(join(folder, nameOf(number)), 'utf8'))) };
     } catch (error) {
-      // Gone between the two looks: a higher one has taken its place.
+      // A newer lock replaced this file after the directory was listed.
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
     }
   }
 }
 
 /**
- * Creates lock file `number`, whole or not at all, and returns whether it now is the highest.
- *
- * Numbers only grow, and the highest file is never removed, so two processes that saw the same dead or released holder
- * compete for one name, which one of them gets. One that saw something older finds a higher file afterwards, and steps back.
+ * Atomically creates lock file `number` and returns whether it is the highest. The highest file is never removed, so contenders that saw the
+ * same holder race for one name. A contender with an older view finds a higher file and loses.
  */
 export function placeLock(folder: string, { number, record }: Lock): boolean {
   const draft = draftOf(folder, record);
@@ -72,12 +69,12 @@ export function placeLock(folder: string, { number, record }: Lock): boolean {
   return true;
 }
 
-/** Marks the own lock as released. The file stays: its number must not come again. */
+/** Marks the lock as released. The file stays so that its number is never reused. */
 export function releaseLock(folder: string, { number, record }: Lock): void {
   renameSync(draftOf(folder, { ...record, released: true }), join(folder, nameOf(number)));
 }
 
-/** A file with the whole record, under a name nobody reads. */
+/** Writes the record to a temporary file. */
 function draftOf(folder: string, record: LockRecord): string {
   const draft = join(folder, `draft.${record.pid}.${record.token}`);
   writeFileSync(draft, JSON.stringify(record), { mode: 0o600 });

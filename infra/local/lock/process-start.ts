@@ -1,10 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 
-/**
- * What tells a process from a later one with the same id: the boot and the clock tick at which it started. Undefined where
- * /proc is not there to ask, or the process is not.
- */
+/** Returns the boot id and process start time, to detect pid reuse. Undefined if /proc or the process is missing. */
 export function processStart(pid: number): string | undefined {
   try {
     const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
@@ -17,12 +14,12 @@ export function processStart(pid: number): string | undefined {
   }
 }
 
-/** Whether the process with this id is the one that started then. */
+/** Whether the process is running and has the given start time. */
 export function isAlive(pid: number, start: string | undefined): boolean {
   try {
     process.kill(pid, 0);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'EPERM') return false; // EPERM: there, and somebody else's
+    if ((error as NodeJS.ErrnoException).code !== 'EPERM') return false; // EPERM: running as another user
   }
   const now = processStart(pid);
   return start === undefined || now === undefined || now === start;

@@ -10,7 +10,7 @@ const properties = z.looseObject({
   TimeoutInMinutes: z.number().default(60),
 });
 
-/** A CodeBuild project whose builds run a program of ours, which its metadata names; image, source and build commands mean nothing here. */
+/** Runs the program named in the project's metadata. Ignores the image, source and buildspec. */
 export const buildProject: ResourceKind = {
   types: ['AWS::CodeBuild::Project'],
   identity(declared) {
@@ -20,9 +20,9 @@ export const buildProject: ResourceKind = {
   create(resource, { builds }) {
     const { Environment, TimeoutInMinutes } = properties.parse(resource.properties);
     const entry = resource.metadata['lockkeeper:program'];
-    if (typeof entry !== 'string') throw unsupported(resource.id, 'the embedded stack runs builds of the projects that name a program in their metadata only');
+    if (typeof entry !== 'string') throw unsupported(resource.id, 'the local emulator requires `lockkeeper:program` in the project metadata');
     const secret = Environment.EnvironmentVariables.find(({ Type }) => Type !== 'PLAINTEXT');
-    if (secret) throw unsupported(resource.id, `its variable ${secret.Name} is to be read elsewhere`);
+    if (secret) throw unsupported(resource.id, `variable ${secret.Name} is not PLAINTEXT, the only supported type`);
     const variables = Object.fromEntries(Environment.EnvironmentVariables.map(({ Name, Value }) => [Name, Value]));
     builds.add({ name: resource.identity.name, entry, variables, timeoutMinutes: TimeoutInMinutes });
   },

@@ -2,7 +2,7 @@ import { arn } from '../template/place.ts';
 import { identityOf, physicalName } from './identity.ts';
 import type { ResourceKind } from './kind.ts';
 
-/** A bus needs nothing of its own: events name it, and rules are asked by that name. */
+/** A bus has no state: rules are matched by bus name. */
 export const eventBus: ResourceKind = {
   types: ['AWS::Events::EventBus'],
   identity(declared) {

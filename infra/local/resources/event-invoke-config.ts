@@ -5,7 +5,7 @@ import type { ResourceKind } from './kind.ts';
 
 const properties = z.looseObject({ FunctionName: z.string(), MaximumRetryAttempts: z.coerce.number().optional() });
 
-/** How often an asynchronous invocation is repeated. Its maximum age is left out: nothing here waits that long. */
+/** Applies the retry count. Maximum event age is ignored. */
 export const eventInvokeConfig: ResourceKind = {
   types: ['AWS::Lambda::EventInvokeConfig'],
   identity: ({ id }) => identityOf(id, id, {}),

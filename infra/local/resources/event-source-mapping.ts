@@ -13,7 +13,7 @@ const properties = z.looseObject({
   ScalingConfig: z.looseObject({ MaximumConcurrency: z.coerce.number() }).optional(),
 });
 
-/** Invocations at a time where the mapping sets no maximum: what Lambda's poller begins with. */
+/** Default concurrency, matching the initial number of Lambda pollers. */
 const unsetConcurrency = 5;
 
 /** A queue that feeds a function. */
@@ -23,7 +23,7 @@ export const eventSourceMapping: ResourceKind = {
   create(resource, parts) {
     const mapping = properties.parse(resource.properties);
     const source = parts.find(mapping.EventSourceArn);
-    if (source?.type !== 'AWS::SQS::Queue') throw unsupported(resource.id, `its source ${mapping.EventSourceArn} is no queue of this template`);
+    if (source?.type !== 'AWS::SQS::Queue') throw unsupported(resource.id, `its source ${mapping.EventSourceArn} is not a queue in this template`);
     const functionId = functionBehind(resource, mapping.FunctionName, parts);
     if (!mapping.Enabled) return;
     parts.mappings.add({

@@ -6,7 +6,7 @@ import type { ResourceKind } from './kind.ts';
 const properties = z.looseObject({ TargetFunctionArn: z.string() });
 const pathOf = (id: string): string => `/_url/${id}`;
 
-/** A function URL: a path of the one local port, whose rest is the path the function sees. */
+/** Serves a function URL under a path prefix on the shared HTTP port. */
 export const functionUrl: ResourceKind = {
   types: ['AWS::Lambda::Url'],
   identity: ({ id }, place) => identityOf(id, id, { FunctionUrl: `${place.http}${pathOf(id)}/`, FunctionArn: id }),

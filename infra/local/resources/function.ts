@@ -15,7 +15,7 @@ const properties = z.looseObject({
 /** Metadata of a function that names its entry point under `functions/`. */
 const entryKey = 'lockkeeper:entry';
 
-/** A function. Its code is not the packed asset of the template but the handler its entry name stands for. */
+/** Runs the handler for the function's entry name instead of the template's code asset. */
 export const lambdaFunction: ResourceKind = {
   types: ['AWS::Lambda::Function'],
   identity(declared) {

@@ -19,7 +19,7 @@ export const httpStage: ResourceKind = {
   types: ['AWS::ApiGatewayV2::Stage'],
   identity: (declared) => identityOf(declared.id, String(declared.property('StageName') ?? '$default'), {}),
   create(resource) {
-    if (resource.properties['StageName'] !== '$default') throw unsupported(resource.id, 'only the stage $default runs here');
+    if (resource.properties['StageName'] !== '$default') throw unsupported(resource.id, 'only the $default stage is supported');
   },
 };
 
@@ -28,7 +28,7 @@ export const httpIntegration: ResourceKind = {
   identity: ({ id }) => identityOf(id, id, { IntegrationId: id }),
   create(resource) {
     const { error } = integration.safeParse(resource.properties);
-    if (error) throw unsupported(resource.id, 'only function integrations with payload format 2.0 run here');
+    if (error) throw unsupported(resource.id, 'only function integrations with payload format 2.0 are supported');
   },
 };
 
@@ -38,9 +38,9 @@ export const httpRoute: ResourceKind = {
   identity: ({ id }) => identityOf(id, id, { RouteId: id }),
   create(resource, parts) {
     const { RouteKey, Target, AuthorizationType } = route.parse(resource.properties);
-    if (AuthorizationType !== 'NONE' && AuthorizationType !== 'AWS_IAM') throw unsupported(resource.id, `authorization ${AuthorizationType} does not run here`);
+    if (AuthorizationType !== 'NONE' && AuthorizationType !== 'AWS_IAM') throw unsupported(resource.id, `authorization ${AuthorizationType} is not supported`);
     const behind = parts.find(Target.replace(/^integrations\//, ''));
-    if (behind?.type !== 'AWS::ApiGatewayV2::Integration') throw unsupported(resource.id, `its target ${Target} is no integration of this template`);
+    if (behind?.type !== 'AWS::ApiGatewayV2::Integration') throw unsupported(resource.id, `its target ${Target} is not an integration in this template`);
     parts.routes.addRoute(RouteKey, functionBehind(behind, integration.parse(behind.properties).IntegrationUri, parts), AuthorizationType);
   },
 };

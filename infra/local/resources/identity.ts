@@ -7,7 +7,6 @@ export function physicalName(declared: Declared, property: string): string {
   return typeof given === 'string' ? given : `${stackName}-${declared.id}`;
 }
 
-/** An identity whose attributes are a fixed table. */
 export function identityOf(name: string, ref: string, attributes: Readonly<Record<string, string>>): Identity {
   return { name, ref, attribute: (wanted) => (Object.hasOwn(attributes, wanted) ? attributes[wanted] : undefined) };
 }

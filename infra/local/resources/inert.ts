@@ -1,7 +1,7 @@
 import { arn } from '../template/place.ts';
 import type { ResourceKind } from './kind.ts';
 
-/** Types that mean something in an account and nothing on one machine: who may do what, how long logs stay, who is paged. */
+/** Resource types that the emulator ignores, such as IAM, log retention and alarms. */
 export const inert: ResourceKind = {
   types: [
     'AWS::CDK::Metadata',

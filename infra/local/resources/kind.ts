@@ -11,14 +11,14 @@ import type { Mappings } from '../sqs/mappings.ts';
 import type { Machines } from '../states/machines.ts';
 import type { Place } from '../template/place.ts';
 
-/** What other resources may say about a resource: its physical name, what Ref and Fn::GetAtt give. */
+/** A resource's physical name and its Ref and Fn::GetAtt values. */
 export interface Identity {
   readonly name: string;
   readonly ref: string;
   attribute(name: string): string | undefined;
 }
 
-/** A resource before its properties are resolved: an identity may look at single properties only. */
+/** An unresolved resource. Properties can be resolved one at a time to compute its identity. */
 export interface Declared {
   readonly id: string;
   readonly type: string;
@@ -35,7 +35,7 @@ export interface Resource {
   readonly metadata: Readonly<Record<string, unknown>>;
 }
 
-/** The running parts a resource is created in. */
+/** The emulator components that resources are created in. */
 export interface Parts {
   readonly dataPlane: DataPlane;
   readonly objects: ObjectStore;
@@ -52,10 +52,10 @@ export interface Parts {
   find(reference: string): Resource | undefined;
 }
 
-/** One kind of resource: one file, one entry in `kinds.ts`. */
+/** Emulates a CloudFormation resource type. Register it in `kinds.ts`. */
 export interface ResourceKind {
   readonly types: readonly string[];
   identity(declared: Declared, place: Place): Identity;
-  /** Absent: the type is knowingly inert on the embedded stack. */
+  /** Omit if the emulator has nothing to create. */
   create?(resource: Resource, parts: Parts): Promise<void> | void;
 }

@@ -16,7 +16,7 @@ import { secret } from './secret.ts';
 import { stateMachine } from './state-machine.ts';
 import { table } from './table.ts';
 
-/** Every kind of resource the embedded stack runs, in the order of creation: what holds state, what runs code, what feeds it. */
+/** Supported resource types in creation order: storage, compute, then event sources. */
 export const kinds: readonly ResourceKind[] = [
   secret,
   parameter,

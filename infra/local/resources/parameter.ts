@@ -5,7 +5,7 @@ import type { ResourceKind } from './kind.ts';
 
 const properties = z.looseObject({ Type: z.string(), Value: z.string() });
 
-/** An SSM parameter: its value is what the template says, at every start. */
+/** An SSM parameter, reset to the template's value at every start. */
 export const parameter: ResourceKind = {
   types: ['AWS::SSM::Parameter'],
   identity(declared) {

@@ -25,7 +25,7 @@ export const schedule: ResourceKind = {
 
 const scheduledTime = '<aws.scheduler.scheduled-time>';
 
-/** Context attributes of EventBridge Scheduler: of those it puts into an input, this stack knows the scheduled time, which is now. */
+/** Substitutes the current time for the scheduled-time context attribute. */
 function timed(target: Target): Target {
   const now = new Date().toISOString().replace(/\.\d+Z$/, 'Z');
   return target.Input === undefined ? target : { ...target, Input: target.Input.replaceAll(scheduledTime, now) };
@@ -33,5 +33,5 @@ function timed(target: Target): Target {
 
 function refuseUnknown(owner: string, input = ''): void {
   const unknown = /<aws\.scheduler\.[a-z-]+>/.exec(input.replaceAll(scheduledTime, ''))?.[0];
-  if (unknown !== undefined) throw unsupported(owner, `nothing here puts ${unknown} into a target's input`);
+  if (unknown !== undefined) throw unsupported(owner, `the context attribute ${unknown} is not supported`);
 }

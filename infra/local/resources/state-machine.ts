@@ -19,7 +19,7 @@ export const stateMachine: ResourceKind = {
   create(resource, { machines, dataPlane, find }) {
     const { DefinitionString, Definition } = properties.parse(resource.properties);
     const text = DefinitionString ?? (Definition && JSON.stringify(Definition));
-    if (text === undefined) throw unsupported(resource.id, 'the embedded stack takes a definition from the template only');
+    if (text === undefined) throw unsupported(resource.id, 'the local emulator supports only inline definitions');
     const definition = readDefinition(resource.id, text);
     checkTasks(resource.id, definition, (url) => queueAt(url, find) !== undefined);
     machines.add(resource.identity.ref, {
@@ -28,7 +28,7 @@ export const stateMachine: ResourceKind = {
       definition,
       async send({ queueUrl, body }) {
         const name = queueAt(queueUrl, find);
-        if (name === undefined) throw new Error(`${queueUrl} is no queue of this template`);
+        if (name === undefined) throw new Error(`${queueUrl} is not a queue in this template`);
         await dataPlane.send(name, body);
       },
     });

@@ -8,7 +8,7 @@ import { openObjectStore } from './object-store.ts';
 const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-journal-'));
 afterEach(() => rmSync(folder, { recursive: true }));
 
-test('a line torn by a crash is cut off, and what is written afterwards is read again', () => {
+test('a partial last line is truncated and later writes are readable', () => {
   const store = openObjectStore(folderJournal(folder));
   store.createBucket('b', true);
   store.put('b', 'whole', Buffer.from('ä'), {});

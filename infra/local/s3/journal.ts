@@ -7,7 +7,7 @@ export interface Journal {
   /** Changes of earlier starts, oldest first. */
   replay(): Change[];
   append(change: Change): void;
-  /** Keeps a body, before the change that names it is appended. */
+  /** Stores a body. Call it before appending the change that refers to it. */
   keep(blob: string, body: Buffer): void;
   read(blob: string): Buffer;
   drop(blob: string): void;
@@ -25,8 +25,8 @@ export function memoryJournal(): Journal {
 }
 
 /**
- * A folder with one file per body and `log.jsonl`, one change a line, only ever appended to. What a crash leaves: a body no change
- * names (harmless), or a torn last line (its put was never answered; it is cut off).
+ * Stores one file per body and an append-only `log.jsonl`. A crash can leave an unreferenced body, which is harmless, or a partial last line,
+ * which was never acknowledged and is truncated.
  */
 export function folderJournal(folder: string): Journal {
   const blobs = join(folder, 'blobs');

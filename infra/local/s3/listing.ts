@@ -22,7 +22,7 @@ function pageOf(query: URLSearchParams): Page {
   };
 }
 
-/** ListObjectsV2: newest versions that are no delete markers, in key order, with continuation and common prefixes. */
+/** ListObjectsV2: current objects in key order, with pagination and common prefixes. */
 export function listObjects(store: ObjectStore, bucket: string, query: URLSearchParams): string {
   const page = pageOf(query);
   const delimiter = query.get('delimiter') ?? '';

@@ -14,7 +14,7 @@ export interface ObjectVersion {
   readonly etag: string;
   readonly size: number;
   readonly deleteMarker: boolean;
-  /** Headers that were sent with it and come back: content type, metadata, checksums. */
+  /** Stored headers: content type, metadata and checksums. */
   readonly headers: Readonly<Record<string, string>>;
 }
 
@@ -31,13 +31,13 @@ export type Change =
   | { readonly change: 'remove'; readonly bucket: string; readonly key: string; readonly id: string; readonly blob: string };
 
 export interface Precondition {
-  /** Only if nothing is there (a delete marker is nothing). */
+  /** Requires that the key is missing or deleted. */
   readonly ifAbsent?: boolean;
   /** Only if the newest version has this ETag. */
   readonly ifMatch?: string;
 }
 
-/** Buckets and their versions. Every method runs to its end without waiting, so a check and its commit are one step. */
+/** Versioned buckets. Methods are synchronous, which makes conditional writes atomic. */
 export interface ObjectStore {
   createBucket(name: string, versioned: boolean): void;
   isVersioned(bucket: string): boolean;

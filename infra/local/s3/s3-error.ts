@@ -1,4 +1,3 @@
-/** An error as S3 answers it. */
 export class S3Error extends Error {
   override readonly name = 'S3Error';
   readonly status: number;

@@ -61,20 +61,20 @@ describe('preconditions', () => {
     expect(await textOf('a')).toBe('first');
   });
 
-  test('of 50 puts at once that create only, one wins', async () => {
+  test('one of 50 concurrent create-only puts wins', async () => {
     const puts = await Promise.allSettled(Array.from({ length: 50 }, (_, index) => put('race', `${index}`, { IfNoneMatch: '*' })));
     expect(puts.filter(({ status }) => status === 'fulfilled')).toHaveLength(1);
     expect(await versionsOf('race')).toHaveLength(1);
   });
 
-  test('compare and swap: a put goes through over the ETag it names and over no other', async () => {
+  test('a conditional put succeeds only with the current ETag', async () => {
     const { ETag = '' } = await put('a', 'one');
     await put('a', 'two', { IfMatch: ETag });
     await expect(put('a', 'three', { IfMatch: ETag })).rejects.toMatchObject({ name: 'PreconditionFailed' });
     expect(await textOf('a')).toBe('two');
   });
 
-  test('compare and swap over nothing is NoSuchKey', async () => {
+  test('If-Match on a missing object returns NoSuchKey', async () => {
     await expect(put('absent', 'x', { IfMatch: '"abc"' })).rejects.toMatchObject({ name: 'NoSuchKey' });
   });
 
@@ -141,7 +141,7 @@ describe('bodies', () => {
     expect(head).toMatchObject({ ContentType: 'application/json', ContentLength: 2, Metadata: { run: '7' } });
   });
 
-  test('a stream, which the SDK sends in chunks with its checksum behind, arrives whole', async () => {
+  test('a chunked stream with a trailing checksum is stored intact', async () => {
     const bytes = Buffer.alloc(300_000, 'lock');
     await put('stream', Readable.from([bytes.subarray(0, 70_000), bytes.subarray(70_000)]), { ContentLength: bytes.length });
     const got = await client.send(new GetObjectCommand({ Bucket, Key: 'stream' }));
@@ -155,7 +155,7 @@ describe('bodies', () => {
     expect(await versionsOf('a')).toEqual([]);
   });
 
-  test('keys with spaces, slashes and other scripts are told apart and listed as they are', async () => {
+  test('keys with spaces, slashes and Unicode are preserved', async () => {
     for (const Key of ['a b/c', 'a%20b/c', 'späte/ß&<']) await put(Key, Key);
     expect(await textOf('a%20b/c')).toBe('a%20b/c');
     const { Contents = [] } = await client.send(new ListObjectsV2Command({ Bucket }));
@@ -163,7 +163,7 @@ describe('bodies', () => {
   });
 });
 
-test('a list shows live objects in key order, in pages, and folds what lies below the delimiter', async () => {
+test('a list is sorted, paginated and grouped by delimiter', async () => {
   for (const Key of ['r/2', 'r/1', 'r/deep/x', 'r/deep/y', 'other']) await put(Key, 'x');
   await client.send(new DeleteObjectCommand({ Bucket, Key: 'r/2' }));
   const first = await client.send(new ListObjectsV2Command({ Bucket, Prefix: 'r/', Delimiter: '/', MaxKeys: 1 }));
@@ -173,7 +173,7 @@ test('a list shows live objects in key order, in pages, and folds what lies belo
   expect(next.IsTruncated).toBe(false);
 });
 
-test('what was answered is there after the next start, versions and markers included', async () => {
+test('acknowledged writes survive a restart, including versions and delete markers', async () => {
   const first = await put('a', 'one');
   await put('a', 'two');
   await put('b', 'gone');
@@ -186,6 +186,6 @@ test('what was answered is there after the next start, versions and markers incl
   await expect(put('a', 'three', { IfMatch: first.ETag })).rejects.toMatchObject({ name: 'PreconditionFailed' });
 });
 
-test('an operation that is not served says so', async () => {
+test('an unsupported operation returns an error', async () => {
   await expect(fetch(`${listening.url}/${Bucket}/a?tagging`, { method: 'PUT', body: '' })).resolves.toMatchObject({ status: 501 });
 });

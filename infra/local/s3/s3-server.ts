@@ -20,7 +20,7 @@ interface ObjectRequest {
   readonly request: IncomingMessage;
 }
 
-/** One operation of S3: how it is told apart, and what it does. Anything else is answered NotImplemented. */
+/** Matches and handles one S3 operation. Unmatched requests get NotImplemented. */
 interface S3Operation {
   readonly name: string;
   readonly is: (request: ObjectRequest) => boolean;
@@ -31,7 +31,7 @@ const method = ({ request }: ObjectRequest, wanted: string): boolean => request.
 const onObject = ({ key }: ObjectRequest): boolean => key !== '';
 const versionId = ({ query }: ObjectRequest): string | undefined => query.get('versionId') ?? undefined;
 
-/** Query parameters that make it another operation (tagging, uploads, acl…), besides those served here. */
+/** False if the query selects a subresource, such as tagging, uploads or acl. */
 const plain = ({ query }: ObjectRequest): boolean => [...query.keys()].every((name) => name === 'x-id' || name === 'versionId' || name.startsWith('response-'));
 
 const operations: readonly S3Operation[] = [
@@ -73,7 +73,7 @@ async function answer(store: ObjectStore, counter: RequestCounter, request: Inco
   const objectRequest = { bucket, key: decodeURIComponent(rest.join('/')), query: url.searchParams, request };
   const operation = operations.find(({ is }) => is(objectRequest));
   counter.count('s3', request, operation?.name);
-  if (!operation) throw new S3Error(501, 'NotImplemented', `${request.method} ${request.url} is not served here`);
+  if (!operation) throw new S3Error(501, 'NotImplemented', `${request.method} ${request.url} is not supported by the local emulator`);
   return operation.run(store, objectRequest);
 }
 

@@ -19,7 +19,7 @@ const lowercase = 'abcdefghijklmnopqrstuvwxyz';
 const numbers = '0123456789';
 const punctuation = '!"#$%&\'()*+,-./:;<=>?@[\\]^_`{|}~';
 
-/** A random value under those rules; with a template, that JSON object with the value added under its key. */
+/** Generates a random secret, wrapped in the JSON template if there is one. */
 export function generateSecret(rules: Generation): string {
   const alphabet = [
     rules.ExcludeLowercase ? '' : lowercase,

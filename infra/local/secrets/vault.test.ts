@@ -10,7 +10,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-test('secrets lie in a file that only its owner can read, also when it was open to others before', () => {
+test('the secrets file becomes owner-only even if it was readable before', () => {
   const file = join(folder, 'secrets.json');
   writeFileSync(file, '{"secret":{},"parameter":{}}', { mode: 0o644 });
   openVault(file).write('secret', 'token', 'hush');

@@ -29,6 +29,6 @@ function replace(file: string, text: string): void {
   mkdirSync(dirname(file), { recursive: true });
   const fresh = `${file}.${process.pid}`;
   writeFileSync(fresh, text, { mode: 0o600 });
-  chmodSync(fresh, 0o600); // the mode above counts only for a file that was not there
+  chmodSync(fresh, 0o600); // the write mode applies only to new files
   renameSync(fresh, file);
 }

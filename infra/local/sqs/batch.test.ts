@@ -4,7 +4,7 @@ import { failedOf } from './batch.ts';
 const batch = ['a', 'b', 'c'].map((id) => ({ MessageId: id }));
 const answer = (...ids: string[]) => ({ batchItemFailures: ids.map((itemIdentifier) => ({ itemIdentifier })) });
 
-describe('a partial batch answer', () => {
+describe('a partial batch response', () => {
   test.each([
     ['nothing', undefined],
     ['null', null],

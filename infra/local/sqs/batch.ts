@@ -26,8 +26,8 @@ function attributeOf(value: MessageAttributeValue): unknown {
 const answerSchema = z.looseObject({ batchItemFailures: z.array(z.looseObject({ itemIdentifier: z.string().min(1) })).nullish() }).nullish();
 
 /**
- * Ids of the messages that failed, by a function's partial batch answer. It fails closed: an answer of another shape, or one that
- * names a message outside the batch, fails the whole batch. In a FIFO batch everything after the first failure fails with it.
+ * Reads failed ids from a partial batch response. A malformed response or unknown id fails the whole batch. In a FIFO batch, messages after
+ * the first failure fail too.
  */
 export function failedOf(answer: unknown, messages: readonly Message[], fifo: boolean): ReadonlySet<string> {
   const ids = messages.map((message) => message.MessageId ?? '');

@@ -19,7 +19,7 @@ async function startWith(worker: Worker, queue: QueueParts = {}): Promise<LocalS
   return stack;
 }
 
-/** A worker that fails the messages `fails` says, and the bodies it was given, in order. */
+/** A worker that records message bodies and fails those matching `fails`. */
 function recorder(fails: (body: string, attempt: number) => boolean): { seen: string[]; worker: Worker } {
   const seen: string[] = [];
   const worker: Worker = async ({ Records }) => {
@@ -30,7 +30,7 @@ function recorder(fails: (body: string, attempt: number) => boolean): { seen: st
   return { seen, worker };
 }
 
-test('a message named as failed comes back and the others of its batch do not', async () => {
+test('only the failed messages of a batch are redelivered', async () => {
   const { seen, worker } = recorder((body, attempt) => body === 'b' && attempt === 1);
   const running = await startWith(worker);
   for (const body of ['a', 'b', 'c']) await sendTo(running, 'Jobs', body);
@@ -38,7 +38,7 @@ test('a message named as failed comes back and the others of its batch do not', 
   expect(seen.sort()).toEqual(['a', 'b', 'b', 'c']);
 });
 
-test('a message that fails more often than the queue allows lies in the dead-letter queue', async () => {
+test('a message that exceeds the receive limit is dead-lettered', async () => {
   const { seen, worker } = recorder(() => true);
   const running = await startWith(worker, { maxReceiveCount: 2 });
   await sendTo(running, 'Jobs', 'poison');
@@ -74,7 +74,7 @@ test('an invocation that hangs counts as failed at the function time-out, and it
   expect(attempts).toBe(2);
 });
 
-test('no more invocations run at a time than the mapping allows, and all of that are used', async () => {
+test("concurrency reaches but never exceeds the mapping's limit", async () => {
   let now = 0;
   let most = 0;
   const gate = Promise.withResolvers<void>();
@@ -94,7 +94,7 @@ test('no more invocations run at a time than the mapping allows, and all of that
   expect(most).toBe(3);
 });
 
-test('messages that no invocation is free for stay visible in the queue', async () => {
+test('messages stay visible while all invocations are busy', async () => {
   const gate = Promise.withResolvers<void>();
   const began = Promise.withResolvers<void>();
   const running = await startWith(

@@ -17,7 +17,7 @@ export interface Mapping {
   readonly batchSize: number;
   /** Invocations at a time, at most. */
   readonly maximumConcurrency: number;
-  /** Whether the function's answer names the messages that failed. */
+  /** Whether the function returns partial batch responses. */
   readonly reportsFailures: boolean;
 }
 
@@ -26,7 +26,7 @@ export interface Mappings {
   start(sqsUrl: string): void;
   /** Names of the queues that feed a function. */
   fed(): readonly string[];
-  /** No new batch is taken from here on; batches in work go on. */
+  /** Stops polling. Running batches continue. */
   close(): void;
   /** Resolves when the pollers have ended. */
   ended(): Promise<void>;
@@ -57,12 +57,12 @@ export function createMappings(functions: FunctionHost, log: LocalLog): Mappings
   };
 }
 
-/** What a throttled poller regains with each invocation that Lambda accepts. AWS publishes no figure. */
+/** Concurrency that a throttled poller regains per successful invocation. An estimate, since AWS publishes no figure. */
 const recovery = 0.02;
 
 /**
- * Takes no more messages than there are free invocations for, gives each batch to the function, and goes on at once. Throttling lowers its
- * concurrency, as in Lambda. The throttled batch gets the worst case: it loses a receive and waits for its visibility time-out.
+ * Receives only as many messages as free invocations can handle. Throttling lowers concurrency, as in Lambda. A throttled batch gets the worst
+ * case: it uses up a receive and waits for its visibility timeout.
  */
 async function poll(mapping: Mapping, receiver: Receiver, functions: FunctionHost, closed: () => boolean, log: LocalLog): Promise<void> {
   const busy = new Set<Promise<void>>();
@@ -94,7 +94,7 @@ async function poll(mapping: Mapping, receiver: Receiver, functions: FunctionHos
 
 type Outcome = 'invoked' | 'throttled';
 
-/** One invocation with one batch: what did not fail is deleted, the rest comes back when its visibility time-out ends. */
+/** Invokes the function and deletes successful messages. Failed ones are redelivered after the visibility timeout. */
 async function runBatch(mapping: Mapping, messages: readonly Message[], receiver: Receiver, functions: FunctionHost, log: LocalLog): Promise<Outcome> {
   let failed: ReadonlySet<string>;
   try {

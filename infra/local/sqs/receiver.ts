@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { ChangeMessageVisibilityBatchCommand, DeleteMessageBatchCommand, type Message, ReceiveMessageCommand, type SQSClient } from '@aws-sdk/client-sqs';
 
-/** What a poller does to its queue. A queue that does not answer (the stack is going down) counts as empty. */
+/** A poller's queue operations. An unreachable queue, as during shutdown, counts as empty. */
 export interface Receiver {
   /** Waits up to a second for up to ten messages. */
   receive(atMost: number): Promise<Message[]>;
@@ -16,7 +16,7 @@ export function createReceiver(client: SQSClient, QueueUrl: string): Receiver {
   const entries = (messages: readonly Message[]) => messages.map((message, index) => ({ Id: String(index), ReceiptHandle: message.ReceiptHandle }));
   return {
     async receive(atMost) {
-      // A poll is never aborted: the emulator would give the next message to the connection that is gone. So it is short.
+      // Polls are short and never aborted, because fauxqs would deliver the next message to the closed connection.
       const command = new ReceiveMessageCommand({
         QueueUrl,
         MaxNumberOfMessages: Math.min(atMost, 10),

@@ -21,14 +21,14 @@ test.each([
   ['a heartbeat', machine(task({ HeartbeatSeconds: 10 })), 'Work has a heartbeat'],
   ['JSONata', machine(task(), { QueryLanguage: 'JSONata' }), 'JSONata'],
   ['JSONata in one state', machine(task({ QueryLanguage: 'JSONata' })), 'JSONata'],
-])('%s stops the start, with the logical id and the state', (_, text, message) => {
+])('%s fails startup with the logical id and state name', (_, text, message) => {
   expect(() => read(text)).toThrow(expect.objectContaining({ code: 'TEMPLATE_UNSUPPORTED', message: expect.stringMatching(`^Flow: .*${message}`) }));
 });
 
-test('a machine whose time is longer than a timer gets the longest there is', () => {
+test('a timeout above the timer limit is capped', () => {
   expect(runnable(readDefinition('Flow', machine(task(), { TimeoutSeconds: 31_536_000 })))).toMatchObject({ TimeoutSeconds: 2_147_483 });
 });
 
-test('a task that says nothing of its time has no minute of the runner', () => {
+test("a task without a timeout does not get the library's one-minute default", () => {
   expect(runnable(readDefinition('Flow', machine(task()))).States['Work']).toMatchObject({ TimeoutSeconds: 2_147_483 });
 });

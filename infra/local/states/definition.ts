@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import { unsupported } from '../template/unsupported.ts';
 
-/** Node fires a longer timer at once: no time-out here is longer. 24.8 days, in seconds. */
+/** About 24.8 days. Node.js fires longer timers immediately. */
 export const longestTimer = 2_147_483;
 
-/** Under this name a task's own time-out reaches the function that stands for its integration. */
+/** The parameter that passes a task's timeout to its handler. */
 export const timeoutField = 'lockkeeper:timeout';
 
 const state = z.looseObject({
@@ -24,31 +24,26 @@ const definitionSchema = z.looseObject({
   QueryLanguage: z.string().optional(),
   TimeoutSeconds: z.number().optional(),
 });
-/** A state machine in the Amazon States Language, as far as it is looked at here. */
+/** The supported subset of Amazon States Language. */
 export type Definition = z.infer<typeof definitionSchema>;
 
-/** A task of a definition: its state's name, what it calls, and with what. */
 export interface Task {
   readonly state: string;
   readonly resource: string;
   readonly parameters: Readonly<Record<string, unknown>>;
 }
 
-/** Map and Parallel hold states of their own, and a Wait may be longer than a timer: nothing here needs them yet. */
+/** Map, Parallel and Wait are unsupported because the template does not use them. */
 const knownTypes = new Set(['Task', 'Choice', 'Pass', 'Succeed', 'Fail']);
 
-/**
- * Reads a definition and refuses what would be ignored without a word when it runs.
- *
- * @throws LockkeeperError TEMPLATE_UNSUPPORTED with `owner`, the machine's logical id, and the name of the state.
- */
+/** Parses a definition, rejecting features that would be silently ignored. @throws LockkeeperError TEMPLATE_UNSUPPORTED with the logical id and state name. */
 export function readDefinition(owner: string, text: string): Definition {
   const definition = definitionSchema.parse(JSON.parse(text));
   const languages = [definition.QueryLanguage, ...Object.values(definition.States).map((one) => one.QueryLanguage)];
-  if (languages.includes('JSONata')) throw unsupported(owner, 'the embedded stack runs JSONPath, not JSONata');
+  if (languages.includes('JSONata')) throw unsupported(owner, 'the local emulator supports JSONPath, not JSONata');
   for (const [name, one] of Object.entries(definition.States)) {
-    if (!knownTypes.has(one.Type)) throw unsupported(owner, `its state ${name} is a ${one.Type}, which the embedded stack does not run`);
-    if (one.HeartbeatSeconds !== undefined) throw unsupported(owner, `its state ${name} has a heartbeat, which the embedded stack does not watch`);
+    if (!knownTypes.has(one.Type)) throw unsupported(owner, `its state ${name} is a ${one.Type}, which the local emulator does not support`);
+    if (one.HeartbeatSeconds !== undefined) throw unsupported(owner, `its state ${name} has a heartbeat, which the local emulator does not support`);
   }
   return definition;
 }
@@ -58,10 +53,7 @@ export const tasksOf = ({ States }: Definition): Task[] =>
     Type === 'Task' ? [{ state: name, resource: Resource, parameters: Parameters }] : [],
   );
 
-/**
- * The definition as the runner takes it. The runner looks for `TimeoutSecondsPath` in a task's parameters where AWS looks in the
- * state's input, and takes a minute where nothing is said; so every task keeps its own time, handed over in its parameters.
- */
+/** Moves task timeouts into parameters. The library resolves `TimeoutSecondsPath` against parameters rather than state input, and defaults to one minute. */
 export function runnable(definition: Definition): Definition {
   const { TimeoutSeconds } = definition;
   const bounded = TimeoutSeconds === undefined ? {} : { TimeoutSeconds: Math.min(TimeoutSeconds, longestTimer) };

@@ -17,10 +17,10 @@ interface Sent {
 let tokens: TaskTokens;
 let sent: Sent[];
 let running: RunningExecution[];
-/** What the queue does with a message; it takes it where the test says nothing else. */
+/** The queue's send behavior. Succeeds by default. */
 let queue: (message: Message) => Promise<void>;
 
-// The first execution of a process loads the runner from disk, which no fake clock brings about.
+// The first execution loads the library from disk, which fake timers cannot advance.
 beforeAll(() => import('aws-local-stepfunctions'));
 beforeEach(() => {
   vi.useFakeTimers({ now: Date.UTC(2026, 10, 3, 9) });
@@ -32,7 +32,7 @@ beforeEach(() => {
 afterEach(async () => {
   for (const one of running) one.stop();
   await settled();
-  expect(vi.getTimerCount()).toBe(0); // what has ended keeps no process alive
+  expect(vi.getTimerCount()).toBe(0); // a finished execution leaves no timers
   vi.useRealTimers();
 });
 
@@ -46,7 +46,7 @@ function start(input: object, states = definition): RunningExecution {
   return execution;
 }
 
-/** Lets everything that needs no time happen. */
+/** Flushes pending work without advancing time. */
 const settled = () => vi.advanceTimersByTimeAsync(0);
 
 async function answer(output: object): Promise<boolean> {
@@ -58,7 +58,7 @@ async function answer(output: object): Promise<boolean> {
 const asked = { enter: 'ask', run: 'run-1', group: '4711', expiresSeconds: day };
 
 describe('an execution of the approval flow', () => {
-  test('sends what a controller needs to answer it, with a token of its own', async () => {
+  test('sends a control message with a unique task token', async () => {
     start(asked);
     await settled();
     expect(sent).toEqual([
@@ -74,7 +74,7 @@ describe('an execution of the approval flow', () => {
     ]);
   });
 
-  test('is asked, guarded, found stale, planned again, asked again, guarded and done', async () => {
+  test('replans a stale plan and completes after a second approval', async () => {
     const execution = start(asked);
     await settled();
     for (const next of ['guard', 'replan', 'ask', 'guard']) expect(await answer({ next, expiresSeconds: day })).toBe(true);
@@ -86,7 +86,7 @@ describe('an execution of the approval flow', () => {
     expect(execution.state()).toMatchObject({ status: 'SUCCEEDED', output: { next: 'done' } });
   });
 
-  test('stands still while it waits for a token, and moves from the answer until the next message is sent', async () => {
+  test('is inactive only while waiting for a token', async () => {
     const execution = start(asked);
     expect(execution.moves()).toBe(true);
     await settled();
@@ -99,7 +99,7 @@ describe('an execution of the approval flow', () => {
     expect(execution.moves()).toBe(false);
   });
 
-  test('keeps the states it enters, in order: what AWS counts as transitions', async () => {
+  test('records its transitions in order', async () => {
     const execution = start(asked);
     await settled();
     await answer({ next: 'guard' });
@@ -108,14 +108,14 @@ describe('an execution of the approval flow', () => {
     expect(execution.state().entered).toEqual(['Enter', 'RequestApproval', 'Route', 'Guard', 'Route', 'Done']);
   });
 
-  test('takes an answer that comes while the message is still being sent', async () => {
+  test('accepts a result that arrives during the send', async () => {
     queue = async () => void (sent.length === 1 && tokens.complete(String(sent[0]?.token), { output: { next: 'guard' } }));
     start(asked);
     await settled();
     expect(sent.map(({ step }) => step)).toEqual(['ask', 'guard']);
   });
 
-  test('takes one answer for a token', async () => {
+  test('accepts one result per token', async () => {
     start(asked);
     await settled();
     const { token = '' } = sent[0] as Sent;
@@ -124,7 +124,7 @@ describe('an execution of the approval flow', () => {
     expect(sent.at(-1)?.step).toBe('guard');
   });
 
-  test('fails with the error of whoever fails its task', async () => {
+  test("fails with the task's error", async () => {
     const execution = start(asked);
     await settled();
     tokens.complete(String(sent[0]?.token), { error: 'Broken', cause: 'why' });
@@ -132,7 +132,7 @@ describe('an execution of the approval flow', () => {
     expect(execution.state()).toMatchObject({ status: 'FAILED', error: 'Broken', cause: 'why' });
   });
 
-  test('fails at an answer that names no step', async () => {
+  test('fails on a result with an unknown step', async () => {
     const execution = start(asked);
     await settled();
     await answer({ next: 'sideways' });
@@ -141,7 +141,7 @@ describe('an execution of the approval flow', () => {
 });
 
 describe('a time-out', () => {
-  test('of a question is told to the controller, and its token is gone', async () => {
+  test('of an approval request notifies the controller and invalidates the token', async () => {
     const execution = start(asked);
     await vi.advanceTimersByTimeAsync(day * 1000 - 1);
     expect(execution.state().status).toBe('RUNNING');
@@ -151,7 +151,7 @@ describe('a time-out', () => {
     expect(tokens.complete(String(sent[0]?.token), { output: { next: 'guard' } })).toBe(false);
   });
 
-  test('of a question that is asked again is the one its answer brought', async () => {
+  test('of a repeated approval request comes from the task result', async () => {
     const execution = start({ ...asked, enter: 'replan' });
     await settled();
     await answer({ next: 'ask', expiresSeconds: 60 });
@@ -168,7 +168,7 @@ describe('a time-out', () => {
     expect(execution.state()).toMatchObject({ status: 'FAILED', error: 'States.Timeout' });
   });
 
-  test('longer than a timer can be does not happen at once', async () => {
+  test('above the timer limit does not fire immediately', async () => {
     const execution = start({ ...asked, expiresSeconds: 60 * day });
     await vi.advanceTimersByTimeAsync(20 * day * 1000);
     expect(execution.state().status).toBe('RUNNING');
@@ -182,10 +182,10 @@ describe('a time-out', () => {
   });
 });
 
-describe('a queue that does not take a message', () => {
+describe('a failed send', () => {
   const busy = () => Object.assign(new Error('busy'), { name: 'SQS.AmazonSQSException' });
 
-  test('is tried again with a new token, the later one in the order of entering', async () => {
+  test('is retried with a newer token', async () => {
     queue = async () => {
       if (sent.length === 1) throw busy();
     };
@@ -198,7 +198,7 @@ describe('a queue that does not take a message', () => {
     expect(execution.moves()).toBe(false);
   });
 
-  test('fails the execution when it never does', async () => {
+  test('fails the execution when retries run out', async () => {
     queue = async () => {
       throw busy();
     };
@@ -210,7 +210,7 @@ describe('a queue that does not take a message', () => {
 });
 
 describe('an execution that is stopped', () => {
-  test('ends where it stands, and its token is gone', async () => {
+  test('ends immediately and invalidates its token', async () => {
     const execution = start(asked);
     await settled();
     execution.stop('Cancelled', 'by a person');
@@ -221,7 +221,7 @@ describe('an execution that is stopped', () => {
     expect(sent).toHaveLength(1);
   });
 
-  test('while it sends goes no further', async () => {
+  test('does not continue after a pending send', async () => {
     const sending = Promise.withResolvers<void>();
     queue = () => sending.promise;
     const execution = start(asked);
@@ -233,7 +233,7 @@ describe('an execution that is stopped', () => {
     expect([sent.length, execution.moves()]).toEqual([1, false]);
   });
 
-  test('after its end stays as it ended', async () => {
+  test('keeps its status if it had already ended', async () => {
     const execution = start(asked);
     await settled();
     await answer({ next: 'done' });

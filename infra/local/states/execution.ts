@@ -5,7 +5,7 @@ import type { Answer, TaskTokens } from './task-tokens.ts';
 
 export type Status = 'RUNNING' | 'SUCCEEDED' | 'FAILED' | 'ABORTED';
 
-/** One execution as it stands. Times in epoch milliseconds. */
+/** A snapshot of an execution. Times are in epoch ms. */
 export interface Execution {
   readonly status: Status;
   readonly startedAt: number;
@@ -19,9 +19,9 @@ export interface Execution {
 
 export interface RunningExecution {
   state(): Execution;
-  /** Whether it is on its way from one state to the next: neither ended nor waiting for a token. */
+  /** False once it has ended or while it waits for a token. */
   moves(): boolean;
-  /** Ends it where it stands. Without effect when it has ended. */
+  /** Aborts the execution if it is still running. */
   stop(error?: string, cause?: string): void;
   /** Resolves when it has ended. */
   readonly ended: Promise<void>;
@@ -46,7 +46,7 @@ export function startExecution({ definition, tokens, send, now }: ExecutionParts
   let wait: { parked: boolean; end(answer: Answer): void } | undefined;
   let token: string | undefined;
 
-  /** A token is made when a state's parameters ask for it, and taken by the state's task right afterwards. */
+  /** A token is created when the state's parameters read it, and consumed by that state's task. */
   const context = {
     Execution: { Name: name, Id: name },
     Task: {
@@ -59,7 +59,7 @@ export function startExecution({ definition, tokens, send, now }: ExecutionParts
       get EnteredTime() {
         return new Date(now()).toISOString();
       },
-      RetryCount: 0, // every attempt enters anew here
+      RetryCount: 0, // each retry re-enters the state
     },
   };
 
@@ -72,13 +72,13 @@ export function startExecution({ definition, tokens, send, now }: ExecutionParts
     const mine = token;
     token = undefined;
     if (execution.status !== 'RUNNING') throw named('States.Runtime', 'the execution has ended');
-    if (!Number.isInteger(seconds) || Number(seconds) < 1) throw named('States.Runtime', `${seconds} is no time-out in seconds`);
+    if (!Number.isInteger(seconds) || Number(seconds) < 1) throw named('States.Runtime', `${seconds} is not a valid timeout in seconds`);
     if (!waitsForToken(resource)) return send(messageOf(parameters)).then(() => ({}));
     if (mine === undefined) throw named('States.Runtime', 'the parameters of the state hold no task token');
     return waitFor(mine, Number(seconds), () => send(messageOf(parameters)));
   }
 
-  /** Waits from before the message is sent: it may be answered before the sending has returned. */
+  /** Starts waiting before sending, because the token may be completed before the send returns. */
   async function waitFor(awaited: string, seconds: number, sent: () => Promise<void>): Promise<unknown> {
     const { promise, resolve } = Promise.withResolvers<Answer>();
     const mine = { parked: false, end: resolve };
@@ -113,7 +113,7 @@ export function startExecution({ definition, tokens, send, now }: ExecutionParts
     // Loaded with the first execution: it is large, and most commands and runs start none.
     const { StateMachine } = await import('aws-local-stepfunctions');
     if (execution.status !== 'RUNNING') return undefined;
-    // What it would check is checked when the machine is created.
+    // The definition was validated when the state machine was created.
     const machine = new StateMachine(runnable(definition) as StateMachineDefinition, { validationOptions: { noValidate: true } });
     const running = machine.run(input as never, { context, noThrowOnAbort: true, overrides: { taskResourceLocalHandlers: handlers } });
     abort = running.abort;

@@ -7,7 +7,7 @@ const waiting = '.waitForTaskToken';
 
 const known = new Set([sendMessage, sendMessage + waiting]);
 
-/** What a task of these resources sends: an object as the body becomes JSON. */
+/** SendMessage parameters. An object body is sent as JSON. */
 const parametersSchema = z.looseObject({ QueueUrl: z.string(), MessageBody: z.unknown() });
 
 export interface Message {
@@ -22,15 +22,11 @@ export function messageOf(parameters: unknown): Message {
 
 export const waitsForToken = (resource: string): boolean => resource.endsWith(waiting);
 
-/**
- * Sees to it that every task can be done here.
- *
- * @throws LockkeeperError TEMPLATE_UNSUPPORTED with the logical id and the name of the state.
- */
+/** @throws LockkeeperError TEMPLATE_UNSUPPORTED if a task uses an unsupported integration or unknown queue. */
 export function checkTasks(owner: string, definition: Definition, hasQueue: (url: string) => boolean): void {
   for (const { state, resource, parameters } of tasksOf(definition)) {
-    if (!known.has(resource)) throw unsupported(owner, `its state ${state} calls ${resource || 'nothing'}, which the embedded stack does not do`);
+    if (!known.has(resource)) throw unsupported(owner, `its state ${state} calls ${resource || 'nothing'}, which the local emulator does not support`);
     const url = parameters['QueueUrl'];
-    if (typeof url !== 'string' || !hasQueue(url)) throw unsupported(owner, `its state ${state} sends to ${url}, which is no queue of this template`);
+    if (typeof url !== 'string' || !hasQueue(url)) throw unsupported(owner, `its state ${state} sends to ${url}, which is not a queue in this template`);
   }
 }

@@ -47,7 +47,7 @@ async function startExecution(name: string, more: object = {}, machine = 'Approv
   return executionArn;
 }
 
-/** The next message of a queue. The stack is idle when it lies there. */
+/** Waits until the emulator is idle, then receives the next message. */
 async function next(queueId = 'Control'): Promise<{ step: string; token: string }> {
   await stack?.idle();
   const queue = sqsOf(stack as LocalStack);
@@ -81,14 +81,14 @@ describe('a state machine of the template', () => {
     expect(described.stopDate?.getTime()).toBeGreaterThanOrEqual(described.startDate?.getTime() ?? Number.NaN);
   });
 
-  test('starts a name once, with the same input or another', async () => {
+  test('rejects a reused execution name, regardless of input', async () => {
     await start();
     await startExecution('run-1-1');
     for (const more of [{}, { group: 'other' }]) await expect(startExecution('run-1-1', more)).rejects.toMatchObject({ name: 'ExecutionAlreadyExists' });
     expect((await stack?.queueDepths())?.['Control']).toMatchObject({ visible: 1 });
   });
 
-  test('stands beside another of the same template, with names of its own', async () => {
+  test('has execution names independent of other state machines', async () => {
     const two = template();
     two.Resources['Second'] = machineOver('Audit');
     await start(two);
@@ -97,7 +97,7 @@ describe('a state machine of the template', () => {
     expect([(await next('Control')).step, (await next('Audit')).step]).toEqual(['ask', 'guard']);
   });
 
-  test('is not started under a name that AWS refuses, with input that is no JSON, or where there is none', async () => {
+  test('rejects invalid names, invalid JSON and unknown ARNs', async () => {
     await start();
     const send = (more: object) => client.send(new StartExecutionCommand({ stateMachineArn: stack?.physical('Approvals'), ...more }));
     await expect(send({ name: 'a b' })).rejects.toMatchObject({ name: 'InvalidName' });
@@ -116,7 +116,7 @@ describe('a state machine of the template', () => {
     expect(logged).toEqual([expect.stringMatching(/^Approvals: the execution run-1-1 failed: .*UnknownStep/)]);
   });
 
-  test('that does what the embedded stack does not stops the start', async () => {
+  test('fails startup if it uses an unsupported feature', async () => {
     const foreign = template();
     const definition = { StartAt: 'Call', States: { Call: { Type: 'Task', Resource: 'arn:aws:states:::lambda:invoke', End: true } } };
     foreign.Resources['Foreign'] = { Type: 'AWS::StepFunctions::StateMachine', Properties: { DefinitionString: JSON.stringify(definition) } };
@@ -136,12 +136,12 @@ describe('a task token', () => {
     await expect(succeed(token, { next: 'guard' })).rejects.toMatchObject({ name: 'TaskDoesNotExist' });
   });
 
-  test('that never was one is told apart', async () => {
+  test('is rejected if malformed', async () => {
     await start();
     await expect(succeed('garbage', {})).rejects.toMatchObject({ name: 'InvalidToken' });
   });
 
-  test('of a stack that has ended is nobody’s', async () => {
+  test('is invalid after a restart', async () => {
     const before = await start();
     await startExecution('run-1-1');
     const { token } = await next();
@@ -149,7 +149,7 @@ describe('a task token', () => {
     await before.stop();
     await start();
     await expect(succeed(token, { next: 'guard' })).rejects.toMatchObject({ name: 'TaskDoesNotExist' });
-    await startExecution('run-1-1'); // nothing of an execution is kept: the name is free
+    await startExecution('run-1-1'); // executions are not persisted, so the name is free
   });
 
   test('is failed with an error by name', async () => {
@@ -160,7 +160,7 @@ describe('a task token', () => {
     expect(await describeExecution(execution)).toMatchObject({ status: 'FAILED', error: 'Rejected', cause: 'no' });
   });
 
-  test('is not completed with what is no JSON', async () => {
+  test('cannot be completed with invalid JSON', async () => {
     await start();
     await startExecution('run-1-1');
     const { token: taskToken } = await next();
@@ -170,7 +170,7 @@ describe('a task token', () => {
 });
 
 describe('an execution', () => {
-  test('is stopped where it stands', async () => {
+  test('can be stopped', async () => {
     await start();
     const execution = await startExecution('run-1-1');
     const { token } = await next();
@@ -179,7 +179,7 @@ describe('an execution', () => {
     await expect(succeed(token, { next: 'guard' })).rejects.toMatchObject({ name: 'TaskDoesNotExist' });
   });
 
-  test('that never was is not found', async () => {
+  test('is not found for an unknown ARN', async () => {
     await start();
     const none = { executionArn: 'arn:aws:states:us-east-1:000000000000:execution:none:none' };
     await expect(describeExecution(none.executionArn)).rejects.toMatchObject({ name: 'ExecutionDoesNotExist' });

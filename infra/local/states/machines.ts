@@ -12,27 +12,25 @@ export interface Machine {
   readonly send: (message: Message) => Promise<void>;
 }
 
-/** An execution with what it was started with. */
 export interface Started extends Execution {
   readonly machineArn: string;
   readonly name: string;
   readonly input: unknown;
 }
 
-/** The state machines of the stack and their executions. An execution is a promise in this process: a new start knows none. */
+/** Emulates Step Functions in process. Executions do not survive a restart. */
 export interface Machines {
   readonly tokens: TaskTokens;
   add(arn: string, machine: Machine): void;
   /** The ARN of the new execution; `exists` when the name is taken, `no machine` when nothing has that ARN. */
   start(machineArn: string, name: string, input: unknown): { readonly arn: string; readonly startedAt: number } | 'exists' | 'no machine';
   describe(executionArn: string): Started | undefined;
-  /** Ends an execution where it stands; false when there is none. */
+  /** Returns false for an unknown execution. */
   stopExecution(executionArn: string, error?: string, cause?: string): boolean;
   /** States that all executions have entered: each is a transition, which is what AWS charges for. */
   transitions(): number;
-  /** Executions on their way to a state: those that wait for a token stand still. */
+  /** Number of running executions that are not waiting for a token. */
   moving(): number;
-  /** Ends every execution. */
   stop(): Promise<void>;
 }
 

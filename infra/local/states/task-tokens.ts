@@ -1,15 +1,13 @@
 import { randomUUID } from 'node:crypto';
 
-/** How a state that waits for its token ends: with an output, or with an error by name. */
 export type Answer = { readonly output: unknown } | { readonly error: string; readonly cause: string };
 
-/** The tokens somebody waits for, in the process. */
+/** Tracks tasks that are waiting for a callback. */
 export interface TaskTokens {
-  /** A token nobody waits for yet. */
   fresh(): string;
-  /** `answered` is called once, by whoever completes the token first. */
+  /** The callback runs once, on the first completion. */
   wait(token: string, answered: (answer: Answer) => void): void;
-  /** False when nobody waits for that token, or nobody does any more. */
+  /** Returns false if no task is waiting for the token. */
   complete(token: string, answer: Answer): boolean;
   forget(token: string): void;
 }

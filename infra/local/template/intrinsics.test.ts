@@ -9,7 +9,7 @@ const lookup: Lookup = {
   located: (text) => text.replace('elsewhere', 'here'),
 };
 
-describe('an intrinsic function is replaced by what it stands for', () => {
+describe('resolving intrinsic functions', () => {
   test.each<[unknown, unknown]>([
     [{ Ref: 'Table' }, 'ref-Table'],
     [{ 'Fn::GetAtt': ['Queue', 'Arn'] }, 'Queue/Arn'],
@@ -30,15 +30,15 @@ describe('an intrinsic function is replaced by what it stands for', () => {
   });
 });
 
-test('what resolves to no value is left out of objects and lists', () => {
+test('AWS::NoValue is omitted from objects and lists', () => {
   expect(resolve({ kept: 1, gone: { Ref: 'AWS::NoValue' }, list: [1, { Ref: 'AWS::NoValue' }] }, lookup)).toEqual({ kept: 1, list: [1] });
 });
 
-test('the Condition block of a policy statement is no condition of the template', () => {
+test('an IAM Condition block is not treated as a template condition', () => {
   const statement = { Condition: { Bool: { 'aws:SecureTransport': 'false' } } };
   expect(resolve(statement, lookup)).toEqual(statement);
 });
 
-test('a function that nobody here knows stops, by its name', () => {
+test('an unsupported function is reported by name', () => {
   expect(() => resolve({ 'Fn::Cidr': ['10.0.0.0/16'] }, lookup)).toThrow(/Fn::Cidr/);
 });

@@ -1,13 +1,13 @@
 import { unsupported } from './unsupported.ts';
 
-/** What intrinsic functions look things up in. */
+/** The context for resolving intrinsic functions. */
 export interface Lookup {
   /** The value of a parameter, pseudo parameter or resource; `noValue` for AWS::NoValue. */
   ref(name: string): unknown;
   attribute(logicalId: string, attribute: string): unknown;
   condition(name: string): boolean;
   mapping(map: string, first: string, second: string): unknown;
-  /** What a text that was put together means here. */
+  /** Rewrites AWS URLs in a joined string to local ones. */
   located(text: string): string;
 }
 
@@ -72,11 +72,11 @@ export function resolve(value: unknown, lookup: Lookup): unknown {
   return Object.fromEntries(entries.map(([key, member]) => [key, resolve(member, lookup)]).filter(([, member]) => member !== noValue));
 }
 
-/** A policy statement has a `Condition` block of its own: only a name in that place means a condition of the template. */
+/** `Condition` is an intrinsic only with a string argument. IAM statements use the same key for an object. */
 function intrinsicNamed(name: string, argument: unknown): Intrinsic | undefined {
   if (name === 'Condition' && typeof argument !== 'string') return undefined;
   const intrinsic = Object.hasOwn(intrinsics, name) ? intrinsics[name] : undefined;
-  if (!intrinsic && name.startsWith('Fn::')) throw unsupported(name, 'the embedded stack does not know this function');
+  if (!intrinsic && name.startsWith('Fn::')) throw unsupported(name, 'the local emulator does not support this function');
   return intrinsic;
 }
 

@@ -1,4 +1,4 @@
-/** Where the stack pretends to be. Function code sees these through its variables and the ARNs it is given. */
+/** The emulated region and account. */
 export const region = 'us-east-1';
 export const account = '000000000000';
 export const stackName = 'lockkeeper';
@@ -16,17 +16,14 @@ export interface Place {
 
 export const arn = (service: string, resource: string): string => `arn:aws:${service}:${region}:${account}:${resource}`;
 
-/**
- * Credentials and region that every SDK client in the stack uses; the emulators check neither. The key is masked like any other,
- * so it must be no word that a person writes: `local` would take every `localhost` along.
- */
+/** Dummy credentials for SDK clients. The key is redacted like any secret, so it must not be a common word: `local` would mask every `localhost`. */
 export const credentials = {
   AWS_REGION: region,
   AWS_ACCESS_KEY_ID: 'local',
   AWS_SECRET_ACCESS_KEY: 'lockkeeper-embedded-key-that-opens-nothing',
 } as const;
 
-/** What makes the ordinary SDK clients talk to this stack. */
+/** Returns the variables that point SDK clients at the emulator. */
 export function endpointVariables(place: Place): Record<string, string> {
   return {
     ...credentials,

@@ -24,11 +24,11 @@ describe('a template the runner cannot run stops with the logical id', () => {
     expect(message).toMatch(/^Stream: .*AWS::Kinesis::Stream/);
   });
 
-  test('for a reference to nothing', () => {
+  test('for an undeclared reference', () => {
     expect(stopOf(templateOf(functionNamed('F', { variables: { X: { Ref: 'Ghost' } } }))).message).toMatch(/^Ghost: /);
   });
 
-  test('for an attribute nobody here knows', () => {
+  test('for an unsupported attribute', () => {
     const parts = templateOf(functionNamed('F', { variables: { X: { 'Fn::GetAtt': ['Jobs', 'Colour'] } } }), jobsFor('F'));
     expect(stopOf(parts).message).toMatch(/^Jobs: .*Colour/);
   });
@@ -54,7 +54,7 @@ test('resources and outputs under a false condition do not exist', () => {
   expect(model(template).outputs).toEqual({});
 });
 
-test('a queue is found by its ARN, its name and its URL, which lies on the loopback endpoint', () => {
+test('a queue is found by ARN, name or loopback URL', () => {
   const { find, identity } = model(templateOf(functionNamed('F'), jobsFor('F')));
   expect(identity('Jobs').ref).toBe('http://q/000000000000/lockkeeper-Jobs');
   for (const reference of [identity('Jobs').ref, 'lockkeeper-Jobs', 'arn:aws:sqs:us-east-1:000000000000:lockkeeper-Jobs']) {

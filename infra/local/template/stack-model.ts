@@ -4,7 +4,7 @@ import { account, arn, type Place, region, stackName } from './place.ts';
 import type { Declaration, Template } from './template.ts';
 import { unsupported } from './unsupported.ts';
 
-/** The template with every reference resolved against one place. */
+/** A template with all references resolved. */
 export interface StackModel {
   /** Resources in template order, those of a false condition left out. */
   readonly resources: readonly Resource[];
@@ -28,7 +28,7 @@ export function modelOf(template: Template, kinds: ReadonlyMap<string, ResourceK
     const known = identities.get(id);
     if (known) return known;
     const declaration = template.Resources[id];
-    if (!declaration) throw unsupported(id, 'something refers to it and the template does not declare it');
+    if (!declaration) throw unsupported(id, 'referenced but not declared in the template');
     const property = (name: string) => (declaration.Properties && name in declaration.Properties ? resolve(declaration.Properties[name], lookup) : undefined);
     const made = kindOf(id, declaration, kinds).identity({ id, type: declaration.Type, property }, place);
     identities.set(id, made);
@@ -46,7 +46,7 @@ export function modelOf(template: Template, kinds: ReadonlyMap<string, ResourceK
 
 function kindOf(id: string, declaration: Declaration, kinds: ReadonlyMap<string, ResourceKind>): ResourceKind {
   const kind = kinds.get(declaration.Type);
-  if (!kind) throw unsupported(id, `the embedded stack does not know the resource type ${declaration.Type}`);
+  if (!kind) throw unsupported(id, `the local emulator does not support the resource type ${declaration.Type}`);
   return kind;
 }
 
@@ -57,7 +57,7 @@ function resourceOf(id: string, declaration: Declaration, kind: ResourceKind, id
     identity,
     type: declaration.Type,
     metadata: declaration.Metadata ?? {},
-    // An inert resource may use functions nobody here needs to understand.
+    // Ignored resources may use unsupported intrinsics, so they are not resolved.
     properties: kind.create ? (resolve(declaration.Properties ?? {}, lookup) as Record<string, unknown>) : {},
   };
 }
@@ -84,7 +84,7 @@ function lookupIn(template: Template, parameters: Readonly<Record<string, string
     },
     attribute(id, name) {
       const value = identity(id).attribute(name);
-      if (value === undefined) throw unsupported(id, `the embedded stack does not know its attribute ${name}`);
+      if (value === undefined) throw unsupported(id, `the local emulator does not support the attribute ${name}`);
       return value;
     },
     condition(name) {

@@ -10,7 +10,7 @@ const declaration = z.looseObject({
   Condition: z.string().optional(),
 });
 
-/** A CloudFormation template as far as the runner reads it; whatever else it holds (rules, descriptions) is let through. */
+/** The template sections that the emulator reads. Others are ignored. */
 export const templateSchema = z.looseObject({
   Resources: z.record(z.string(), declaration),
   Parameters: z.record(z.string(), z.looseObject({ Default: z.unknown().optional() })).optional(),

@@ -7,7 +7,7 @@ import type { ClerkRedirect } from './state.ts';
 
 const url = z.string();
 
-/** What somebody can do in Clerk's dashboard. */
+/** Simulated user actions in Clerk's dashboard. */
 export const clerkEdits = {
   'clerk.add': edit(z.strictObject({ url }), (input, scene) => ({ id: addRedirect(scene, input.url).id })),
   'clerk.set': edit(z.strictObject({ url, to: z.string() }), (input, scene) => {
@@ -17,7 +17,7 @@ export const clerkEdits = {
     return { id: found.id };
   }),
   'clerk.delete': edit(z.strictObject({ url }), (input, scene) => ({ id: take(scene, input.url).id })),
-  /** Takes the URL off the list and puts it back, under another id. */
+  /** Deletes and recreates the URL, giving it a new id. */
   'clerk.recreate': edit(z.strictObject({ url }), (input, scene) => {
     take(scene, input.url);
     return { id: addRedirect(scene, input.url).id };

@@ -16,7 +16,7 @@ afterEach(() => sim.stop());
 const urlsOf = (json: unknown): string[] => (json as { url: string }[]).map((each) => each.url);
 
 describe('Clerk’s redirect URLs', () => {
-  it('are answered as the description publishes', async () => {
+  it('match the OpenAPI spec', async () => {
     const created = await ask('POST', list, { url: 'https://pr-1.example/cb' });
     const one = `${list}/${at(created.json, 'id')}`;
     const answers: [string, number, unknown][] = [['POST /redirect_urls', created.status, created.json]];
@@ -32,17 +32,17 @@ describe('Clerk’s redirect URLs', () => {
     for (const [operation, status, json] of answers) expect([operation, departures(published, operation, status, json)]).toEqual([operation, []]);
   });
 
-  it('hold one that was there before', async () => {
+  it('include a pre-existing URL', async () => {
     expect(urlsOf((await ask('GET', list)).json)).toEqual([demo.clerkRedirect]);
   });
 
-  it('are refused twice, and when they are no URL: 422', async () => {
+  it('return 422 for duplicates and invalid URLs', async () => {
     expect(await ask('POST', list, { url: demo.clerkRedirect })).toMatchObject({ status: 422, json: { errors: [{ code: 'duplicate_record' }] } });
     expect(await ask('POST', list, { url: 'somewhere' })).toMatchObject({ status: 422, json: { errors: [{ code: 'form_param_format_invalid' }] } });
     expect(await ask('POST', list, {})).toMatchObject({ status: 422, json: { errors: [{ code: 'form_param_missing' }] } });
   });
 
-  it('are listed by limit and offset, newest first, ten when nothing is said', async () => {
+  it('are paginated newest first, ten by default', async () => {
     for (let index = 0; index < 11; index += 1) await ask('POST', list, { url: `https://pr-${index}.example` });
     expect(urlsOf((await ask('GET', `${list}?limit=2&offset=1`)).json)).toEqual(['https://pr-9.example', 'https://pr-8.example']);
     expect(urlsOf((await ask('GET', list)).json)).toHaveLength(10);
@@ -50,7 +50,7 @@ describe('Clerk’s redirect URLs', () => {
     expect(urlsOf((await ask('GET', `${list}?limit=100`)).json)).toHaveLength(3);
   });
 
-  it('come in an envelope when that is set and asked for', async () => {
+  it('use an envelope if enabled and requested', async () => {
     sim.control.set({ clerk: { envelope: true } });
     expect((await ask('GET', `${list}?paginated=true`)).json).toMatchObject({ data: [{ url: demo.clerkRedirect }], total_count: 1 });
     expect(Array.isArray((await ask('GET', list)).json)).toBe(true);

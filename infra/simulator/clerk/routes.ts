@@ -1,16 +1,15 @@
 /**
- * Clerk's backend API, as far as redirect URLs go. What it assumes (verified: against the published description's structure):
+ * Clerk's Backend API for redirect URLs, checked against its OpenAPI spec:
  *
- * - C1  Base path `/v1`; bearer authentication with the instance's secret key; errors are `{errors: [{message, long_message,
- *       code}], clerk_trace_id}`. Not verified.
- * - C2  The list takes `limit` (1 to 500, ten when absent) and `offset`, answers a bare array, newest first. Parameters and array
- *       verified; order and default not.
- * - C3  `paginated=true` changes the answer to `{data, total_count}`. The parameter is verified; the list's published answer is an array
- *       all the same, so this fake does the same unless its setting `envelope` is on. Not verified.
- * - C4  A URL that is on the list already is 422 with code `duplicate_record`. 400 and 422 are verified as statuses, the code is not.
- * - C5  A URL must be absolute; anything else is 422 `form_param_format_invalid`. Not verified.
- * - C6  Deleting answers 200 with `{object, id, deleted}`, and 404 `resource_not_found` for an id that is not there. Verified.
- * - C7  The list applies to sign-in from native apps. Verified.
+ * - C1 Base path `/v1`, bearer authentication, errors as `{errors: [{message, long_message, code}], clerk_trace_id}`. Not verified.
+ * - C2 The list takes `limit` (1 to 500, default 10) and `offset`, and returns an array, newest first. Parameters and array verified; order
+ * and default not.
+ * - C3 `paginated=true` may return `{data, total_count}` (setting `envelope`), although the spec shows an array. Parameter verified; response
+ * not.
+ * - C4 A duplicate URL returns 422 `duplicate_record`. Status verified; code not.
+ * - C5 A relative URL returns 422 `form_param_format_invalid`. Not verified.
+ * - C6 Delete returns 200 `{object, id, deleted}`, or 404 `resource_not_found`. Verified.
+ * - C7 The list applies to sign-in from native apps. Verified.
  */
 import type { Answer, Incoming } from '../wire/answer.ts';
 import { numberOf, stringOf } from '../wire/answer.ts';

@@ -1,11 +1,11 @@
-/** Clerk as the fake keeps it: one instance and its redirect URLs, oldest first. */
+/** One Clerk instance and its redirect URLs, oldest first. */
 export interface ClerkState {
   readonly instance: { readonly id: string; readonly environment: 'development' | 'production' };
   readonly redirects: ClerkRedirect[];
   readonly settings: {
-    /** Most redirect URLs in one answer, whatever the request asks for. */
+    /** Caps the requested page size. */
     pageSize: number;
-    /** Whether `paginated=true` is answered with `{data, total_count}` instead of an array. */
+    /** Whether `paginated=true` returns `{data, total_count}` instead of an array. */
     envelope: boolean;
   };
 }

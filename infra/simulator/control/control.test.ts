@@ -19,7 +19,7 @@ const createBranch = (name: string) => ask('POST', branches(), { branch: { name 
 const names = (): string[] => sim.state().neon.projects.flatMap((project) => project.branches.map((branch) => branch.name));
 const rule = (body: unknown) => ask('POST', `${sim.controlUrl}/rules`, body);
 
-describe('what can be done to requests', () => {
+describe('fault injection', () => {
   it('fails the next ones with a status and a Retry-After, and does not perform them', async () => {
     await rule({ provider: 'neon', on: 'POST /projects/*/branches', times: 2, fail: { status: 429, retryAfter: 7 } });
     const answers = [await createBranch('a'), await createBranch('b'), await createBranch('c')];
@@ -40,7 +40,7 @@ describe('what can be done to requests', () => {
     expect(at(answer.json, 'errors', 0, 'code')).toBe('internal_clerk_error');
   });
 
-  it('performs a request and loses the answer', async () => {
+  it('performs a request and drops the response', async () => {
     await rule({ provider: 'neon', drop: true });
     await expect(createBranch('lost')).rejects.toThrow();
     expect(names()).toEqual(['main', 'lost']);
@@ -75,7 +75,7 @@ describe('what can be done to requests', () => {
     expect(names()).toEqual(['main', 'parked']);
   });
 
-  it('drops what is held when the cloud starts over or stops, and performs nothing of it', async () => {
+  it('drops held requests on reset or stop', async () => {
     await rule({ provider: 'neon', hold: true, times: 2 });
     const first = createBranch('a').catch(() => 'cut off');
     await sim.control.untilHeld();
@@ -109,7 +109,7 @@ describe('what can be done to requests', () => {
     ['empty', /^$/],
     ['shape', /unexpected/],
     ['null', /^null$/],
-  ])('answers 200 with nonsense: %s', async (nonsense, expected) => {
+  ])('returns a malformed 200: %s', async (nonsense, expected) => {
     await rule({ provider: 'neon', on: 'GET /projects/*/branches', nonsense });
     const answer = await ask('GET', branches());
     expect(answer.status).toBe(200);
@@ -128,7 +128,7 @@ describe('what can be done to requests', () => {
     expect((await answer).status).toBe(200);
   });
 
-  it('takes all rules away', async () => {
+  it('clears all rules', async () => {
     await rule({ provider: 'neon', drop: true, times: 100 });
     await ask('DELETE', `${sim.controlUrl}/rules`);
     expect((await createBranch('fine')).status).toBe(201);
@@ -136,7 +136,7 @@ describe('what can be done to requests', () => {
 });
 
 describe('the control endpoint', () => {
-  it('answers 400 to a key nobody knows, and says what there is', async () => {
+  it('returns 400 with the valid options for an unknown key', async () => {
     const answers = await Promise.all([
       rule({ latncyMs: 3 }),
       ask('POST', `${sim.controlUrl}/settings`, { neon: { pagesize: 3 } }),
@@ -157,7 +157,7 @@ describe('the control endpoint', () => {
     expect(answer).toMatchObject({ status: 400, json: { error: `there is no branch nothing in ${demo.neonProject}` } });
   });
 
-  it('gives out the write log by provider and from a number on', async () => {
+  it('filters the write log by provider and sequence number', async () => {
     await createBranch('one');
     await ask('POST', `${sim.urls.clerk}/redirect_urls`, { url: 'https://a.example/cb' });
     await ask('GET', branches());
@@ -180,7 +180,7 @@ describe('the control endpoint', () => {
     ]);
   });
 
-  it('exports the cloud and takes it back', async () => {
+  it('exports and imports state', async () => {
     await createBranch('kept');
     const state = (await ask('GET', `${sim.controlUrl}/state`)).json;
     await ask('POST', `${sim.controlUrl}/reset`);

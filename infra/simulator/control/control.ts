@@ -10,36 +10,35 @@ import type { Scene, World } from '../world/world.ts';
 import { type EditInput, type EditName, type EditOutput, edits } from './edits.ts';
 import { applySettings, type SettingsInput } from './settings.ts';
 
-/** What a test can do to the cloud from within its process. The control endpoint does the same over HTTP. */
+/** In-process controls for tests. The control endpoint exposes them over HTTP. */
 export interface Control {
-  /** Adds a rule and returns its number. Throws ZodError for one that makes no sense. */
+  /** Adds a fault rule and returns its id. @throws ZodError if it is invalid. */
   rule(rule: RuleInput): number;
-  /** Takes the rules of those numbers away, or all; held requests stay held. Returns the ones that no request has met. */
+  /** Removes the given rules, or all, and returns those that never matched. Held requests stay held. */
   clear(ids?: readonly number[]): RuleInput[];
-  /** Lets held requests go on and returns how many there were. */
+  /** Resumes held requests and returns their count. */
   release(): number;
   /** How many requests are held now. */
   held(): number;
   /** Resolves when at least `count` requests are held. */
   untilHeld(count?: number): Promise<void>;
   set(settings: SettingsInput): void;
-  /** Does what a person does in a console or on GitHub. Throws ZodError or NoSuchThing. */
+  /** Simulates a user action at a provider. @throws ZodError or NotFoundError */
   edit<Name extends EditName>(name: Name, input: EditInput<Name>): EditOutput<Name>;
-  /** Builds the webhook GitHub would send about the cloud as it is now. Throws NoSuchThing. */
+  /** Builds a webhook from the current state. @throws NotFoundError */
   webhook<Kind extends WebhookKind>(kind: Kind, input: WebhookInput[Kind]): Webhook;
   /** Sends a webhook, signed, and remembers it for `redeliver`. */
   deliver(to: string, hook: Webhook, secret: string, id?: string): Promise<Delivery>;
-  /** Sends a remembered webhook once more, under its id: the one named, or the last. Undefined when there is none. */
+  /** Resends a webhook with its original id, by default the last one. Undefined if there is none. */
   redeliver(id?: string): Promise<Delivery | undefined>;
-  /** An attempt to tell of a webhook that did not get through: nothing is sent, and GitHub's list of deliveries shows it. Returns its guid. */
+  /** Records a failed delivery without sending it, and returns its guid. */
   lose(to: string, hook: Webhook, secret: string): string;
-  /** Makes the attempts that the app has asked GitHub for since. Returns their answers. */
+  /** Performs the redeliveries that the App has requested. */
   tellAgain(): Promise<Delivery[]>;
-  /** Replaces everything the cloud holds; rules, logs and held requests go as well. */
+  /** Replaces the state and clears rules, logs and held requests. */
   reset(state?: World): void;
 }
 
-/** The controls of one cloud. */
 export function controlOf(cloud: Cloud): Control {
   const sent: { readonly to: string; readonly hook: Webhook; readonly secret: string; readonly id: string }[] = [];
   return {

@@ -5,7 +5,6 @@ import { neonEdits } from '../neon/edits.ts';
 import { restEdits } from '../rest/edits.ts';
 import { vercelEdits } from '../vercel/edits.ts';
 
-/** Every edit there is, by name. */
 export const edits = { ...neonEdits, ...vercelEdits, ...clerkEdits, ...githubEdits, ...restEdits } as const;
 
 export type EditName = keyof typeof edits;

@@ -14,23 +14,23 @@ import type { SettingsInput } from './settings.ts';
 
 type Controlled = Pick<Sim, 'control' | 'state' | 'writes' | 'requests' | 'urls'>;
 
-/** What the endpoint takes, as `GET /_control` lists it. */
+/** The help text returned by `GET /_control`. */
 const commands = {
   'GET /_control': 'this list',
-  'GET /_control/state': 'everything the cloud holds, as JSON that `reset` takes',
-  'GET /_control/writes?provider=&since=': 'requests that were meant to change something',
+  'GET /_control/state': 'the full state, in the format that `reset` accepts',
+  'GET /_control/writes?provider=&since=': 'write requests',
   'GET /_control/requests?provider=&since=': 'all requests with their bodies',
-  'GET /_control/rules': 'the rules that stand',
+  'GET /_control/rules': 'active fault rules',
   'POST /_control/rules': 'adds a rule: {provider, on, times, skip} and one of latencyMs, hold, hang, kill, drop, reset, nonsense, fail',
-  'DELETE /_control/rules': 'takes every rule away',
-  'POST /_control/release': 'lets held requests go on',
+  'DELETE /_control/rules': 'removes all rules',
+  'POST /_control/release': 'resumes held requests',
   'POST /_control/settings': 'sets {neon, vercel, clerk, github}: pageSize, operationMs, builds, outcome, …',
-  'POST /_control/edit': `does what a person does: {edit, …}, where edit is one of ${Object.keys(edits).join(', ')}`,
+  'POST /_control/edit': `simulates a user action: {edit, …}, where edit is one of ${Object.keys(edits).join(', ')}`,
   'POST /_control/redeliver': 'sends a webhook once more: {id}, or the last one',
-  'POST /_control/reset': 'replaces everything: {state}, or the demo when there is none',
+  'POST /_control/reset': 'replaces the state with {state}, or with the demo seed',
 } as const;
 
-/** The control endpoint as a server. It asks for no credential: it listens on 127.0.0.1 only. */
+/** The control endpoint. It has no authentication, because it listens only on 127.0.0.1. */
 export function controlServer(sim: Controlled, rules: () => readonly StandingRule[]): Server {
   return createServer((message, response) => {
     void read(message)

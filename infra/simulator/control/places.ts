@@ -3,12 +3,12 @@ import type { NeonProject } from '../neon/state.ts';
 import type { VercelProject } from '../vercel/state.ts';
 import type { Scene } from '../world/world.ts';
 
-/** Says what an edit asked for and what there is. The control endpoint answers 400 with it. */
+/** An edit refers to something that does not exist. The control endpoint returns it as a 400. */
 export class NoSuchThing extends Error {
   override readonly name = 'NoSuchThing';
 }
 
-/** Picks by id or name; the only one there is when nothing is said. */
+/** Finds an item by id or name. The name is optional if there is only one item. */
 function pick<T>(what: string, all: readonly T[], wanted: string | undefined, names: (item: T) => readonly string[]): T {
   const found = wanted === undefined ? (all.length === 1 ? all[0] : undefined) : all.find((item) => names(item).includes(wanted));
   if (found !== undefined) return found;
@@ -28,7 +28,6 @@ export function repositoryOf(scene: Scene, wanted: string | undefined): Reposito
   return pick('repository', scene.world.github.repositories, wanted, (each) => [String(each.id), `${each.owner}/${each.name}`]);
 }
 
-/** The item a test passes, or a failure that names what was looked for. */
 export function one<T>(what: string, all: readonly T[], matches: (item: T) => boolean): T {
   const found = all.find(matches);
   if (found === undefined) throw new NoSuchThing(`there is no ${what}`);

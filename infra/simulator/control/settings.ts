@@ -4,7 +4,7 @@ import type { World } from '../world/world.ts';
 const pageSize = z.int().min(1).optional();
 const unknownProjects = z.enum(['refuse', 'make']).optional();
 
-/** What can be set about a provider's behaviour. Absent keys stay as they are. */
+/** Provider behavior settings. Omitted keys are unchanged. */
 export const settingsSchema = z.strictObject({
   neon: z.strictObject({ pageSize, operationMs: z.number().min(0).optional(), unknownProjects }).optional(),
   vercel: z
@@ -44,7 +44,6 @@ export const settingsSchema = z.strictObject({
 
 export type SettingsInput = z.input<typeof settingsSchema>;
 
-/** Sets what is given. */
 export function applySettings(world: World, input: SettingsInput): void {
   const given = settingsSchema.parse(input);
   Object.assign(world.neon.settings, present(given.neon));

@@ -9,14 +9,14 @@ import { addComment, commentShape } from './comments.ts';
 import { accountShape, nodeId } from './people.ts';
 import type { Repository } from './state.ts';
 
-/** `check_run` `rerequested`: somebody pressed "Re-run" on it. The check run stays completed. */
+/** `check_run.rerequested`: a user clicked "Re-run". The check run stays completed. */
 export function checkRunPayload(scene: Scene, repository: Repository, id: number, sender: string): Json {
   const check = one(`check run ${id}`, repository.checks, (each) => each.id === id);
   const check_suite = { ...suite(scene, repository, check.sha), app: appShape(scene) };
   return { action: 'rerequested', check_run: { ...checkShape(scene, repository, check), check_suite }, ...around(scene, repository, sender) };
 }
 
-/** `check_run` `requested_action`: somebody pressed a button of it, perhaps on a page that shows what the check no longer is. */
+/** `check_run.requested_action`: a user clicked a button, possibly on an outdated page. */
 export function pressedPayload(scene: Scene, repository: Repository, id: number, identifier: string, sender: string): Json {
   const check = one(`check run ${id}`, repository.checks, (each) => each.id === id);
   const check_suite = { ...suite(scene, repository, check.sha), app: appShape(scene) };
@@ -63,7 +63,7 @@ function suite(scene: Scene, repository: Repository, sha: string): Json {
   };
 }
 
-/** `issue_comment` `created`: the comment is written, and told. */
+/** Creates a comment and returns its `issue_comment.created` payload. */
 export function commentPayload(scene: Scene, repository: Repository, number: number, body: string, author: string): Json {
   const pull = one(`pull request ${number}`, repository.pulls, (each) => each.number === number);
   const comment = commentShape(scene, repository, addComment(scene, repository, number, body, author));

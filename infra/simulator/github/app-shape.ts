@@ -16,7 +16,7 @@ export const permissions = {
 };
 export const events = ['check_run', 'check_suite', 'deployment_status', 'issue_comment', 'issues', 'merge_group', 'pull_request', 'push'];
 
-/** The moment the app and its installation are said to date from. */
+/** Creation time of the App and its installation. */
 const founded = Date.UTC(2026, 0, 5, 9);
 
 /** The account under which the app writes. */

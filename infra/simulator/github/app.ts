@@ -20,7 +20,7 @@ export function getHookConfig(_request: Incoming, { world }: Scene): Answer {
   return { status: 200, body: { content_type: 'json', insecure_ssl: '0', secret: '********', ...hook } };
 }
 
-/** One installation, that of whoever owns the repositories. */
+/** Returns one installation, on the repository owner's account. */
 export function listInstallations(_request: Incoming, scene: Scene): Answer {
   const [first] = scene.world.github.repositories.filter((each) => each.installed);
   return { status: 200, body: first === undefined ? [] : [installationShape(scene, first)] };

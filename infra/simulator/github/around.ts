@@ -4,7 +4,7 @@ import { accountShape, nodeId } from './people.ts';
 import { inWebhook, repositoryShape } from './repository-shape.ts';
 import type { Repository } from './state.ts';
 
-/** What stands in every payload of an app's webhook. */
+/** Fields included in every App webhook. */
 export function around(scene: Scene, repository: Repository, sender: string): Json {
   const { installationId } = scene.world.github.app;
   return {

@@ -3,13 +3,10 @@ import type { Scene } from '../world/world.ts';
 import { githubError } from './errors.ts';
 import { codeloadPath } from './tarball.ts';
 
-/** The longest an app's own token may run, in seconds. GitHub allows ten minutes, and a minute of drift before it. */
+/** GitHub allows ten minutes, plus one for clock drift. */
 const longest = 660;
 
-/**
- * What is wrong with a request's credential, if anything. Routes of the app itself take a JSON web token; everything else takes
- * any bearer but one: a token handed out here that has run out is refused.
- */
+/** Returns an authentication error, if any. App routes require a JWT. Others accept any token except an expired installation token. */
 export function refuseGitHub(request: Incoming, scene: Scene): Answer | undefined {
   if (request.path.startsWith(codeloadPath)) return undefined;
   const [, token] = /^(?:bearer|token) (\S+)$/i.exec(request.headers['authorization'] ?? '') ?? [];
@@ -28,7 +25,7 @@ interface Claims {
   readonly exp: number;
 }
 
-/** The claims of a JSON web token; undefined for any other credential. The signature is not looked at. */
+/** Decodes a JWT without verifying its signature. Undefined for other credentials. */
 function claimsOf(token: string): Claims | undefined {
   const parts = token.split('.');
   if (parts.length !== 3) return undefined;

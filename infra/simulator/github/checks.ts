@@ -13,7 +13,7 @@ import type { CheckAction, CheckRun, Repository } from './state.ts';
 
 /** The longest summary and text, in UTF-8 bytes. */
 const longest = 65_535;
-/** The most buttons, and the longest of what each says. */
+/** GitHub's limits on check run buttons. */
 const mostActions = 3;
 const longestOf = { label: 20, description: 40, identifier: 20 } as const;
 const conclusions = ['action_required', 'cancelled', 'failure', 'neutral', 'success', 'skipped', 'stale', 'timed_out'];
@@ -60,7 +60,7 @@ export function getCheck(request: Incoming, scene: Scene, repository: Repository
   return check === undefined ? notFound() : { status: 200, body: checkShape(scene, repository, check) };
 }
 
-/** Check runs of one commit, newest first. `filter=latest`, which is what no filter means, keeps the newest of each name. */
+/** Lists a commit's check runs, newest first. The default `filter=latest` keeps one per name. */
 export function listChecks(request: Incoming, scene: Scene, repository: Repository): Answer {
   const { query } = request;
   const commit = resolve(repository, request.params['ref'] ?? '');

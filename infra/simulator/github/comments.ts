@@ -9,7 +9,6 @@ import { pageOf } from './pages.ts';
 import { accountShape, nodeId } from './people.ts';
 import type { Comment, Repository } from './state.ts';
 
-/** The longest body GitHub takes, in characters. */
 const longest = 65_536;
 
 export function listComments(request: Incoming, scene: Scene, repository: Repository): Answer {
@@ -33,7 +32,6 @@ export function createComment(request: Incoming, scene: Scene, repository: Repos
   return { status: 201, body: commentShape(scene, repository, comment) };
 }
 
-/** Writes a comment, as anybody. */
 export function addComment(scene: Scene, repository: Repository, issue: number, body: string, author: string): Comment {
   const at = scene.moment();
   const comment = { id: numeric(scene.world.source, 2_600_000_000), issue, author, body, createdAt: at, updatedAt: at };

@@ -11,7 +11,7 @@ export function resolve(repository: Repository, ref: string): Commit | undefined
   return repository.commits[repository.branches[branch] ?? ref];
 }
 
-/** A new commit on top of `parent`: its files are the parent's with `changes` over them, where null takes a file away. */
+/** Creates a commit by applying `changes` to its parent's files. Null deletes a file. */
 export function makeCommit(scene: Scene, parent: Commit | undefined, changes: Record<string, string | null>, message: string, sha?: string): Commit {
   const at = scene.moment();
   const files: Record<string, string> = { ...parent?.files };

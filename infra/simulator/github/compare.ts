@@ -4,7 +4,6 @@ import { ancestry, commitShape, resolve } from './commits.ts';
 import { notFound } from './errors.ts';
 import type { Repository } from './state.ts';
 
-/** `GET /compare/{base}...{head}`: how head stands to base. */
 export function compare(request: Incoming, scene: Scene, repository: Repository): Answer {
   const [from, to] = (request.params['basehead'] ?? '').split('...');
   const base = resolve(repository, from ?? '');

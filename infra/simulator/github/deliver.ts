@@ -1,7 +1,6 @@
 import { createHmac, randomUUID } from 'node:crypto';
 import type { Webhook } from './webhook.ts';
 
-/** One delivery: where it went, under which id, and what came back. */
 export interface Delivery {
   /** `X-GitHub-Delivery`; the same again when it is redelivered. */
   readonly id: string;
@@ -30,7 +29,7 @@ export function deliveryHeaders(event: string, body: string | Uint8Array, secret
   };
 }
 
-/** Sends a webhook as GitHub does, signed. Rejects when nobody listens at the address. */
+/** Sends a signed webhook. Rejects if the connection fails. */
 export async function deliver(to: string, hook: Webhook, secret: string, id: string = randomUUID()): Promise<Delivery> {
   const body = JSON.stringify(hook.payload);
   const answer = await fetch(to, { method: 'POST', body, headers: deliveryHeaders(hook.event, body, secret, id) });

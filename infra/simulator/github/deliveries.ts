@@ -7,7 +7,6 @@ import { notFound } from './errors.ts';
 import type { Delivery } from './state.ts';
 import type { Webhook } from './webhook.ts';
 
-/** Writes down an attempt to tell the app of an event. */
 export function noteDelivery(scene: Scene, hook: Webhook, guid: string, status: number, redelivery = false): void {
   const { github, source } = scene.world;
   const action = typeof hook.payload['action'] === 'string' ? hook.payload['action'] : null;
@@ -27,7 +26,7 @@ export function listDeliveries(request: Incoming, scene: Scene): Answer {
   return { status: 200, headers: link, body: all.slice(from, next).map((one) => deliveryShape(scene, one)) };
 }
 
-/** `POST /app/hook/deliveries/{id}/attempts`: accepted, and done in its own time (`control.tellAgain`). */
+/** Queues a redelivery, which `control.tellAgain` performs. */
 export function askAgain(request: Incoming, scene: Scene): Answer {
   const { github } = scene.world;
   const id = Number(request.params['delivery']);

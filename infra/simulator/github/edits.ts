@@ -13,12 +13,12 @@ import type { Issue, PullRequest, Repository } from './state.ts';
 const repository = z.string().optional();
 const fork = z.strictObject({ owner: z.string(), name: z.string() });
 
-/** What people do on GitHub: push, open, close, write. */
+/** Simulated user actions on GitHub. */
 export const githubEdits = {
   ...mergeQueueEdits,
   /**
-   * A commit on a branch. A new branch grows from `from` (a branch or commit; the default branch when absent); `force` puts it on `from`
-   * in place of what is there. Open pull requests of the branch follow. `files`: path → text, null takes a file away.
+   * Pushes a commit and updates the branch's open pull requests. A new or forced branch starts at `from`, by default the default branch.
+   * `files` maps paths to content; null deletes a file.
    */
   'github.push': edit(
     z.strictObject({
@@ -28,7 +28,7 @@ export const githubEdits = {
       message: z.string().default('Change the storefront'),
       from: z.string().optional(),
       force: z.boolean().default(false),
-      /** Accounts of whoever wrote and committed it: kim, unless it is said; null for an address that is nobody's. */
+      /** Author and committer logins. Default: kim. Null means an email address with no account. */
       author: z.string().nullable().optional(),
       committer: z.string().nullable().optional(),
       sha: z
@@ -50,7 +50,7 @@ export const githubEdits = {
       return { sha: commit.sha, before };
     },
   ),
-  /** A commit on a branch of a fork: seen here only through a pull request. Vercel builds none of it before a member allows that. */
+  /** Pushes to a fork. The commit is visible only through a pull request, and Vercel does not build it automatically. */
   'github.forkPush': edit(
     z.strictObject({
       repository,
@@ -80,7 +80,7 @@ export const githubEdits = {
     place.name = input.name ?? place.name;
     return { id: place.id };
   }),
-  /** Opens a pull request of a branch; with `fork`, of a branch there, whose commit is `sha`. */
+  /** Opens a pull request. With `fork`, `sha` is the head commit. */
   'github.open': edit(
     z.strictObject({
       repository,
@@ -118,7 +118,7 @@ export const githubEdits = {
       return { number: pull.number, sha: head };
     },
   ),
-  /** Says when a pull request, or every attempt at a delivery, was: so many minutes ago. */
+  /** Backdates a pull request or a delivery's attempts. */
   'github.age': edit(z.strictObject({ repository, minutes: z.number(), pull: z.int().optional(), delivery: z.string().optional() }), (input, scene) => {
     const at = scene.now - input.minutes * 60_000;
     if (input.pull !== undefined) pullIn(repositoryOf(scene, input.repository), input.pull).updatedAt = at;
@@ -165,10 +165,7 @@ export const githubEdits = {
     place.comments.splice(place.comments.indexOf(one(`comment ${input.id}`, place.comments, (each) => each.id === input.id)), 1);
     return {};
   }),
-  /**
-   * Somebody edits an issue's body: `body` is put in its place, or the first open box with `tick` in its line is ticked, and every tick of it
-   * taken back with `untick`. A browser ends lines with CR LF. Returns what the body was.
-   */
+  /** Replaces an issue's body, or checks (`tick`) or unchecks (`untick`) a matching checkbox. Uses CRLF, as browsers do. Returns the previous body. */
   'github.editIssue': edit(
     z.strictObject({
       repository,
@@ -208,14 +205,14 @@ export const githubEdits = {
     else place.issuesOff = true;
     return {};
   }),
-  /** What an account may do in the repository; null takes its access away. */
+  /** Sets a user's repository role. Null removes access. */
   'github.role': edit(z.strictObject({ repository, login: z.string(), role: z.string().nullable() }), (input, scene) => {
     const place = repositoryOf(scene, input.repository);
     const { [input.login.toLowerCase()]: _former, ...others } = place.people ?? {};
     place.people = input.role === null ? others : { ...others, [input.login.toLowerCase()]: input.role };
     return {};
   }),
-  /** How an account belongs to a team, which is made where it is not there; null takes it out. `parent`: the team it is part of. */
+  /** Sets team membership, creating the team if needed. Null removes the member. */
   'github.team': edit(
     z.strictObject({
       organization: z.string().optional(),
@@ -236,7 +233,7 @@ export const githubEdits = {
       return {};
     },
   ),
-  /** Where the app's webhook goes from now on. */
+  /** Sets the App's webhook URL. */
   'github.hook': edit(z.strictObject({ url: z.string() }), (input, scene) => {
     scene.world.github.hook = input;
     return {};

@@ -4,7 +4,7 @@ import { iso } from '../world/world.ts';
 import { githubError } from './errors.ts';
 import { issuesOf } from './issues.ts';
 
-/** The one question that is asked in GraphQL: what an issue's body was, and whose edits made it so. The newest comes first. */
+/** Serves the only supported GraphQL query: an issue's edit history, newest first. */
 export function graphql(request: Incoming, scene: Scene): Answer {
   const { query, variables } = request.body as { query?: string; variables?: { owner: string; name: string; number: number; after?: string | null } };
   const first = Number(/userContentEdits\(first: (\d+)/.exec(query ?? '')?.[1]);
@@ -20,5 +20,5 @@ export function graphql(request: Incoming, scene: Scene): Answer {
   return { status: 200, body: { data: { repository: { issue: { userContentEdits: { pageInfo, nodes } } } } } };
 }
 
-/** GraphQL names an app without the `[bot]` that REST puts behind it. */
+/** GraphQL omits the `[bot]` suffix. */
 const actorOf = (login: string) => (login.endsWith('[bot]') ? { __typename: 'Bot', login: login.slice(0, -5) } : { __typename: 'User', login });

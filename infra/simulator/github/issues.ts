@@ -9,10 +9,9 @@ import { pageOf } from './pages.ts';
 import { accountShape, nodeId } from './people.ts';
 import type { Issue, Repository } from './state.ts';
 
-/** The longest body GitHub takes, in characters. */
 const longest = 65_536;
 
-/** Every issue of a repository: pull requests are numbered with them, and are not kept here. */
+/** Pull requests share issue numbers but are stored separately. */
 export const issuesOf = (repository: Repository): Issue[] => (repository.issues ??= []);
 
 export function listIssues(request: Incoming, scene: Scene, repository: Repository): Answer {
@@ -80,7 +79,7 @@ export function openIssue(
   return issue;
 }
 
-/** Another body, with whose edit it was: the first edit puts what was there before into the history, too. */
+/** Updates the body and edit history. The first edit also records the original body. */
 export function editBody(scene: Scene, issue: Issue, body: string, editor: string): void {
   if (body === issue.body) return;
   const at = scene.moment();

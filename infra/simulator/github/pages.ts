@@ -8,7 +8,7 @@ export interface Page<T> {
   readonly headers: Record<string, string>;
 }
 
-/** Cuts a page out of a list by `per_page` (30, to 100) and `page`. */
+/** Paginates by `page` and `per_page` (default 30, maximum 100). */
 export function pageOf<T>(request: Incoming, scene: Scene, all: readonly T[]): Page<T> {
   const size = Math.min(numberOf(request.query, 'per_page', 30, 1, 100), scene.world.github.settings.pageSize);
   const last = Math.max(1, Math.ceil(all.length / size));

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Json } from '../wire/answer.ts';
 
-/** The number GitHub would give an account, the same for the same name. */
+/** Derives a stable account id from the login. */
 export function accountId(login: string): number {
   return 1_000_000 + (createHash('sha256').update(login).digest().readUInt32BE(0) % 90_000_000);
 }

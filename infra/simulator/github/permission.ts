@@ -5,10 +5,10 @@ import { accountShape } from './people.ts';
 import type { Repository } from './state.ts';
 
 const legacy: Readonly<Record<string, string>> = { admin: 'admin', maintain: 'write', write: 'write', triage: 'read', read: 'read', none: 'none' };
-/** Names that no account of this GitHub has. */
+/** Logins that are treated as nonexistent. */
 const nobody = /^nobody(-|$)/;
 
-/** `GET /collaborators/{username}/permission`: what an account may do. A role of an organization's own is worth `write` here. */
+/** `GET /collaborators/{username}/permission`. Custom roles count as `write`. */
 export function getPermission(request: Incoming, scene: Scene, repository: Repository): Answer {
   const login = request.params['login'] ?? '';
   if (nobody.test(login)) return notFound();

@@ -97,10 +97,7 @@ function headShape(api: string, repository: Repository, pull: PullRequest): Json
   };
 }
 
-/**
- * Pull requests of a commit: those that were merged as it, or that brought it; while the default branch does not have it, those that are
- * open and bring it.
- */
+/** Returns the pull requests that merged the commit or, if it is unmerged, the open ones containing it. */
 export function pullsWith(repository: Repository, sha: string): PullRequest[] {
   return repository.pulls.filter((pull) => {
     const { mergedAs } = pull;

@@ -10,13 +10,13 @@ const nothing = '0'.repeat(40);
 export interface PushTold {
   /** `refs/heads/<branch>` or `refs/tags/<tag>`. */
   readonly ref: string;
-  /** What it pointed to, and what it points to now; absent: it was not there, or is not any more. */
+  /** Old and new commits. Omit `before` for a new ref and `after` for a deleted one. */
   readonly before?: string;
   readonly after?: string;
   readonly sender: string;
 }
 
-/** The payload of `push`. Times of the repository are seconds there, and it has two names for its default branch. */
+/** Builds a `push` payload, which uses epoch seconds and has two fields for the default branch. */
 export function pushPayload(scene: Scene, repository: Repository, { ref, before = nothing, after = nothing, sender }: PushTold): Json {
   const html = `https://github.com/${repository.owner}/${repository.name}`;
   const commit = repository.commits[after];

@@ -42,15 +42,15 @@ const links: Record<string, string> = {
   deployments_url: '/deployments',
 };
 
-/** A repository as it stands inside other answers. */
+/** A repository as embedded in other responses. */
 export function repositoryShape(api: string, repository: Repository): Json {
   return shape(api, repository, repository, false);
 }
 
-/** A repository, or a fork, as it stands in webhook payloads: there GitHub's examples hold one thing more than its API publishes. */
+/** Webhook examples include `custom_properties`, which the API spec lacks. */
 export const inWebhook = (shape: Json): Json => ({ ...shape, custom_properties: {} });
 
-/** A fork: all we know of it is where it is; the rest is like the repository it came from. */
+/** A fork copies everything but its identity from the parent. */
 export function forkShape(api: string, repository: Repository, fork: Fork): Json {
   return shape(api, fork, repository, true);
 }

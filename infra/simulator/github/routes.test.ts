@@ -26,8 +26,8 @@ function opened(branch = 'feat/cart'): { number: number; sha: string } {
   return sim.control.edit('github.open', { branch });
 }
 
-describe('GitHub’s answers', () => {
-  it('are what the description publishes', async () => {
+describe('GitHub responses', () => {
+  it('match the OpenAPI spec', async () => {
     const { number, sha } = opened();
     const comment = await ask('POST', `${base}/issues/${number}/comments`, { body: 'hello' });
     const check = await ask('POST', `${base}/check-runs`, { name: 'lockkeeper', head_sha: sha, status: 'in_progress', output: { title: 't', summary: 's' } });
@@ -81,7 +81,7 @@ describe('repositories', () => {
 });
 
 describe('contents', () => {
-  it('are those of the commit that is asked for', async () => {
+  it('are read at the requested commit', async () => {
     const first = push('b', { 'release.plan.yaml': 'one' });
     push('b', { 'release.plan.yaml': 'two' });
     const text = async (ref: string) => Buffer.from(String(at((await get(`/contents/release.plan.yaml?ref=${ref}`)).json, 'content')), 'base64').toString();
@@ -90,13 +90,13 @@ describe('contents', () => {
     expect((await get('/contents/release.plan.yaml?ref=nothing')).json).toMatchObject({ message: 'No commit found for the ref nothing' });
   });
 
-  it('come as bytes when they are asked for raw', async () => {
+  it('support the raw media type', async () => {
     push('b', { 'plans/ü.yaml': 'näme: x\n' });
     const answer = await get('/contents/plans/%C3%BC.yaml?ref=b', { accept: 'application/vnd.github.raw+json' });
     expect(answer).toMatchObject({ status: 200, text: 'näme: x\n' });
   });
 
-  it('of a folder are a list, and of a file that was taken away nothing', async () => {
+  it('are a list for a directory and missing for a deleted file', async () => {
     push('b', { 'plans/a.yaml': 'a', 'plans/deep/b.yaml': 'b' });
     expect((await get('/contents/plans?ref=b')).json).toMatchObject([{ name: 'a.yaml', type: 'file' }]);
     push('b', { 'plans/a.yaml': null });
@@ -117,14 +117,14 @@ describe('pull requests', () => {
     expect((await get('/pulls')).json).toMatchObject([{ number, state: 'open' }]);
   });
 
-  it('of a commit are those that bring it', async () => {
+  it('are listed by the commits they contain', async () => {
     const { number, sha } = opened();
     const next = push('feat/cart', { 'a.txt': '1' });
     const numbers = async (commit: string) => ((await get(`/commits/${commit}/pulls`)).json as { number: number }[]).map((pull) => pull.number);
     expect([await numbers(sha), await numbers(next.sha), await numbers(demo.mainCommit)]).toEqual([[number], [number], []]);
   });
 
-  it('from a fork say so, and start no build [SEC-3]', async () => {
+  it('from a fork are marked and start no build [SEC-3]', async () => {
     const fork = { owner: 'stranger', name: 'storefront' };
     const { sha } = sim.control.edit('github.forkPush', { fork, branch: 'main', files: { 'release.plan.yaml': 'x' } });
     const { number } = sim.control.edit('github.open', { branch: 'main', fork, sha });
@@ -141,7 +141,7 @@ describe('pull requests', () => {
 });
 
 describe('compare', () => {
-  it('says how head stands to base', async () => {
+  it('reports the ancestry of head and base', async () => {
     const one = push('b');
     const two = push('b', { 'a.txt': '1' });
     sim.control.edit('github.push', { branch: 'b', from: one.sha, force: true, files: { 'a.txt': '2' } });
@@ -155,7 +155,7 @@ describe('compare', () => {
 });
 
 describe('comments', () => {
-  it('are listed in pages that a Link header leads through', async () => {
+  it('are paginated with Link headers', async () => {
     const { number } = opened();
     for (let index = 0; index < 5; index += 1) sim.control.edit('github.comment', { number, body: `c${index}` });
     const bodies: unknown[] = [];
@@ -177,7 +177,7 @@ describe('comments', () => {
     expect((await ask('POST', `${base}/issues/99/comments`, { body: 'x' })).status).toBe(404);
   });
 
-  it('are 404 once somebody deleted them', async () => {
+  it('return 404 after deletion', async () => {
     const { number } = opened();
     const { id } = sim.control.edit('github.comment', { number, body: 'x' });
     sim.control.edit('github.deleteComment', { id });
@@ -205,7 +205,7 @@ describe('check runs', () => {
     });
   });
 
-  it('take three buttons at most, within their limits, and tell of the one that was pressed', async () => {
+  it('enforce button limits and report clicks', async () => {
     const { sha } = opened();
     const button = { label: 'x'.repeat(20), description: 'x'.repeat(40), identifier: 'a:3f2a9c81e4d0Vb3x_Q' };
     const made = await create(sha, { actions: [button, button, button] });
@@ -250,7 +250,7 @@ const token = (authorization = `Bearer ${webToken()}`, body: object = {}) =>
   ask('POST', `${sim.urls.github}/app/installations/${demo.installationId}/access_tokens`, body, { authorization });
 
 describe('the app', () => {
-  it('takes a web token on its own routes and nowhere else', async () => {
+  it('accepts a JWT only on App routes', async () => {
     expect((await token()).status).toBe(201);
     expect(await token('Bearer ghs_something')).toMatchObject({ status: 401, json: { message: 'A JSON web token could not be decoded' } });
     expect(await token(`Bearer ${webToken({ exp: 1 })}`)).toMatchObject({ status: 401 });
@@ -259,7 +259,7 @@ describe('the app', () => {
     expect((await ask('GET', `${sim.urls.github}/app`, undefined, { authorization: `Bearer ${webToken()}` })).json).toMatchObject({ slug: 'lockkeeper' });
   });
 
-  it('lets GitHub’s own client in', async () => {
+  it('works with Octokit authentication', async () => {
     const { privateKey } = generateKeyPairSync('rsa', {
       modulusLength: 2048,
       privateKeyEncoding: { type: 'pkcs8', format: 'pem' },

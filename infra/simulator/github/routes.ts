@@ -1,51 +1,40 @@
 /**
- * GitHub's REST API, as far as a release needs it. What it assumes (verified: against the published description's structure):
+ * GitHub's API, checked against its OpenAPI spec. "Docs" marks behavior taken from GitHub's prose documentation:
  *
- * - G1  Errors are `{message, documentation_url, status}`, validation errors add `errors: [{resource, field, code, message}]`.
- *       Not verified: not in the excerpt; from the documentation.
- * - G2  A repository is found by owner and name, or by number under `/repositories/{id}`, which also works after a rename. The first
- *       is verified, the second is not. A former name is redirected to the number, as the documentation says.
- * - G3  Contents of a file: base64 in lines of 60 characters, or the bytes themselves for `application/vnd.github.raw+json`; above
- *       1 MiB the JSON has no content and `encoding: none`. Shape verified, limit not.
- * - G4  Lists have `per_page` (30, to 100) and `page`, and a Link header with `next` and `last` while there is more. Verified.
- * - G5  A comment's body has at most 65,536 characters, else 422. Not verified.
- * - G6  A check run's summary and text have at most 65,535 bytes, else 422; `completed` needs a conclusion, and a conclusion
- *       completes. Limits verified, their unit not: it is from github/docs#35252.
- *       At most three buttons, each with a label and an identifier of at most 20 characters and a description of at most 40: verified. What
- *       an update without buttons makes of those that stand there is not documented: here they stay.
- * - G7  Checks of a commit: `filter=latest` (the default) keeps the newest of each name, `all` keeps every one. Parameter verified.
- * - G8  Pull requests of a commit are the merged one that brought it to the default branch, or was merged as it; else those that bring
- *       it: in the head's history and not in the base's. Not verified: from the documentation.
- * - G9  `compare` says how head stands to base: identical, ahead, behind, diverged; 404 when they share nothing. Verified, the 404 not.
- * - G10 App routes take a JSON web token of at most ten minutes, all others any token; installation tokens run out after an hour.
- *       Not verified; the signature of the web token is not checked here.
- * - G11 Commits of a fork's pull request can be read through the repository they are proposed to. Not verified.
- * - G12 `permission` has `maintain` as `write` and `triage` as `read`; `role_name` tells them apart, and holds the name of a role that an
- *       organization made. An account without access has `none` (`read` where the repository is public), one that does not exist is 404.
- *       Not verified: from the documentation; the description has both as plain text.
- * - G13 Deliveries are listed newest first, with a cursor in the Link header; another attempt is accepted with 202 and has the same guid.
- *       No answer is status 0. Shape verified, the rest not.
- * - G14 The app itself, its webhook's settings (the secret as asterisks) and its installations are as the documentation shows them; an
- *       installation has the verified shape of a repository's. The rest is not.
- * - G15 `GET /user` tells the login of the person whose token asks. Not verified, nor answered here: nothing deployed has
- *       such a token.
- * - G16 A team is found by the slugs of its organization and its own. Members of a team below it are its members; whoever was invited and
- *       has not accepted is `pending`; anybody else, and any other team, is 404. An app without the permission Members gets 403. Not
- *       verified: from the documentation.
- * - G17 Issues are listed by label and state; a create takes the names of labels that are not there yet. Issues that are turned off answer 410
- *       with a sentence that says `disabled`, and one that was deleted 410 with another. An App that may not write them gets 403. Not verified:
- *       the excerpt has no issues; from the documentation.
- * - G18 `userContentEdits` of an issue has the newest edit first; `diff` is the whole body as it was after that edit, null where the entry was
- *       deleted; the first edit adds an entry for what was there before; an App's login has no `[bot]`. An issue that nobody edited has none.
- *       Not verified: the schema names the fields, and others that read who ticked from it say so.
- * - G19 The files of a commit are at another host: 302 leads there with a token of its own in the address, which is good for some minutes and
- *       takes no other credential. Everything in the tar lies below one folder, named for the commit. Its content is that of `git archive`;
- *       the commit's tree lists what that leaves out, and blobs come as base64. Not verified: from the documentation.
- * - G20 A request to reopen a completed check run succeeds and leaves it completed, and so does "Re-run". A later check run has a higher id, and
- *       branch protection reads the latest of each name. Not verified: reopening is as Mergifyio/mergify#1989 reports.
- * - G21 A merge queue sends `merge_group` for the tip of `gh-readonly-queue/<base>/pr-<number>-<sha>`, to Apps with the permission Merge queues.
- *       Its push comes from a bot and can merge several pull requests, whose merge times are at most 30 seconds apart. The timeline's
- *       `added_to_merge_queue` names who queued one. Payload verified, the rest not.
+ * - G1 Errors are `{message, documentation_url, status}`; validation errors add `errors: [{resource, field, code, message}]`. Docs. Not
+ * verified.
+ * - G2 Repositories are found by owner and name, or at `/repositories/{id}`, to which former names redirect. Names verified; ids not.
+ * - G3 Contents are base64 in 60-character lines, or raw with `application/vnd.github.raw+json`. Above 1 MiB, the JSON has `encoding: none`.
+ * Shape verified; limit not.
+ * - G4 Lists take `per_page` (default 30, maximum 100) and `page`, and return Link headers. Verified.
+ * - G5 A comment over 65,536 characters returns 422. Not verified.
+ * - G6 Check summary and text are limited to 65,535 bytes (github/docs#35252). `completed` and a conclusion imply each other. A check has up
+ * to three buttons (label and identifier 20 characters, description 40), which an update keeps if omitted. Limits verified; byte unit and kept
+ * buttons not.
+ * - G7 `filter=latest`, the default, lists the newest check of each name; `all` lists every one. Parameter verified.
+ * - G8 A commit's pull requests are the one that merged it, or else the open ones containing it. Docs. Not verified.
+ * - G9 `compare` returns identical, ahead, behind or diverged, or 404 for unrelated commits. Statuses verified; 404 not.
+ * - G10 App routes need a JWT valid for up to ten minutes; the simulator ignores its signature. Installation tokens last an hour. Not
+ * verified.
+ * - G11 A fork pull request's commits are readable through the base repository. Not verified.
+ * - G12 `permission` reports `maintain` as `write` and `triage` as `read`; `role_name` has the exact or custom role. No access is `none`
+ * (`read` if public); an unknown user is 404. Docs. Not verified.
+ * - G13 Deliveries are listed newest first with a Link cursor. Redelivery returns 202 and keeps the guid. Status 0 means no response. Shape
+ * verified; behavior not.
+ * - G14 The App, its webhook settings (secret masked) and its installations match the docs. Installation shape verified; the rest not.
+ * - G15 `GET /user` returns a personal token's login. It is not simulated, since deployments use no such token. Not verified.
+ * - G16 Team membership includes child teams. Invitees are `pending`; non-members and unknown teams are 404. Without the Members permission,
+ * 403. Docs. Not verified.
+ * - G17 Issues are listed by label and state, and accept new labels. Disabled and deleted issues return 410 with different messages. Without
+ * permission, 403. Docs. Not verified.
+ * - G18 `userContentEdits` is newest first, includes the original body, and is empty for unedited issues. `diff` is the full body, or null if
+ * deleted. App logins lack `[bot]`. From the schema and other clients. Not verified.
+ * - G19 Tarballs redirect to another host with a short-lived URL token. They match `git archive`, under one top folder. Trees list omitted
+ * files, and blobs are base64. Docs. Not verified.
+ * - G20 Reopening or re-running a completed check leaves it completed (Mergifyio/mergify#1989). Later checks have higher ids, and branch
+ * protection reads the latest per name. Not verified.
+ * - G21 `merge_group` is sent for `gh-readonly-queue/<base>/pr-<number>-<sha>` to Apps with the Merge queues permission. One bot push can
+ * merge several pull requests within 30 seconds. `added_to_merge_queue` names who queued each. Payload verified; behavior not.
  */
 import type { Answer, Incoming } from '../wire/answer.ts';
 import type { Handler, Routes } from '../wire/router.ts';
@@ -121,7 +110,7 @@ export const githubRoutes: Routes<Scene> = {
   ...under('/repositories/:id', (request, scene) => scene.world.github.repositories.find((each) => each.id === Number(request.params['id']))),
 };
 
-/** A name that a repository went by leads to its number: 301 for what only reads, 307 for what writes. */
+/** Redirects a former repository name to its id: 301 for reads, 307 for writes. */
 function moved(request: Incoming, scene: Scene): Answer {
   const former = `${request.params['owner']}/${request.params['repo']}`.toLowerCase();
   const repository = scene.world.github.repositories.find((each) => each.formerNames?.some((name) => name.toLowerCase() === former));
@@ -132,7 +121,7 @@ function moved(request: Incoming, scene: Scene): Answer {
   return { status: request.method === 'GET' ? 301 : 307, headers: { location }, body: { message: 'Moved Permanently', url: location } };
 }
 
-/** The routes of a repository under one way of naming it. */
+/** Mounts the repository routes under a base path. */
 function under(base: string, find: (request: Incoming, scene: Scene) => Repository | undefined): Routes<Scene> {
   const handlers = Object.entries(inRepository).map(([key, handle]): [string, Handler<Scene>] => {
     const [method, rest] = key.split(' ');

@@ -1,18 +1,16 @@
-/** GitHub as the fake keeps it. Moments are milliseconds since the epoch. */
+/** Simulated GitHub state. Times are in epoch ms. */
 export interface GitHubState {
   readonly app: { readonly id: number; readonly slug: string; readonly installationId: number };
-  /** Where the app's webhook goes; nowhere where absent. */
   hook?: { readonly url: string };
   readonly repositories: Repository[];
-  /** Teams of the organizations that own them. None are there where this is absent. */
   teams?: Team[];
-  /** Attempts to tell the app of an event, oldest first; and those of them that the app asked for once more. */
+  /** Webhook delivery attempts, oldest first. `askedAgain` lists pending redeliveries. */
   deliveries?: Delivery[];
   askedAgain?: number[];
-  /** Installation tokens that were handed out, by when they stop working. */
+  /** Expiry times by installation token. */
   readonly tokens: Record<string, number>;
   readonly settings: {
-    /** Most items in one page, whatever the request asks for. */
+    /** Caps the requested page size. */
     pageSize: number;
   };
 }
@@ -22,7 +20,7 @@ export interface Team {
   readonly slug: string;
   /** Slug of the team it is part of. */
   readonly parent?: string;
-  /** How each account belongs to it, by login in small letters. */
+  /** Membership state by lowercase login. */
   members: Readonly<Record<string, 'active' | 'pending'>>;
 }
 
@@ -32,7 +30,7 @@ export interface Delivery {
   readonly guid: string;
   readonly at: number;
   readonly redelivery: boolean;
-  /** 0: no answer came. */
+  /** HTTP status, or 0 for no response. */
   readonly status: number;
   readonly event: string;
   readonly action: string | null;
@@ -44,7 +42,7 @@ export interface Repository {
   name: string;
   readonly private: boolean;
   defaultBranch: string;
-  /** `owner/name` it went by before: GitHub leads from there to its number. */
+  /** Previous `owner/name` values, which redirect. */
   formerNames?: readonly string[];
   readonly createdAt: number;
   /** Whether the app is installed there. */
@@ -52,13 +50,11 @@ export interface Repository {
   /** Commit of each branch. */
   readonly branches: Record<string, string>;
   readonly commits: Record<string, Commit>;
-  /** Role of each account that has one there. Nobody has one where this is absent. */
+  /** Roles by login. */
   people?: Readonly<Record<string, Role>>;
   readonly pulls: PullRequest[];
   readonly comments: Comment[];
-  /** None are there where this is absent. */
   issues?: Issue[];
-  /** Its issues are turned off. */
   issuesOff?: true;
   readonly checks: CheckRun[];
 }
@@ -70,7 +66,7 @@ export interface Commit {
   readonly sha: string;
   readonly message: string;
   readonly at: number;
-  /** Account it belongs to: `kim` where absent, none where null. */
+  /** Defaults to `kim`. Null means no linked account. */
   readonly author?: string | null;
   readonly committer?: string | null;
   readonly parents: string[];
@@ -92,9 +88,9 @@ export interface PullRequest {
   mergedBy?: string | undefined;
   /** Its entry in the merge queue: who added it, and the queue's branch and commit. */
   queued?: { readonly by: string; readonly branch: string; readonly sha: string };
-  /** The commit it was merged as, and what its base was before. */
+  /** The merge commit and the previous base commit. */
   mergedAs?: { readonly commit: string; readonly base: string };
-  /** The repository the branch is in, when it is another one; null: it was deleted. */
+  /** The head repository, if it is a fork. Null if the fork was deleted. */
   fork: Fork | null | undefined;
   readonly createdAt: number;
   updatedAt: number;
@@ -109,7 +105,7 @@ export interface Fork {
 
 export interface Comment {
   readonly id: number;
-  /** The issue or pull request it stands under. */
+  /** Issue or pull request number. */
   readonly issue: number;
   readonly author: string;
   body: string;
@@ -129,7 +125,7 @@ export interface Issue {
   updatedAt: number;
   /** Deleted, or moved to another repository. */
   gone?: true;
-  /** What its body was, the oldest first; none while nobody has edited it. */
+  /** Body revisions, oldest first. Empty until the first edit. */
   readonly edits: { readonly at: number; readonly editor: string; readonly body: string }[];
 }
 
@@ -146,7 +142,6 @@ export interface CheckRun {
   title: string | null;
   summary: string | null;
   text: string | null;
-  /** Its buttons, as they are now. */
   actions?: readonly CheckAction[];
 }
 

@@ -5,10 +5,10 @@ import { resolve } from './commits.ts';
 import { githubError, notFound } from './errors.ts';
 import type { Repository } from './state.ts';
 
-/** Below this lies the other host, which takes no token of GitHub's. */
+/** Path prefix of the simulated download host. */
 export const codeloadPath = '/codeload/';
 
-/** The same machine under another name: to whoever follows there it is another host. */
+/** Redirects to another name for loopback, so that clients treat it as a different host. */
 export function getTarball(request: Incoming, scene: Scene, repository: Repository): Answer {
   const commit = resolve(repository, request.params['ref'] ?? '');
   if (commit === undefined) return notFound();
@@ -19,7 +19,7 @@ export function getTarball(request: Incoming, scene: Scene, repository: Reposito
   };
 }
 
-/** Whoever brings a token of GitHub's has shown it to a host that it was not made for. */
+/** Rejects requests with a GitHub token, to catch credential leaks across hosts. */
 export function download(request: Incoming, scene: Scene): Answer {
   const { owner = '', repo = '', sha = '' } = request.params;
   if (request.headers['authorization'] !== undefined) return githubError(400, 'A credential was sent to another host than the one it is for');

@@ -37,16 +37,16 @@ const hooks = (): [WebhookKind, string | undefined, ReturnType<Sim['control']['w
 ];
 
 describe('webhooks', () => {
-  it('hold every key that all of GitHub’s examples of the kind hold, with a value of the same type', () => {
+  it("have the keys and types of GitHub's examples", () => {
     for (const [kind, action, hook] of hooks()) {
       const known = examplesOf(hook.event, action);
       expect([kind, known.length > 0]).toEqual([kind, true]);
-      // Which permissions an app asked for is its own affair.
+      // Permissions vary between Apps.
       expect([kind, lacking(known, hook.payload, '$').filter((lack) => !lack.includes('.app.permissions.'))]).toEqual([kind, []]);
     }
   });
 
-  it('tell what the cloud holds', () => {
+  it('reflect the current state', () => {
     const [, , synchronize] = hooks()[3] ?? [];
     expect(synchronize?.payload).toMatchObject({
       action: 'synchronize',
@@ -104,7 +104,7 @@ function examplesOf(event: string, action: string | undefined): unknown[] {
   return found.filter((example) => example.action === action);
 }
 
-/** Where a payload lacks what all examples have, or has another type than any of them. */
+/** Lists missing keys and type mismatches compared with the examples. */
 function lacking(known: readonly unknown[], mine: unknown, at: string): string[] {
   const objects = known.filter((each): each is Record<string, unknown> => kindOf(each) === 'object');
   if (objects.length === 0 || kindOf(mine) !== 'object') return [];

@@ -26,11 +26,11 @@ interface InRepository {
 
 interface OfPull extends InRepository {
   readonly number: number;
-  /** Whose doing it was: kim, unless it is said. */
+  /** Defaults to `kim`. */
   readonly sender?: string;
 }
 
-/** What each kind of webhook needs to know; the rest is what the cloud holds now. */
+/** Input for each webhook type. Other fields come from the current state. */
 export interface WebhookInput {
   'pull_request.opened': OfPull;
   'pull_request.reopened': OfPull;
@@ -46,7 +46,7 @@ export interface WebhookInput {
     /** Where the deployment can be seen. */
     readonly url?: string;
   };
-  /** Of a branch; `after` is its tip when absent, and `deleted` says that it is gone. `ref` names a tag, or whatever else. */
+  /** `after` defaults to the branch tip. Use `ref` for tags. */
   push: InRepository & {
     readonly branch?: string;
     readonly ref?: string;
@@ -62,7 +62,7 @@ export interface WebhookInput {
   'check_suite.rerequested': InRepository & { readonly sha: string; readonly sender?: string };
   /** Writes the comment, too. */
   'issue_comment.created': OfPull & { readonly body: string };
-  /** Of an issue, by its number; `from`: what its body was before that edit. */
+  /** `from` is the body before the edit. */
   'issues.edited': OfPull & { readonly from?: string };
   'issues.closed': OfPull;
   'issues.deleted': OfPull;
@@ -105,7 +105,7 @@ const builders: { [Kind in WebhookKind]: (input: WebhookInput[Kind], scene: Scen
   ping: pingEvent,
 };
 
-/** Builds the webhook that GitHub would send about the cloud as it is now. Throws NoSuchThing. */
+/** Builds a webhook from the current state. @throws NotFoundError */
 export function webhookOf<Kind extends WebhookKind>(scene: Scene, kind: Kind, input: WebhookInput[Kind]): Webhook {
   return builders[kind](input, scene);
 }

@@ -2,7 +2,6 @@ import { alphanumeric, numeric, uuid, wordy } from '../world/ids.ts';
 import type { Scene } from '../world/world.ts';
 import type { NeonBranch, NeonOperation, NeonProject, NeonRole } from './state.ts';
 
-/** What a request for a new branch may say. */
 export interface BranchWish {
   readonly name: string | undefined;
   readonly parent: NeonBranch;
@@ -11,7 +10,7 @@ export interface BranchWish {
   readonly annotation: Record<string, string>;
 }
 
-/** Makes a branch: databases, roles and, unless the parent is protected, passwords come from the parent, and operations begin. */
+/** Creates a branch and starts its operations. It inherits databases, roles and, unless the parent is protected, passwords. */
 export function makeBranch(scene: Scene, project: NeonProject, wish: BranchWish): { branch: NeonBranch; operations: NeonOperation[] } {
   const { source, neon } = scene.world;
   const at = scene.now;
@@ -41,7 +40,6 @@ export function makeBranch(scene: Scene, project: NeonProject, wish: BranchWish)
   return { branch, operations };
 }
 
-/** A password as Neon makes them. */
 export function password(scene: Scene): string {
   return `npg_${alphanumeric(scene.world.source, 16)}`;
 }
@@ -53,7 +51,7 @@ export function resetPassword(scene: Scene, project: NeonProject, branch: NeonBr
   return [begin(own, project, branch.id, 'apply_config', branch.endpoints[0]?.id)];
 }
 
-/** Takes a branch away; its endpoints stop. */
+/** Deletes a branch and stops its endpoints. */
 export function dropBranch(scene: Scene, project: NeonProject, branch: NeonBranch): NeonOperation[] {
   project.branches.splice(project.branches.indexOf(branch), 1);
   return [
@@ -69,7 +67,7 @@ function begin(scene: Scene, project: NeonProject, branchId: string, action: Neo
   return operation;
 }
 
-/** Whether operations still run, so that the project takes no further change. */
+/** Whether running operations block further writes to the project. */
 export function busy(scene: Scene, project: NeonProject): boolean {
   return project.operations.some((operation) => operation.doneAt > scene.now);
 }

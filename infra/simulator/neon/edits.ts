@@ -10,7 +10,7 @@ const project = z.string().optional();
 /** A branch by name or id. */
 const branch = z.string();
 
-/** What somebody can do in Neon's console. */
+/** Simulated user actions in Neon's console. */
 export const neonEdits = {
   'neon.create': edit(z.strictObject({ project, name: z.string(), parent: branch.optional(), endpoint: z.boolean().default(true) }), (input, scene) => {
     const owner = neonProject(scene, input.project);
@@ -28,7 +28,7 @@ export const neonEdits = {
     dropBranch(scene, owner, found);
     return { id: found.id };
   }),
-  /** Deletes the branch and makes another of the same name: another id, another host. */
+  /** Deletes and recreates the branch, giving it a new id and host. */
   'neon.recreate': edit(z.strictObject({ project, branch }), (input, scene) => {
     const owner = neonProject(scene, input.project);
     const found = branchIn(owner, input.branch);

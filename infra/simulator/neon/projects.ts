@@ -3,13 +3,13 @@ import type { Scene } from '../world/world.ts';
 import { password } from './branches.ts';
 import type { NeonProject } from './state.ts';
 
-/** The project of that id. One nobody has heard of is made on the spot when the settings say so. */
+/** Finds the project, creating it if `unknownProjects` allows. */
 export function findProject(scene: Scene, id: string): NeonProject | undefined {
   const { projects, settings } = scene.world.neon;
   return projects.find((each) => each.id === id) ?? (settings.unknownProjects === 'make' ? makeProject(scene, id) : undefined);
 }
 
-/** A project as a new one is at Neon: a default branch `main` with an endpoint, one role and its database. */
+/** Creates a project with Neon's defaults: a `main` branch, an endpoint, a role and a database. */
 function makeProject(scene: Scene, id: string): NeonProject {
   const { source, neon } = scene.world;
   const at = scene.now;

@@ -18,8 +18,8 @@ afterEach(() => sim.stop());
 const create = (name: string, more: object = {}) => ask('POST', `${project}/branches`, { branch: { name, ...more }, endpoints: [{ type: 'read_write' }] });
 const idOf = async (name: string): Promise<string> => String(at((await create(name)).json, 'branch', 'id'));
 
-describe('Neon’s answers', () => {
-  it('are what the description publishes', async () => {
+describe('Neon responses', () => {
+  it('match the OpenAPI spec', async () => {
     const created = await create('preview/pr-1');
     const branch = String(at(created.json, 'branch', 'id'));
     const base = '/projects/{project_id}';
@@ -64,7 +64,7 @@ describe('Neon’s branches', () => {
     expect(uri).toMatchObject({ status: 404, json: { message: 'endpoint not found' } });
   });
 
-  it('grow from the default branch unless a parent is named', async () => {
+  it('use the default branch as the default parent', async () => {
     const parent = await idOf('parent');
     expect(at((await create('child', { parent_id: parent })).json, 'branch', 'parent_id')).toBe(parent);
     expect(at((await create('other')).json, 'branch', 'parent_id')).toBe(demo.neonRootBranch);
@@ -115,8 +115,8 @@ describe('Neon’s branches', () => {
   });
 });
 
-describe('a project nobody has heard of', () => {
-  it('is 404, or made on the spot when that is set', async () => {
+describe('an unknown project', () => {
+  it('returns 404, or is created on demand if enabled', async () => {
     const url = `${sim.urls.neon}/projects/my-own-1/branches`;
     expect((await ask('GET', url)).status).toBe(404);
     sim.control.set({ neon: { unknownProjects: 'make' } });
@@ -127,7 +127,7 @@ describe('a project nobody has heard of', () => {
 });
 
 describe('edits in Neon’s console', () => {
-  it('rename, delete, recreate and rotate behind everybody’s back', async () => {
+  it('rename, delete and recreate branches, and rotate passwords', async () => {
     const id = await idOf('preview');
     const uri = () =>
       ask('GET', `${project}/connection_uri?branch_id=${id}&database_name=neondb&role_name=neondb_owner`).then((answer) => at(answer.json, 'uri'));

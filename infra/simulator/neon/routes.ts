@@ -1,24 +1,24 @@
 /**
- * Neon's API, as far as branches go. What it assumes (verified: against the published description, its structure or its text):
+ * Neon's branch API, checked against its OpenAPI spec and documentation:
  *
- * - N1  Base path `/api/v2`; bearer authentication; errors are `{request_id, code, message}`. Path verified, error codes not.
- * - N2  Branches are listed with `cursor`, `limit` (to 10,000), `search`, `sort_by`, `sort_order`; the next page is named by
- *       `pagination.next`, absent on the last one. Verified.
- * - N3  Creating answers 201 with branch, endpoints, operations, roles, databases and, when a read-write endpoint was asked for,
- *       `connection_uris`. Verified. No endpoint is made unless it is asked for. Not verified.
- * - N4  A name that is taken in the project is 409 BRANCH_ALREADY_EXISTS. Not verified.
- * - N5  While operations of a project run, a further change answers 423. Verified by users' reports, not in the description.
- * - N6  A branch inherits its parent's passwords unless the parent is protected. Verified.
- * - N7  The default branch and a branch with children cannot be deleted. Verified; the status (422) is not.
- * - N8  Deleting a branch that is not there: 404. The description also knows 204 without saying when. Not verified.
- * - N9  Without `parent_id` a branch grows from the default branch; an unknown parent is 404. Not verified.
- * - N10 `reveal_password` gives a role's password: 404 for an unknown role, 412 if the project stores none. `reset_password` answers with
- *       operations, and the new password works when they have finished. Verified.
- * - N11 A create or a reset answers while its operations are running. Verified. Operations are listed newest first, and Neon retries a
- *       `failed` one. Not verified.
- * - N12 `annotation_value` of a create is returned as `annotation.value` of the branch. Verified.
- * - N13 A pooled host is the endpoint's host with `-pooler` after its first label. Verified. Without `pooled`, `connection_uri` gives the direct
- *       host. Not verified; the adapter accepts either.
+ * - N1 Base path `/api/v2`, bearer authentication, errors as `{request_id, code, message}`. Path verified; error codes not.
+ * - N2 Branch lists take `cursor`, `limit` (up to 10,000), `search`, `sort_by` and `sort_order`. The last page has no `pagination.next`.
+ * Verified.
+ * - N3 Create returns 201 with branch, endpoints, operations, roles, databases and, for a read-write endpoint, `connection_uris`. Endpoints
+ * are created only on request. Shape verified; endpoint default not.
+ * - N4 A duplicate name returns 409 BRANCH_ALREADY_EXISTS. Not verified.
+ * - N5 Writes return 423 while a project has running operations. Verified by user reports, not by the spec.
+ * - N6 A branch inherits its parent's passwords unless the parent is protected. Verified.
+ * - N7 Deleting the default branch or one with children returns 422. Rule verified; status not.
+ * - N8 Deleting a missing branch returns 404, although the spec also lists 204. Not verified.
+ * - N9 `parent_id` defaults to the default branch. An unknown parent returns 404. Not verified.
+ * - N10 `reveal_password` returns 404 for an unknown role, or 412 if passwords are not stored. A reset takes effect when its operations
+ * finish. Verified.
+ * - N11 Create and reset return before their operations finish. Operations are listed newest first, and Neon retries failed ones. Timing
+ * verified; order and retries not.
+ * - N12 `annotation_value` on create is returned as `annotation.value`. Verified.
+ * - N13 Pooled hosts add `-pooler` to the first label. `connection_uri` defaults to the direct host; the adapter accepts either. Host format
+ * verified; default not.
  */
 import type { Answer, Incoming } from '../wire/answer.ts';
 import { numberOf, objectOf, stringOf } from '../wire/answer.ts';

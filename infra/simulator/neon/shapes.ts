@@ -67,7 +67,7 @@ export function databaseShape(branch: NeonBranch, database: NeonDatabase): Json 
   };
 }
 
-/** The password is shown where the branch is created and nowhere else. */
+/** Only the create response includes the password. */
 export function roleShape(branch: NeonBranch, role: NeonRole, withPassword: boolean): Json {
   return {
     branch_id: branch.id,

@@ -1,15 +1,15 @@
-/** Neon as the fake keeps it. Moments are milliseconds since the epoch. */
+/** Simulated Neon state. Times are in epoch ms. */
 export interface NeonState {
   readonly projects: NeonProject[];
   readonly settings: NeonSettings;
 }
 
 export interface NeonSettings {
-  /** Most branches or operations in one answer, whatever the request asks for. */
+  /** Caps the requested page size. */
   pageSize: number;
-  /** How long operations run: in this time the project answers 423 to every further change. */
+  /** Duration of operations, during which writes return 423. */
   operationMs: number;
-  /** Whether a project nobody has heard of is 404, or is made on the spot: for plans that name their own. */
+  /** Whether an unknown project returns 404 or is created on demand. */
   unknownProjects: 'refuse' | 'make';
 }
 
@@ -30,7 +30,6 @@ export interface NeonBranch {
   protected: boolean;
   readonly createdAt: number;
   updatedAt: number;
-  /** Until this moment the branch is being made. */
   readonly readyAt: number;
   readonly annotation: Record<string, string>;
   readonly endpoints: NeonEndpoint[];

@@ -46,15 +46,12 @@ export interface Answered {
   readonly content?: Readonly<Record<string, { readonly schema: Schema }>>;
 }
 
-/** The excerpt of a provider's published description that lies beside this file. */
+/** Loads the provider's OpenAPI excerpt from this folder. */
 export function description(provider: Provider): Description {
   return JSON.parse(readFileSync(new URL(`${provider}.json`, import.meta.url), 'utf8')) as Description;
 }
 
-/**
- * What is wrong with an answer by the published description: a missing property, a wrong type, an unknown value. Empty: nothing.
- * `operation` reads `GET /path/{as}/published`. Throws when the description has no such operation or status.
- */
+/** Validates a response against the spec. `operation` has the form `GET /path/{param}`. Throws if the spec lacks the operation or status. */
 export function departures(document: Description, operation: string, status: number, body: unknown): string[] {
   const [method = '', path = ''] = operation.split(' ');
   const answered = document.paths[path]?.[method.toLowerCase()]?.responses[String(status)];
@@ -71,7 +68,7 @@ export function resolve(document: Description, ref: string): unknown {
   return found;
 }
 
-/** What is wrong with a value by a schema, each with the place it is at. Empty: nothing. */
+/** Returns schema violations with their paths. */
 export function check(document: Description, schema: Schema, value: unknown, at: string): string[] {
   if (schema.$ref !== undefined) return check(document, resolve(document, schema.$ref) as Schema, value, at);
   if (schema.allOf !== undefined) return schema.allOf.flatMap((part) => check(document, part, value, at));
@@ -116,7 +113,7 @@ function matches(type: string | undefined, value: unknown): boolean {
   return typeof value === type;
 }
 
-/** The complaints of the choice that fits best. */
+/** Returns the violations of the best-matching alternative. */
 function closest(complaints: readonly string[][]): string[] {
   return complaints.toSorted((a, b) => a.length - b.length)[0] ?? [];
 }

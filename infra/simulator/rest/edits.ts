@@ -9,10 +9,10 @@ import type { RestObject } from './state.ts';
 /** Where an object is, host first: `/api.hooks.example/v1/webhooks/wh_1`. */
 const path = z.string().regex(/^\/[^/]+\/.+$/);
 const body = z.record(z.string(), z.unknown());
-/** One of a list by a field, where its id is not known: `{ in: '/api.hooks.example/v1/webhooks', name: x }`. */
+/** Selects an object by `path`, or by `name` within the collection `in`. */
 const which = { path: path.optional(), in: path.optional(), name: z.string().optional() };
 
-/** What somebody does with objects behind Lockkeeper's back. */
+/** Simulated changes made outside Lockkeeper. */
 export const restEdits = {
   'rest.put': edit(z.strictObject({ path, body }), (input, scene) => ({ path: put(scene, input.path, input.body).path })),
   'rest.add': edit(z.strictObject({ path, body }), (input, scene) => ({ path: add(scene, input.path, input.body).path })),
@@ -27,7 +27,7 @@ export const restEdits = {
     found.deleted = true;
     return { path: found.path };
   }),
-  /** Deleted and made again with what it held, under another id. */
+  /** Deletes and recreates the object, giving it a new id. */
   'rest.recreate': edit(z.strictObject(which), (input, scene) => {
     const found = objectOf(scene, input);
     found.deleted = true;

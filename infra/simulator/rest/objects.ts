@@ -12,7 +12,6 @@ export const wasThere = (scene: Scene, path: string): boolean => all(scene).some
 export const objectsIn = (scene: Scene, path: string): RestObject[] =>
   all(scene).filter((each) => !each.deleted && each.path.startsWith(`${path}/`) && !each.path.slice(path.length + 1).includes('/'));
 
-/** Puts an object at a path. */
 export function put(scene: Scene, path: string, body: Json): RestObject {
   scene.moment();
   const there = objectAt(scene, path);
@@ -43,7 +42,7 @@ export function mergePatch(target: unknown, patch: unknown): unknown {
   return base;
 }
 
-/** An object as it is shown. One with a token has a status. */
+/** Renders an object for a response. Objects with a token also get a status. */
 export function shape(scene: Scene, { body, readyAt }: RestObject, fresh = false): Json {
   const { hidden, once, outcome } = scene.world.rest.settings;
   const shown = Object.entries(body).filter(([name]) => !hidden.includes(name) && (fresh || !once.includes(name)));

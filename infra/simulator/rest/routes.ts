@@ -1,16 +1,13 @@
 /**
- * Any JSON API of the usual make. No provider publishes it; what it assumes are habits that many have (verified: against nothing):
+ * A generic JSON API that follows common conventions. There is no spec to check against:
  *
- * - R1  A path whose last step ends with `s` is a list of the objects below it; every other path is an object. Lists are
- *       `{items, next}`, or arrays when the setting `envelope` is off; `cursor` asks for the page that `next` names. Not verified.
- * - R2  POST to a list makes an object under an id of its own and answers 201 with it. A second one with the same value in a field
- *       that is unique is refused, with the status that is set. Not verified.
- * - R3  PATCH merges (RFC 7396), also without that media type; PUT replaces, and makes what is not there. Not verified.
- * - R4  DELETE answers 204, and the status that is set for what is not there any more. Not verified.
- * - R5  A create with an `Idempotency-Key` that was seen before performs nothing and answers what it made the first time. Not verified.
- * - R6  A new object is `provisioning` for as long as is set, then `ready` or `failed`. Some fields are taken and never shown, some are
- *       shown once. Not verified.
- * - R7  Bodies are JSON or forms; any bearer, basic or `X-…-Key` credential is let in. Not verified.
+ * - R1 Paths ending in `s` are collections, returned as `{items, next}` or arrays (setting `envelope`) and paged with `cursor`. Not verified.
+ * - R2 POST returns 201 with a new id. A duplicate unique field returns a configurable status. Not verified.
+ * - R3 PATCH merges (RFC 7396) with any media type. PUT replaces or creates. Not verified.
+ * - R4 DELETE returns 204, or a configurable status if already deleted. Not verified.
+ * - R5 A repeated `Idempotency-Key` returns the original object. Not verified.
+ * - R6 New objects are `provisioning`, then `ready` or `failed`. Fields can be write-only or returned once. Not verified.
+ * - R7 Bodies are JSON or forms. Any bearer, basic or `X-…-Key` credential is accepted. Not verified.
  */
 import type { Answer, Incoming, Json } from '../wire/answer.ts';
 import { numberOf, objectOf } from '../wire/answer.ts';
@@ -35,7 +32,7 @@ export const restRoutes: Routes<Scene> = {
 };
 
 const isList = (path: string): boolean => /s$/.test(path);
-/** Steps stay encoded: `a%2Fb` is one. */
+/** Segments stay encoded, so `a%2Fb` is one segment. */
 const pathOf = ({ path }: Incoming): string => path;
 const bodyOf = ({ headers, text, body }: Incoming): Json | undefined =>
   headers['content-type']?.startsWith('application/x-www-form-urlencoded') ? formBody(text) : objectOf(body);

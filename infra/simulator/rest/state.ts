@@ -1,28 +1,27 @@
 import type { Json } from '../wire/answer.ts';
 
-/** Any JSON API, as the fake keeps it: objects by their paths, host first (`/api.hooks.example/v1/webhooks/wh_1`). */
+/** Simulated generic APIs. Object paths start with the host: `/api.hooks.example/v1/webhooks/wh_1`. */
 export interface RestState {
   readonly objects: RestObject[];
-  /** What a create with an idempotency key made, by the key. */
+  /** Created objects by idempotency key. */
   readonly performed: Record<string, string>;
   readonly settings: {
-    /** Most objects in one answer. */
     pageSize: number;
     /** Whether lists are `{items, next}` instead of arrays. */
     envelope: boolean;
     /** How long a new object is `provisioning`, ms. */
     readyMs: number;
-    /** What a new object's status is afterwards. */
+    /** Status after provisioning. */
     outcome: 'ready' | 'failed';
-    /** Fields of which no two objects of a list may have the same value. */
+    /** Fields that must be unique within a collection. */
     unique: string[];
-    /** How a second one is refused. */
+    /** Status code for a duplicate. */
     existsStatus: number;
-    /** How an object is refused that was deleted. */
+    /** Status code for a deleted object. */
     goneStatus: number;
-    /** Fields that are taken and never shown. */
+    /** Write-only fields. */
     hidden: string[];
-    /** Fields that the answer to a create alone shows. */
+    /** Fields returned only by the create. */
     once: string[];
   };
 }

@@ -1,10 +1,6 @@
-/**
- * The limits of Block Kit for the kinds of blocks that are looked at here, as docs.slack.dev/reference/block-kit has them; any other kind
- * is refused, so that whoever sends one writes its limits down first.
- */
+/** Block Kit limits from docs.slack.dev/reference/block-kit. Unknown block types are rejected until their limits are added here. */
 import { type Json, objectOf } from '../wire/answer.ts';
 
-/** What Slack would find wrong with a message's blocks. */
 export function blockComplaints(blocks: unknown): string[] {
   if (!Array.isArray(blocks)) return ['blocks must be a list'];
   const ids = blocks.flatMap((block) => objectOf(block)?.['block_id'] ?? []);
@@ -92,7 +88,7 @@ const only = (object: Json, names: readonly string[]): string[] =>
 
 const listOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
 
-/** Every text of a message, as one. */
+/** Concatenates all text in a message. */
 export const textOf = (blocks: unknown): string => {
   if (typeof blocks === 'string') return '';
   if (Array.isArray(blocks)) return blocks.map(textOf).join('\n');

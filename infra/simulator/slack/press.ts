@@ -2,7 +2,6 @@ import { createHmac } from 'node:crypto';
 import { objectOf } from '../wire/answer.ts';
 import type { SlackState } from './state.ts';
 
-/** A request as Slack sends it. */
 export interface SlackRequest {
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
@@ -11,7 +10,7 @@ export interface SlackRequest {
 export interface Press {
   readonly user: string;
   readonly button: 'Approve' | 'Reject';
-  /** Of the message; the newest one with buttons where it is not said. */
+  /** Message timestamp. Defaults to the newest message with buttons. */
   readonly ts?: string;
   readonly channel?: string;
   readonly team?: string;
@@ -22,7 +21,7 @@ export interface Pressed extends Readonly<Record<string, unknown>> {
   readonly actions: readonly Readonly<Record<string, unknown>>[];
 }
 
-/** What Slack sends when somebody presses a button of a message, unsigned. Throws where there is no such button. */
+/** Builds the unsigned payload for a button click. Throws if the button does not exist. */
 export function pressed(slack: SlackState, { user, button, ts, channel = slack.channels[0]?.id ?? '', team = slack.team }: Press): Pressed {
   const messages = slack.channels.find(({ id }) => id === channel)?.messages ?? [];
   const message = messages.findLast((each) => (ts === undefined ? buttonsOf(each.blocks).length > 0 : each.ts === ts));

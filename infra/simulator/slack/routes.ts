@@ -1,15 +1,13 @@
 /**
- * Slack's Web API as far as a bot needs it. What it assumes, from the prose of docs.slack.dev (verified: against nothing, since Slack publishes
- * no description of its API):
+ * Slack's Web API, based on the prose at docs.slack.dev rather than a spec:
  *
- * - S1  A refusal is 200 with `{ok: false, error}`; only a rate limit is 429, with `Retry-After`. Not verified.
- * - S2  Methods that write take JSON; those that read take forms, and do not see JSON at all. Not verified.
- * - S3  A `ts` names a message within its channel; `chat.update` takes it together with the channel's id. Not verified.
- * - S4  `conversations.history` shows no replies of a thread, `conversations.replies` the message and its replies. Newest first in the
- *       former, oldest first in the latter. Sources differ on whether a bot may read threads: if Slack refuses, a reply whose answer was lost is
- *       posted again. Not verified.
- * - S5  `block_id` is given back as it was sent. Not verified.
- * - S6  An ephemeral message is shown to a member of the channel and is in no history. Not verified.
+ * - S1 Errors return 200 with `{ok: false, error}`. Rate limits return 429 with `Retry-After`. Not verified.
+ * - S2 Write methods accept JSON. Read methods accept only forms. Not verified.
+ * - S3 A channel id and `ts` identify a message. Not verified.
+ * - S4 `conversations.history` is newest first and omits replies. `conversations.replies` is oldest first. Bots may be denied thread access; a
+ * reply whose response was lost is then posted twice. Not verified.
+ * - S5 `block_id` is returned unchanged. Not verified.
+ * - S6 Ephemeral messages reach one channel member and appear in no history. Not verified.
  */
 import type { Answer, Incoming, Json } from '../wire/answer.ts';
 import { objectOf } from '../wire/answer.ts';
@@ -33,7 +31,7 @@ export const slackRoutes: Routes<Scene> = {
   'POST /conversations.replies': (request, scene) => listed(request, scene, 'replies'),
 };
 
-/** JSON alone: the fields, the channel, and what is wrong with the content. */
+/** Validates a JSON write request. Returns its body and channel, or an error response. */
 function written(request: Incoming, scene: Scene): { readonly body: Json; readonly channel: Channel } | Answer {
   const body = objectOf(request.body);
   if (!body || !request.headers['content-type']?.startsWith('application/json')) return slackRefusal('invalid_form_data');

@@ -1,8 +1,8 @@
-/** Slack as the fake keeps it: one workspace, one app in it. */
+/** One workspace with one app. */
 export interface SlackState {
   readonly team: string;
   readonly channels: Channel[];
-  /** What was shown to one person alone. */
+  /** Ephemeral messages. */
   readonly whispers: Whisper[];
 }
 
@@ -18,7 +18,7 @@ export interface Channel {
 
 export interface Message {
   readonly ts: string;
-  /** Time stamp of the message it stands below. */
+  /** Timestamp of the parent message. */
   readonly thread?: string;
   text: string;
   blocks: unknown[];

@@ -2,7 +2,6 @@ import { alphanumeric, mixed } from '../world/ids.ts';
 import type { Scene } from '../world/world.ts';
 import type { ReadyState, VercelDeployment, VercelProject } from './state.ts';
 
-/** What is built, and as what. */
 export interface BuildWish extends Pick<VercelDeployment, 'meta' | 'customEnvironmentId'> {
   readonly sha: string;
   readonly branch: string;

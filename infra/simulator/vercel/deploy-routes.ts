@@ -81,7 +81,7 @@ function started(scene: Scene, project: VercelProject, wish: Parameters<typeof s
   return { status: 200, body: deploymentShape(project, startBuild(scene, project, wish)) };
 }
 
-/** The first question about a commit nobody pushed here starts its build (V13). */
+/** The first query about an unknown commit starts its build (V13). */
 function noticePush(query: URLSearchParams, scene: Scene, project: VercelProject): void {
   const sha = query.get('sha');
   if (sha === null || project.link === undefined || scene.world.vercel.settings.builds === 'never') return;

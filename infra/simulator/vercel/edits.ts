@@ -13,7 +13,7 @@ const target = z.enum(['production', 'preview', 'development']).default('preview
 const which = { project, key, target, branch: z.string().optional() };
 const states = z.enum(['READY', 'ERROR', 'CANCELED', 'BLOCKED', 'DELETED']);
 
-/** What somebody can do in Vercel's console, and what its builds do. */
+/** Simulated user actions and build events in Vercel. */
 export const vercelEdits = {
   'vercel.add': edit(
     z.strictObject({ ...which, value: z.string(), type: z.enum(['encrypted', 'sensitive', 'plain']).default('encrypted') }),
@@ -23,7 +23,7 @@ export const vercelEdits = {
       return { id: addVariable(scene, vercelProject(scene, input.project), wish).id };
     },
   ),
-  /** With a type, it has that from then on: the console makes a variable sensitive in place. */
+  /** Sets the value and, optionally, the type. */
   'vercel.set': edit(z.strictObject({ ...which, value: z.string(), type: z.enum(['encrypted', 'sensitive', 'plain']).optional() }), (input, scene) => {
     const found = variableIn(vercelProject(scene, input.project), input);
     found.value = input.value;
@@ -44,7 +44,7 @@ export const vercelEdits = {
     owner.variables.splice(owner.variables.indexOf(found), 1);
     return { id: addVariable(scene, owner, found).id };
   }),
-  /** Gives the variable another place, or another name; it keeps its id. A branch belongs to the target preview alone. */
+  /** Changes the variable's name or targets, keeping its id. Only preview variables keep a branch. */
   'vercel.move': edit(
     z.strictObject({ ...which, to: z.strictObject({ key: key.optional(), target: z.array(z.enum(['production', 'preview', 'development'])).optional() }) }),
     (input, scene) => {
@@ -63,7 +63,7 @@ export const vercelEdits = {
       id: Object.assign(vercelProject(scene, name), settings).id,
     }),
   ),
-  /** A build that nobody here pushed or asked for. */
+  /** Adds a build without a push or API request. */
   'vercel.build': edit(
     z.strictObject({ project, sha: z.string(), branch: z.string(), target: z.enum(['production', 'preview']).default('preview'), state: states.optional() }),
     (input, scene) => {

@@ -91,7 +91,7 @@ function write(scene: Scene, project: VercelProject, wish: VariableWish, upsert:
   return writeVariable(scene, project, scene.world.vercel.settings.enforceSensitive ? { ...wish, type: 'sensitive' } : wish, upsert);
 }
 
-/** The wish in one object of the body, or what is wrong with it. */
+/** Returns the parsed variable or an error message. */
 function wishOf(value: unknown): VariableWish | string {
   const given = objectOf(value);
   if (given === undefined) return 'should be object';

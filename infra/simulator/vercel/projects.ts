@@ -2,7 +2,7 @@ import { mixed, numeric } from '../world/ids.ts';
 import type { Scene } from '../world/world.ts';
 import type { VercelProject } from './state.ts';
 
-/** The project of that id or name. One nobody has heard of is made on the spot when the settings say so. */
+/** Finds the project by id or name, creating it if `unknownProjects` allows. */
 export function findProject(scene: Scene, wanted: string, team: string | null): VercelProject | undefined {
   const { projects, settings } = scene.world.vercel;
   const found = projects.find((each) => each.id === wanted || each.name === wanted);

@@ -19,8 +19,8 @@ const write = (body: unknown, query = '?upsert=true') => ask('POST', envs(query)
 const deployments = (query: string) => ask('GET', `${sim.urls.vercel}/v7/deployments?projectId=${demo.vercelProject}&${query}`);
 const listed = async (query = '?decrypt=true') => at((await ask('GET', envs(query))).json, 'envs') as Record<string, unknown>[];
 
-describe('Vercel’s answers', () => {
-  it('are what the package’s schemas say', async () => {
+describe('Vercel responses', () => {
+  it('match the SDK schemas', async () => {
     const project = '/v9/projects/{idOrName}';
     const created = await write([variable('A', '1'), variable('B', '2', { type: 'sensitive' })]);
     const ids = [0, 1].map((index) => at(created.json, 'created', index, 'id'));
@@ -53,8 +53,8 @@ describe('Vercel’s projects', () => {
   });
 });
 
-describe('a project nobody has heard of', () => {
-  it('is 404, or made on the spot when that is set', async () => {
+describe('an unknown project', () => {
+  it('returns 404, or is created on demand if enabled', async () => {
     const url = `${sim.urls.vercel}/v10/projects/prj_Mine/env?upsert=true&teamId=${demo.vercelTeam}`;
     expect((await ask('POST', url, variable('A', '1'))).status).toBe(404);
     sim.control.set({ vercel: { unknownProjects: 'make' } });
@@ -81,7 +81,7 @@ describe('Vercel’s variables', () => {
     expect((await listed()).find((each) => each['key'] === 'A')).toMatchObject({ value: 'new', decrypted: true });
   });
 
-  it('answer an object to an object', async () => {
+  it('return a single object for a single create', async () => {
     expect(await write(variable('A', '1'))).toMatchObject({ status: 201, json: { created: { key: 'A' }, failed: [] } });
   });
 
@@ -95,7 +95,7 @@ describe('Vercel’s variables', () => {
     expect((await listed()).find((each) => each['key'] === 'A')?.['value']).toBe('1');
   });
 
-  it('are another variable on another branch', async () => {
+  it('are separate per branch', async () => {
     await write([variable('A', '1'), variable('A', '2', { gitBranch: 'other' }), variable('A', '3', { gitBranch: undefined })]);
     expect((await listed()).filter((each) => each['key'] === 'A').map((each) => each['gitBranch'])).toEqual([undefined, 'other', 'feat/cart']);
   });
@@ -134,7 +134,7 @@ describe('Vercel’s variables', () => {
     expect(seen).toEqual(['D', 'C', 'B', 'A', 'NEXT_PUBLIC_SITE_NAME']);
   });
 
-  it('refuse what makes no sense', async () => {
+  it('reject invalid input', async () => {
     const wrong = [
       variable('9', '1'),
       variable('A', '1', { target: [] }),
@@ -179,7 +179,7 @@ describe('Vercel’s deployments', () => {
     });
   });
 
-  it('begin with the first question about a commit nobody pushed, once', async () => {
+  it('start once on the first query about an unknown commit', async () => {
     const ids = async () => at((await deployments('sha=0123&target=preview')).json, 'deployments') as { uid: string }[];
     const first = await ids();
     expect(first).toHaveLength(1);

@@ -1,45 +1,41 @@
 /**
- * Vercel's REST API, as far as variables and deployments go. What it assumes (verified: against the schemas Vercel publishes with its SDK 1.28):
+ * Vercel's REST API, checked against the schemas in its SDK 1.28:
  *
- * - V1  Bearer authentication; errors are `{error: {code, message}}`. Shape verified. No token is 401, not verified.
- * - V2  `teamId` names the team that owns the project; another team's id answers 403 `forbidden`; without one the token's default
- *       team is meant. Parameter verified, behaviour not.
- * - V3  `GET /v10/projects/{p}/env` answers `{envs, pagination: {count, next, prev}}`; `next` is a moment that goes into `until`.
- *       Shape verified; the parameters `until` and `limit` are not in the description.
- * - V4  Lists hold ciphertext even with the deprecated `decrypt=true`: from users' reports, not verified.
- *       `GET /v1/projects/{p}/env/{id}` returns one variable decrypted. Verified.
- * - V5  A `sensitive` value is never shown again. Verified for one variable (the value is absent), not for lists (it is empty).
- * - V6  `POST /v10/projects/{p}/env` takes one object or an array and answers 201 `{created, failed}`: `created` is an object or an
- *       array as the body was, `failed` is `[{error: {code, message, key, …}}]`. Verified.
- * - V7  A variable conflicts with one of the same key and branch that shares a target. `upsert=true` overwrites it in place, under its
- *       id, when the targets are the same, and fails otherwise. Not verified.
- * - V8  Without upsert a conflict is 403 `ENV_ALREADY_EXISTS` for one variable, and an entry under `failed` for several. Not verified.
- * - V9  `DELETE /v9/projects/{p}/env/{id}` answers 200 with the variable that was removed; 404 when it is gone. Not verified.
- * - V10 `GET /v7/deployments` (and v6) lists newest first, filtered by `projectId`, `sha`, `branch`, `target`, `state`, `until`, `since`,
- *       `limit` (20, to 100); a preview has target null and is found by `target=preview`. Parameters verified, the last part not.
- * - V11 `GET /v13/deployments/{id or host name}` answers one; its `readyState` and `status` are the same. Verified.
- * - V12 `POST /v13/deployments` starts a build: of `gitSource` (type, repoId or org and repo, ref, sha), or of the commit of
- *       `deploymentId`. Path and answer verified, the rules not.
- * - V13 Vercel builds every pushed commit of a linked repository by itself. For a commit nobody pushed here (a plan run from somebody's
- *       terminal) the first question about it counts as the push: that is the fake's own convenience. Not verified.
- * - V14 `PATCH /v9/projects/{p}/env/{id}` changes value and type of the one variable and answers it, its value as ciphertext. Path, body and
- *       answer verified. A sensitive variable stays one. Not verified.
- * - V15 A deployment of a branch has a host name of the branch beside its own, `<project>-git-<branch>-<owner>.vercel.app`, which goes over to
- *       the branch's newest ready deployment: in `meta.branchAlias`, and in `alias` of the one deployment once it is ready. That `alias` is
- *       a list of names is verified. That Vercel shortens names over 63 characters is left out here. The rest: Not verified.
- * - V16 `source` is a guess, so builds started through the API are reported as `git`. The request's `meta` is kept. Verified.
- * - V17 A skipped build ends as `CANCELED`, with the reason in `errorMessage`. The Ignored Build Step also runs for builds started through the API.
- *       No build is certain to send a GitHub event. The fields are verified; the behaviour is from users' reports, not verified.
- * - V18 With `autoAssignCustomDomains: false` a production build is `READY` and `STAGED`. `POST /v10/projects/{p}/promote/{id}` answers 201 and
- *       works in the background. Verified. As in Vercel's CLI, it takes the body `{}`, and `rollbackInfo=true` on the project shows its progress.
- *       It answers 409 for the live deployment and switches `autoAssignCustomDomains` back on: from users' reports, not verified.
- * - V19 A preview variable for the production branch or an unpushed branch is refused with 400. From users' reports. Not verified.
- * - V20 A team that requires sensitive variables converts or refuses other types, and a list can lag behind writes. Each is a setting. Not verified.
- * - V21 A list counts production variables hidden from the token in `hiddenProductionEnvCount`. The field is verified, the behaviour not.
- * - V22 `GET /v9/projects/{p}/custom-environments` lists custom environments. Variables name them in `customEnvironmentIds`, new builds in
- *       `customEnvironmentSlugOrId`, deployments in `customEnvironment`. Verified.
- * - V23 A variable write that overlaps another in the project answers 400 `envs_ongoing_update`. From public clients, not verified.
- *       `updateMs` sets how long a write lasts.
+ * - V1 Bearer authentication, errors as `{error: {code, message}}`, 401 without a token. Shape verified; 401 not.
+ * - V2 `teamId` defaults to the token's team. The wrong team returns 403 `forbidden`. Parameter verified; behavior not.
+ * - V3 `GET /v10/projects/{p}/env` returns `{envs, pagination: {count, next, prev}}`; `next` is passed as `until`. Shape verified; `until` and
+ * `limit` not.
+ * - V4 `GET /v1/projects/{p}/env/{id}` decrypts. Users report that lists return ciphertext even with `decrypt=true`. Single reads verified;
+ * lists not.
+ * - V5 A `sensitive` value is absent from single reads and empty in lists. Single reads verified; lists not.
+ * - V6 `POST /v10/projects/{p}/env` takes an object or array and returns 201 `{created, failed}`, with `failed` as `[{error: {code, message,
+ * key}}]`. Verified.
+ * - V7 Variables conflict if key and branch match and targets overlap. `upsert=true` overwrites only if targets are equal. Not verified.
+ * - V8 A conflict returns 403 `ENV_ALREADY_EXISTS` for one variable, or a `failed` entry in a batch. Not verified.
+ * - V9 `DELETE /v9/projects/{p}/env/{id}` returns the variable, or 404. Not verified.
+ * - V10 `GET /v7/deployments` lists newest first and takes `projectId`, `sha`, `branch`, `target`, `state`, `until`, `since` and `limit`
+ * (default 20, maximum 100). `target=preview` matches a null target. Parameters verified; preview matching not.
+ * - V11 `GET /v13/deployments/{id or host}` returns equal `readyState` and `status`. Verified.
+ * - V12 `POST /v13/deployments` builds `gitSource` or the commit of `deploymentId`. Path and response verified; rules not.
+ * - V13 Vercel builds every pushed commit. For convenience, the simulator treats the first query about an unknown commit as its push. Not
+ * verified.
+ * - V14 `PATCH /v9/projects/{p}/env/{id}` updates value and type and returns ciphertext. Sensitive variables keep their type. Shape verified;
+ * type rule not.
+ * - V15 `<project>-git-<branch>-<owner>.vercel.app` follows the newest ready deployment and appears in `meta.branchAlias` and `alias`. The
+ * simulator omits shortening above 63 characters. Type of `alias` verified; the rest not.
+ * - V16 `source` is unreliable: API builds can report `git`. The request's `meta` is kept. Verified.
+ * - V17 Users report that skipped builds end as `CANCELED` with an `errorMessage`, that the Ignored Build Step applies to API builds, and that
+ * GitHub events can be missing. Fields verified; behavior not.
+ * - V18 With `autoAssignCustomDomains: false`, production builds are `STAGED`. `POST /v10/projects/{p}/promote/{id}` returns 201 and runs
+ * asynchronously. As in Vercel's CLI, the body is `{}` and `rollbackInfo=true` shows progress. Users report 409 for the live deployment, and
+ * that promotion re-enables auto-assignment. Staging and endpoint verified; reports not.
+ * - V19 Users report 400 for preview variables on the production branch or an unpushed branch. Not verified.
+ * - V20 Teams that require sensitive variables convert or reject other types, and lists can lag behind writes. Both are settings. Not
+ * verified.
+ * - V21 `hiddenProductionEnvCount` counts variables hidden from the token. Field verified; behavior not.
+ * - V22 `GET /v9/projects/{p}/custom-environments` lists custom environments, referenced by `customEnvironmentIds`,
+ * `customEnvironmentSlugOrId` and `customEnvironment`. Verified.
+ * - V23 Overlapping variable writes return 400 `envs_ongoing_update` (setting `updateMs`). From public clients. Not verified.
  */
 import type { Answer, Incoming } from '../wire/answer.ts';
 import type { Routes } from '../wire/router.ts';

@@ -47,7 +47,6 @@ export function projectShape(project: VercelProject): Json {
   };
 }
 
-/** How much of a variable's value an answer shows. */
 export type Shown = 'plain' | 'sealed';
 
 export function variableShape(variable: VercelVariable, shown: Shown): Json {

@@ -1,4 +1,4 @@
-/** Vercel as the fake keeps it. Moments are milliseconds since the epoch. */
+/** Simulated Vercel state. Times are in epoch ms. */
 export interface VercelState {
   readonly projects: VercelProject[];
   readonly settings: VercelSettings;
@@ -7,18 +7,18 @@ export interface VercelState {
 export interface VercelSettings {
   /** How long a variable write blocks the next one in its project. */
   updateMs?: number;
-  /** Most variables or deployments in one answer, whatever the request asks for. */
+  /** Caps the requested page size. */
   pageSize: number;
-  /** Whether a list with `decrypt=true` shows values; when it does not, they are asked for one by one. */
+  /** Whether lists honor `decrypt=true`. */
   decryptLists: boolean;
   /** Names that a write of variables refuses, each as an entry under `failed`. */
   refuseKeys: string[];
-  /** `auto`: a pushed commit starts a build, and so does the first question about a commit nobody has pushed. */
+  /** With `auto`, a push or the first query about a commit starts a build. */
   builds: 'auto' | 'never';
-  /** What becomes of a build by itself, and after how many milliseconds. `wait`: nothing, until an edit finishes it. */
+  /** The build result after `outcomeMs`. With `wait`, builds run until an edit finishes them. */
   outcome: 'wait' | 'READY' | 'ERROR' | 'CANCELED';
   outcomeMs: number;
-  /** Whether a project nobody has heard of is 404, or is made on the spot: for plans that name their own. */
+  /** Whether an unknown project returns 404 or is created on demand. */
   unknownProjects: 'refuse' | 'make';
   /** Branches that the linked repository lacks. Any other counts as pushed (V13). */
   unpushedBranches?: string[];

@@ -2,7 +2,6 @@ import { mixed } from '../world/ids.ts';
 import type { Scene } from '../world/world.ts';
 import type { VercelProject, VercelTarget, VercelVariable } from './state.ts';
 
-/** A variable as somebody wants it. */
 export interface VariableWish {
   readonly key: string;
   readonly value: string;
@@ -17,14 +16,14 @@ export type Refusal = { readonly code: string; readonly message: string };
 
 const environmentsOf = ({ target, customEnvironmentIds = [] }: VariableWish): string[] => [...target, ...customEnvironmentIds];
 
-/** What is already there under this key and branch and shares a target. */
+/** Finds a variable with the same key and branch and an overlapping target. */
 export function inTheWay(project: VercelProject, wish: VariableWish): VercelVariable | undefined {
   return project.variables.find(
     (each) => each.key === wish.key && each.gitBranch === wish.gitBranch && environmentsOf(each).some((one) => environmentsOf(wish).includes(one)),
   );
 }
 
-/** Writes a variable: over the one in its way with `upsert` and the same targets, as a new one when nothing is. */
+/** Creates a variable. With `upsert`, overwrites a conflicting one that has the same targets. */
 export function writeVariable(scene: Scene, project: VercelProject, wish: VariableWish, upsert: boolean): VercelVariable | Refusal {
   const present = inTheWay(project, wish);
   if (present === undefined) return addVariable(scene, project, wish);

@@ -11,7 +11,7 @@ export interface Incoming {
   readonly params: Readonly<Record<string, string>>;
 }
 
-/** What a route answers. `body` is sent as JSON; `raw` is sent as it is, with `type`. */
+/** `body` is sent as JSON. `raw` is sent unchanged, with content type `type`. */
 export interface Answer {
   /** For the log: an earlier write still locks the project. */
   readonly locked?: true;
@@ -29,7 +29,6 @@ export function objectOf(value: unknown): Json | undefined {
   return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Json) : undefined;
 }
 
-/** The string under `key`, or undefined. */
 export function stringOf(value: unknown, key: string): string | undefined {
   const found = objectOf(value)?.[key];
   return typeof found === 'string' ? found : undefined;

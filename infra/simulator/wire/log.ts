@@ -1,10 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Provider } from './rule.ts';
 
-/**
- * One request that arrived. `at` counts requests over all providers. `status` is what the cloud answered or would have answered:
- * undefined while the request is held, for ever when it hangs. `performed` says whether the world took it in.
- */
+/** `at` is a sequence number across providers. `status` is undefined for held or hung requests. `performed` is true if the request was processed. */
 export interface LoggedRequest {
   readonly at: number;
   readonly provider: Provider;
@@ -18,7 +15,7 @@ export interface LoggedRequest {
   locked?: true;
 }
 
-/** A request that was meant to change something, without its body. */
+/** A write request, without its body. */
 export interface LoggedWrite {
   readonly at: number;
   readonly provider: Provider;
@@ -30,7 +27,6 @@ export interface LoggedWrite {
   readonly performed: boolean;
 }
 
-/** Which part of the log is asked for: one provider, and what came after a number. */
 export interface LogQuery {
   readonly provider?: Provider | undefined;
   readonly since?: number | undefined;

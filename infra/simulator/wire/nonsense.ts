@@ -1,7 +1,7 @@
 import type { Answer } from './answer.ts';
 import type { Nonsense } from './rule.ts';
 
-/** The answer as a broken proxy or a bad day at the provider would deliver it: status 200, and a body nobody can use. */
+/** Turns a response into a 200 with an unusable body, as a faulty proxy might. */
 export function broken(answer: Answer, kind: Nonsense): Answer {
   const text = answer.raw?.toString('latin1') ?? JSON.stringify(answer.body ?? {});
   switch (kind) {

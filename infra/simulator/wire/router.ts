@@ -1,6 +1,6 @@
 import type { Answer, Incoming } from './answer.ts';
 
-/** Answers one request. It runs in one piece: nothing else happens in the cloud between its first line and its last. */
+/** Handlers are synchronous, so each request is atomic. */
 export type Handler<Context> = (request: Incoming, context: Context) => Answer;
 
 /**

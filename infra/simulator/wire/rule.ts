@@ -7,7 +7,7 @@ export type Provider = (typeof providers)[number];
 const pattern = z.string().refine(isRule, { error: 'must read `METHOD /glob`, for example `POST /projects/*/branches`' });
 
 const fail = z.strictObject({
-  /** HTTP status of the answer; the body has the provider's own error shape. */
+  /** The response body uses the provider's error format. */
   status: z.int().min(400).max(599).default(503),
   /** Sent as Retry-After: a number of seconds, or a text (an HTTP date) as it is. */
   retryAfter: z.union([z.number().min(0), z.string().min(1)]).optional(),
@@ -15,14 +15,13 @@ const fail = z.strictObject({
   code: z.string().optional(),
 });
 
-/** How a broken answer looks: a web page, JSON cut in the middle, no body, JSON of another shape, or `null`. */
+/** Kinds of malformed response. */
 export const nonsenses = ['html', 'truncated', 'empty', 'shape', 'null'] as const;
 export type Nonsense = (typeof nonsenses)[number];
 
 /**
- * One thing that happens to the next requests. Without `on` it concerns every write (no GET or HEAD). `times` requests meet it
- * (absent: one for an action, every one for a latency) after `skip` that pass. A request meets at most one action, and in this
- * order: hold, hang, kill, drop, reset, nonsense, fail.
+ * A fault rule. `on` defaults to all writes. It ignores `skip` requests, then applies `times` times (default: once, or always for latency). At
+ * most one action applies per request, by priority: hold, hang, kill, drop, reset, nonsense, fail.
  */
 export const ruleSchema = z
   .strictObject({
@@ -36,13 +35,13 @@ export const ruleSchema = z
     hold: z.literal(true).optional(),
     /** Never performed and never answered. */
     hang: z.literal(true).optional(),
-    /** Performed, then this process gets SIGKILL, then the socket is destroyed. */
+    /** Performs the request, sends SIGKILL to the given pid and closes the socket. */
     kill: z.int().min(2).optional(),
     /** Performed, then the socket is destroyed. */
     drop: z.literal(true).optional(),
     /** Not performed; the socket is destroyed. */
     reset: z.literal(true).optional(),
-    /** Performed, then answered 200 with a body nobody can use. */
+    /** Performs the request and returns a malformed 200. */
     nonsense: z.enum(nonsenses).optional(),
     /** Not performed; answered with an error. */
     fail: fail.optional(),

@@ -4,14 +4,14 @@ import { addRule, emptyRulebook, meet } from './rulebook.ts';
 const create = ['neon', 'POST', '/projects/p/branches'] as const;
 
 describe('rules', () => {
-  it('concern every write and no read when they say nothing', () => {
+  it('match all writes and no reads by default', () => {
     const book = emptyRulebook();
     addRule(book, { fail: { status: 500 }, times: 9 });
     expect(meet(book, 'clerk', 'GET', '/redirect_urls').rule).toBeUndefined();
     expect(meet(book, 'clerk', 'DELETE', '/redirect_urls/1').rule?.fail?.status).toBe(500);
   });
 
-  it('are used up after the number of times they name', () => {
+  it('expire after `times` matches', () => {
     const book = emptyRulebook();
     addRule(book, { provider: 'neon', drop: true, times: 2 });
     expect([1, 2, 3].map(() => meet(book, ...create).rule?.drop)).toEqual([true, true, undefined]);
@@ -24,7 +24,7 @@ describe('rules', () => {
     expect([1, 2, 3, 4].map(() => meet(book, ...create).rule?.hang)).toEqual([undefined, undefined, true, undefined]);
   });
 
-  it('give a request one action, the strongest first', () => {
+  it('apply only the highest-priority action', () => {
     const book = emptyRulebook();
     addRule(book, { fail: { status: 503 } });
     addRule(book, { hold: true });
@@ -41,7 +41,7 @@ describe('rules', () => {
     expect(meet(book, 'clerk', 'GET', '/redirect_urls').latencyMs).toBe(100);
   });
 
-  it('are refused with two actions, with none, and with a key nobody knows', () => {
+  it('require exactly one action and no unknown keys', () => {
     const book = emptyRulebook();
     expect(() => addRule(book, { drop: true, hang: true })).toThrow(/exactly one/);
     expect(() => addRule(book, { times: 1 })).toThrow(/exactly one/);

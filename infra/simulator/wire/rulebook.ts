@@ -2,18 +2,18 @@ import { covers } from './glob.ts';
 import type { Provider, Rule, RuleInput } from './rule.ts';
 import { ruleSchema } from './rule.ts';
 
-/** A rule with what is left of it. */
+/** A rule and its remaining counts. */
 export interface StandingRule {
   readonly id: number;
   readonly rule: Rule;
   skip: number;
   /** Undefined: it never runs out. */
   times: number | undefined;
-  /** Whether a request has met it. */
+  /** Whether the rule has matched a request. */
   met?: true;
 }
 
-/** What one request meets: how long it waits, and at most one action. */
+/** The latency and action that apply to one request. */
 export interface Fate {
   readonly latencyMs: number;
   readonly rule?: Rule;
@@ -21,7 +21,6 @@ export interface Fate {
 
 const order = ['hold', 'hang', 'kill', 'drop', 'reset', 'nonsense', 'fail'] as const;
 
-/** The rules that stand, oldest first, and the numbers they were given. */
 export interface Rulebook {
   rules: StandingRule[];
   next: number;
@@ -31,7 +30,7 @@ export function emptyRulebook(): Rulebook {
   return { rules: [], next: 1 };
 }
 
-/** Adds a rule and returns its number. Throws ZodError for a rule that makes no sense. */
+/** Adds a rule and returns its id. @throws ZodError if it is invalid. */
 export function addRule(book: Rulebook, input: RuleInput): number {
   const rule = ruleSchema.parse(input);
   const id = book.next++;
@@ -40,14 +39,14 @@ export function addRule(book: Rulebook, input: RuleInput): number {
   return id;
 }
 
-/** Takes the rules of those numbers away, or all. Returns the ones that no request has met. */
+/** Removes the given rules, or all, and returns those that never matched. */
 export function dropRules(book: Rulebook, ids?: readonly number[]): Rule[] {
   const dropped = book.rules.filter(({ id }) => ids === undefined || ids.includes(id));
   book.rules = book.rules.filter((standing) => !dropped.includes(standing));
   return dropped.filter(({ met }) => met === undefined).map(({ rule }) => rule);
 }
 
-/** Decides what a request meets and uses up the rules it met. The newest latency that covers it counts. */
+/** Selects and consumes the rules for a request. The newest latency rule wins. */
 export function meet(book: Rulebook, provider: Provider, method: string, path: string): Fate {
   const matching = book.rules.filter((standing) => concerns(standing.rule, provider, method, path));
   const latency = matching.filter((standing) => standing.rule.latencyMs !== undefined).at(-1);

@@ -11,22 +11,21 @@ import type { Fate } from './rulebook.ts';
 /** What a provider's server needs of the cloud behind it. */
 export interface Backend {
   readonly provider: Provider;
-  /** Part of every URL that rules, logs and routes do not see: `/api/v2`. */
+  /** Base path, such as `/api/v2`, stripped before rules, logs and routing. */
   readonly prefix: string;
   /** Numbers and logs the request. */
   arrive(method: string, path: string, query: string, body: string): LoggedRequest;
-  /** Tells whoever wants to know that this request is never answered. */
+  /** Reports that this request will get no response. */
   hangs(request: Incoming): void;
-  /** Shows the exchange to whoever watches. */
   show(exchange: Exchange): void;
-  /** The 401 this request deserves, if any. */
+  /** Returns an authentication error, if any. */
   refuse(request: Incoming): Answer | undefined;
   meet(method: string, path: string): Fate;
   /** False once the cloud is stopped: nothing is performed any more. */
   open(): boolean;
-  /** Resolves when the request is let go: true to go on, false when the cloud has no use for it any more. */
+  /** Resolves to true when the request is resumed, or false when it is dropped. */
   hold(): Promise<boolean>;
-  /** Routes the request and changes the world. */
+  /** Routes the request and updates the state. */
   perform(request: Incoming): Answer;
   /** The provider's error shape. */
   error(status: number, message: string, code?: string): Answer;
@@ -41,7 +40,7 @@ export interface Listening {
 export async function serve(backend: Backend, port: number): Promise<Listening> {
   const server = createServer((message, response) => {
     exchange(backend, message, response).catch((error: unknown) => {
-      // A client that hangs up while it sends is nobody's fault; anything else is a mistake in the fake and must be seen.
+      // Ignore client disconnects. Other errors are simulator bugs and must be reported.
       if (message.destroyed && !message.complete) return;
       respond(response, backend.error(500, `the fake cloud broke: ${error instanceof Error ? error.message : String(error)}`));
     });
@@ -84,7 +83,7 @@ async function exchange(backend: Backend, message: IncomingMessage, response: Se
   if (!goes || !backend.open()) return void response.socket?.destroy();
   if (rule?.reset) return void response.socket?.destroy();
   if (rule?.fail) return answerWith(failure(backend, rule.fail));
-  // A client that has gone away is no reason not to do what it asked for: real providers do not notice either.
+  // Process the request even if the client has disconnected, as real providers do.
   const answer = backend.perform(request);
   entry.status = answer.status;
   entry.performed = answer.status < 400;
@@ -124,7 +123,7 @@ function send(response: ServerResponse, entry: LoggedRequest, answer: Answer): v
   respond(response, answer);
 }
 
-/** Writes an answer to a response: JSON unless it is raw; no body for 204 and 304. */
+/** Sends the response, without a body for 204 and 304. */
 export function respond(response: ServerResponse, answer: Answer): void {
   if (response.destroyed) return;
   const empty = answer.status === 204 || answer.status === 304;

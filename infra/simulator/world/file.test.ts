@@ -12,8 +12,8 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-describe('a cloud kept in a file', () => {
-  it('is the same one when it is started again, and never gives an identifier twice', async () => {
+describe('the simulator state file', () => {
+  it('survives a restart without reusing ids', async () => {
     const file = join(folder, 'state', 'cloud.json');
     const create = async (url: string) => at((await ask('POST', `${url}/redirect_urls`, { url: `https://${Math.random()}.example` })).json, 'id');
     const first = await startSim({ file });
@@ -27,7 +27,7 @@ describe('a cloud kept in a file', () => {
     expect(new Set([...before, after]).size).toBe(3);
   });
 
-  it('is written when a write, an edit or a setting changes it, readable by its owner alone, with nothing left beside it', async () => {
+  it('is saved after each change, owner-only, with no temporary files left', async () => {
     const file = join(folder, 'cloud.json');
     const sim = await startSim({ file });
     sim.control.edit('clerk.add', { url: 'https://a.example' });
@@ -41,7 +41,7 @@ describe('a cloud kept in a file', () => {
     await sim.stop();
   });
 
-  it('keeps the build that the first question about a commit starts', async () => {
+  it('includes a build started by a query', async () => {
     const file = join(folder, 'cloud.json');
     const sim = await startSim({ file });
     await ask('GET', `${sim.urls.vercel}/v7/deployments?projectId=${demo.vercelProject}&sha=abc`);
@@ -49,7 +49,7 @@ describe('a cloud kept in a file', () => {
     await sim.stop();
   });
 
-  it('does not start from a file that is something else', async () => {
+  it('is rejected if invalid', async () => {
     const file = join(folder, 'other.json');
     writeFileSync(file, '{"format":2}');
     await expect(startSim({ file })).rejects.toThrow(/fake cloud of format 1/);

@@ -4,7 +4,7 @@ import { emptyRest } from '../rest/state.ts';
 import { demoSlack } from '../slack/state.ts';
 import type { World } from './world.ts';
 
-/** The world in a file; undefined when there is no such file. Throws when the file is of a format this code does not know. */
+/** Loads saved state. Returns undefined if the file is missing, and throws for an unknown format. */
 export function load(file: string): World | undefined {
   let text: string;
   try {
@@ -16,7 +16,7 @@ export function load(file: string): World | undefined {
   return worldOf(JSON.parse(text));
 }
 
-/** Writes the world to a file in one step: a reader sees the old world or the new one. The file is its owner's alone. */
+/** Saves the state atomically, readable only by the owner. */
 export function save(file: string, world: World): void {
   mkdirSync(dirname(file), { recursive: true });
   const beside = `${file}.${process.pid}.tmp`;
@@ -24,11 +24,10 @@ export function save(file: string, world: World): void {
   renameSync(beside, file);
 }
 
-/** Takes exported JSON for a world. Throws when it is not one. */
 export function worldOf(value: unknown): World {
   const world = value as Partial<World> | null;
   const known = world?.format === 1 && world.source && world.neon && world.vercel && world.clerk && world.github;
   if (!known) throw new Error('not a fake cloud of format 1: export one with GET /_control/state');
-  // A cloud that was kept before there was any other API, or Slack, has none.
+  // Older state files have no `rest` or `slack`.
   return structuredClone({ rest: emptyRest(), slack: demoSlack(), ...world }) as World;
 }

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 
-/** Where identifiers and times come from. Kept in the world, so that a saved cloud goes on where it stopped. */
+/** Generator state for ids and times. It is saved, so that both continue after a restart. */
 export interface Source {
   /** Makes the identifiers of one cloud differ from those of another. */
   readonly salt: string;

@@ -6,7 +6,7 @@ import type { SlackState } from '../slack/state.ts';
 import type { VercelState } from '../vercel/state.ts';
 import type { Source } from './ids.ts';
 
-/** Everything the fake cloud holds, as plain JSON: it is exported, imported and kept in a file as it is. */
+/** All simulator state, as plain JSON. */
 export interface World {
   readonly format: 1;
   readonly source: Source;
@@ -18,12 +18,12 @@ export interface World {
   readonly slack: SlackState;
 }
 
-/** The world as a route or an edit works on it: with a clock and with the address of the provider that is asked. */
+/** The state, time and base URLs available to routes and edits. */
 export interface Scene {
   readonly world: World;
   /** Now, in milliseconds since the epoch. Does not move within a request. */
   readonly now: number;
-  /** A moment for something new: now, and always later than every moment handed out before. */
+  /** Returns a strictly increasing timestamp, no earlier than `now`. */
   moment(): number;
   /** Base URL of each provider, without a slash at the end. */
   readonly urls: {

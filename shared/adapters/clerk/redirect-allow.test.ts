@@ -24,7 +24,7 @@ async function inspect(wanted = url) {
 const urls = () => world.sim.state().clerk.redirects.map((found) => found.url);
 
 describe('clerk.redirect_allow', () => {
-  it('tells Clerk instances apart by Clerk’s own id, not by the key', () => {
+  it('identifies an instance by id rather than key', () => {
     expect(call.identity).toEqual({ instance: demo.clerkInstance });
   });
 
@@ -39,17 +39,17 @@ describe('clerk.redirect_allow', () => {
     });
   });
 
-  it('leaves a URL alone that is there', async () => {
+  it('leaves an existing URL unchanged', async () => {
     expect((await inspect(demo.clerkRedirect)).changes).toMatchObject([{ kind: 'unchanged' }]);
   });
 
-  it.each([true, false])('finds a URL on a later page (counted answers: %s)', async (envelope) => {
+  it.each([true, false])('finds a URL on a later page (with total count: %s)', async (envelope) => {
     for (const n of [1, 2, 3, 4]) world.sim.control.edit('clerk.add', { url: `https://${n}.acme.example/` });
     world.sim.control.set({ clerk: { pageSize: 2, envelope } });
     expect((await inspect(demo.clerkRedirect)).changes).toMatchObject([{ kind: 'unchanged' }]);
   });
 
-  it('says "exists" for a URL that came in between, whatever Clerk calls it', async () => {
+  it('reports "exists" for a concurrently added URL, regardless of Clerk\'s error', async () => {
     const { params, reading, changes } = await inspect();
     world.sim.control.edit('clerk.add', { url });
     world.sim.control.rule({ provider: 'clerk', fail: { status: 400, code: 'form_param_invalid', message: 'no' } });
@@ -58,12 +58,12 @@ describe('clerk.redirect_allow', () => {
     });
   });
 
-  it('passes a plain refusal on', async () => {
+  it('propagates other errors', async () => {
     const { params, reading, changes } = await inspect('not a url');
     await expect(redirectAllow.apply(params, reading, changes, call)).rejects.toMatchObject({ code: 'PROVIDER_INVALID' });
   });
 
-  it('deletes by id alone: the same URL put on the list anew stays', async () => {
+  it('deletes by id, leaving a recreated URL in place', async () => {
     const { params, reading, changes } = await inspect();
     const applied = await redirectAllow.apply(params, reading, changes, call);
     if (!applied.done || applied.resources[0] === undefined) throw new Error('nothing was made');

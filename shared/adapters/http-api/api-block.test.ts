@@ -9,26 +9,26 @@ const wrong = (block: object) =>
     return `${issue.path.join('.')}: ${own.message}`;
   });
 
-describe('the block of an API', () => {
+describe('an API block', () => {
   test.each([
     { auth: { bearer_env: 'UNLEASH_TOKEN' } },
     { auth: { header: 'X-Api-Key', value_env: 'DD_APIKEY' } },
     { auth: { basic: { user_env: 'ACCOUNT', password_env: 'TWILIO_PASSWORD' } } },
     { headers: { 'X-Org': 'acme' }, encoding: 'form', production: true, account: 'acme', base_url_env: 'UNLEASH_URL' },
-  ])('takes %j', (block) => {
+  ])('accepts %j', (block) => {
     expect(wrong(block)).toEqual([]);
   });
 
   test.each([
-    ['a credential written out', { auth: { bearer_env: 'sk_live_123' } }, /ends with `TOKEN`/],
-    ['a variable that does not look like a credential', { auth: { bearer_env: 'HOME' } }, /ends with `TOKEN`/],
-    ['a header of the client', { headers: { 'Content-Type': 'text/plain' } }, /written by Lockkeeper/],
-    ['a host header', { headers: { Host: 'other' } }, /written by Lockkeeper/],
-    ['a credential in a header', { headers: { Authorization: 'Bearer x' } }, /name its variable in `auth`/],
-    ['a key in a header', { headers: { 'X-Api-Key': 'x' } }, /name its variable in `auth`/],
+    ['a credential written out', { auth: { bearer_env: 'sk_live_123' } }, /must end with `TOKEN`/],
+    ['a variable that does not look like a credential', { auth: { bearer_env: 'HOME' } }, /must end with `TOKEN`/],
+    ['a header of the client', { headers: { 'Content-Type': 'text/plain' } }, /reserved by Lockkeeper/],
+    ['a host header', { headers: { Host: 'other' } }, /reserved by Lockkeeper/],
+    ['a credential in a header', { headers: { Authorization: 'Bearer x' } }, /configure it under `auth`/],
+    ['a key in a header', { headers: { 'X-Api-Key': 'x' } }, /configure it under `auth`/],
     ['an unknown key', { recipe: 'x' }, /recipe/],
-    ['a credential in clear', { base_url: 'http://api.example.com', auth: { bearer_env: 'A_TOKEN' } }, /in clear/],
-    ['a variable that is none of an address', { base_url_env: 'UNLEASH' }, /ends with `_URL`/],
+    ['a credential in clear', { base_url: 'http://api.example.com', auth: { bearer_env: 'A_TOKEN' } }, /unencrypted/],
+    ['a URL variable without the suffix', { base_url_env: 'UNLEASH' }, /ending in `_URL`/],
   ])('refuses %s', (_what, block, message) => {
     expect(wrong(block).join()).toMatch(message);
   });
@@ -43,11 +43,11 @@ describe('the block of an API', () => {
     'https://',
   ])('refuses %s as an address', (address) => {
     expect(wrong({ base_url: address })).toEqual([
-      'base_url: write an http or https address without a user, a query or a fragment, as in `https://api.example.com/v1`',
+      'base_url: expected an http or https URL without a user, query or fragment, such as `https://api.example.com/v1`',
     ]);
   });
 
-  test('is one of several by name', () => {
+  test('is keyed by API name', () => {
     expect(provider.safeParse({ unleash: { base_url }, 'Split IO': { base_url } }).error?.issues[0]?.path).toEqual(['Split IO']);
   });
 });
@@ -55,18 +55,18 @@ describe('the block of an API', () => {
 const blocks = { unleash: { base_url, auth: { bearer_env: 'UNLEASH_TOKEN' } }, split: { base_url: 'https://api.split.example', production: true } };
 const none = () => undefined;
 
-describe('a line has its own API’s block alone (R1.76)', () => {
-  test('so that another API’s change re-identifies nothing', () => {
+describe('narrowing the provider block to one API (R1.76)', () => {
+  test('ignores changes to other APIs', () => {
     expect(providerFor(blocks, { api: 'unleash' }, none)).toEqual({ unleash: blocks.unleash });
   });
 
-  test('and an API without a block is named, with the nearest one there is', () => {
+  test('suggests the closest name for an unknown API', () => {
     const message = '`providers.http` has no API `unleahs` (did you mean `unleash`?): use `unleash` or `split`, or add it';
     expect(() => providerFor(blocks, { api: 'unleahs' }, none)).toThrow(expect.objectContaining({ code: 'PLAN_INVALID', message }));
     expect(() => providerFor(blocks, { api: 'toString' }, none)).toThrow(expect.objectContaining({ code: 'PLAN_INVALID' }));
   });
 
-  test('with the address its variable has, if that is set, and never the variable', () => {
+  test('resolves the URL override and drops the variable name', () => {
     const named = { unleash: { ...blocks.unleash, base_url_env: 'UNLEASH_URL' } };
     const set = (value: string) => providerFor(named, { api: 'unleash' }, (name) => (name === 'UNLEASH_URL' ? value : undefined));
     expect(set('https://eu.example.com')).toEqual({ unleash: { ...blocks.unleash, base_url: 'https://eu.example.com' } });
@@ -76,18 +76,18 @@ describe('a line has its own API’s block alone (R1.76)', () => {
     );
   });
 
-  test('and writes production when the block says so (R1.26)', () => {
+  test('writes production if the block is marked (R1.26)', () => {
     expect(writesEnvironment(providerFor(blocks, { api: 'split' }, none))).toBe('production');
     expect(writesEnvironment(providerFor(blocks, { api: 'unleash' }, none))).toBeUndefined();
   });
 });
 
-describe('the identity of what is behind an API (R1.74)', () => {
-  test('is its address in one spelling', () => {
+describe('API identity (R1.74)', () => {
+  test('includes the normalized URL', () => {
     expect(identityOf({ unleash: { base_url: 'HTTPS://API.example.com:443/v1//' } })).toEqual({ base_url: 'https://api.example.com/v1' });
   });
 
-  test('and its account; neither its name nor a header nor the name of a credential is part of it', () => {
+  test('includes the account, but not the name, headers or credential variable', () => {
     const one = { base_url, account: 'acme' };
     const other = { ...one, auth: { bearer_env: 'OTHER_TOKEN' }, headers: { 'X-Org': 'b' }, encoding: 'form' };
     expect(identityOf({ a: one })).toEqual(identityOf({ b: other }));
@@ -98,7 +98,7 @@ describe('the identity of what is behind an API (R1.74)', () => {
 describe('the credential', () => {
   const value = ({ variable }: { variable: string }) => `${variable}-value`;
 
-  test('is a bearer token, a header or basic, as the block says, beside its own headers', () => {
+  test('supports bearer, header and basic authentication with extra headers', () => {
     const headers = (auth: object) => connection({ a: { base_url, auth, headers: { 'X-Org': 'acme' } } as never }, value).headers;
     expect(headers({ bearer_env: 'A_TOKEN' })).toEqual({ 'X-Org': 'acme', authorization: 'Bearer A_TOKEN-value' });
     expect(headers({ header: 'X-Api-Key', value_env: 'A_KEY' })).toEqual({ 'X-Org': 'acme', 'X-Api-Key': 'A_KEY-value' });

@@ -4,7 +4,7 @@ import { displayPath, expandPath, placeholdersIn } from './placeholders.ts';
 import { deepMerge, isField, valueAt, withValueAt } from './pointer.ts';
 
 describe('a path', () => {
-  test('takes each value as one step, whatever is in it', () => {
+  test('encodes each value as one segment', () => {
     expect(expandPath('/projects/{project}/flags/{id}?x={project}', { project: 'a/b', id: '?#%' })).toBe('/projects/a%2Fb/flags/%3F%23%25?x=a%2Fb');
     expect(placeholdersIn('/a/{x}/{y}/{x}/${ctx.scope}')).toEqual(['x', 'y']);
   });
@@ -21,7 +21,7 @@ describe('a path', () => {
     expect(() => expandPath(path, values as Record<string, string>)).toThrow(expect.objectContaining({ code: 'PARAM_INVALID' }));
   });
 
-  test('in a name keeps the mark of an output that is not there yet', () => {
+  test('keeps pending output placeholders for display', () => {
     expect(displayPath('/sites/{site}', { site: '{web.id}' })).toBe('/sites/{web.id}');
     expect(displayPath('/sites/{site}', { site: 'a/b' })).toBe('/sites/a%2Fb');
   });
@@ -49,7 +49,7 @@ describe('a field (RFC 6901)', () => {
     expect(valueAt(document, field)).toEqual(value);
   });
 
-  test('is put where it belongs, and the document given stays', () => {
+  test('is set without mutating the document', () => {
     const before = { a: { b: 1 }, list: [1, 2] };
     expect(withValueAt(before, '/a/c/d', 2)).toEqual({ a: { b: 1, c: { d: 2 } }, list: [1, 2] });
     expect(withValueAt(before, '/list/1', 9)).toEqual({ a: { b: 1 }, list: [1, 9] });
@@ -58,13 +58,13 @@ describe('a field (RFC 6901)', () => {
     expect(isField('/a~2')).toBe(false);
   });
 
-  test('of two bodies are merged at any depth, the second’s first', () => {
+  test('is deep-merged, with the second value winning', () => {
     expect(deepMerge({ a: { b: 1, c: 1 }, l: [1] }, { a: { c: 2 }, l: [2, 3] })).toEqual({ a: { b: 1, c: 2 }, l: [2, 3] });
   });
 });
 
 describe('a body', () => {
-  test('is JSON, or a form in which names nest', () => {
+  test('is encoded as JSON or a nested form', () => {
     expect(encodeBody({ body: { a: 1 } })).toEqual({ body: { type: 'application/json', text: '{"a":1}' } });
     expect(encodeBody({ body: { a: { b: ['x y', true] }, c: 'ü&' }, encoding: 'form' }).body).toEqual({
       type: 'application/x-www-form-urlencoded',

@@ -56,7 +56,7 @@ async function problemOf(promise: Promise<unknown>) {
 }
 
 describe('a request', () => {
-  it('goes below the base URL with credential, query and JSON body [SEC-51]', async () => {
+  it('uses the base URL, credential, query and JSON body [SEC-51]', async () => {
     const { http, sent } = client([json(201, { id: 'x' })]);
 
     const answer = await http.send({ ...post, query: { team: 't 1', none: undefined } });
@@ -71,25 +71,25 @@ describe('a request', () => {
     });
   });
 
-  it('without a body announces none', async () => {
+  it('has no content type without a body', async () => {
     const { http, sent } = client([json(200, { id: 'x' })]);
     await http.send(get);
     expect(sent[0]?.init).not.toHaveProperty('body');
     expect(sent[0]?.init.headers).not.toHaveProperty('content-type');
   });
 
-  it('keeps only what its shape names', async () => {
+  it('returns only the fields in its schema', async () => {
     const { http } = client([json(200, { id: 'x', value: 'hunter2' })]);
     expect(await http.send(get)).toEqual({ id: 'x' });
   });
 
-  it('takes an empty answer where the shape allows one', async () => {
+  it('accepts an empty response if the schema allows it', async () => {
     const { http } = client([text(204, null)]);
     expect(await http.send({ method: 'DELETE', path: '/things/1', answer: z.unknown() })).toBeUndefined();
   });
 });
 
-describe('what is sent again', () => {
+describe('retries', () => {
   it.each([429, 423])('after %i: every request, because nothing was done', async (status) => {
     const { http, sleeps } = client([json(status, {}), json(status, {}), json(200, { id: 'x' })]);
     expect(await http.send(post)).toEqual({ id: 'x' });
@@ -111,7 +111,7 @@ describe('what is sent again', () => {
     expect(await http.send({ ...post, idempotent: true })).toEqual({ id: 'x' });
   });
 
-  it('after an answer that broke off in the middle: a GET', async () => {
+  it('after a truncated response: a GET', async () => {
     const cut: Reply = () =>
       Promise.resolve(
         new Response(
@@ -148,7 +148,7 @@ describe('what is sent again', () => {
     expect(sleeps).toEqual([500, 1_000, 2_000, 2_000]);
   });
 
-  it('spreads its waits over their upper half', async () => {
+  it('jitters waits between 50 and 100 percent', async () => {
     const { http, sleeps } = client([json(503, {}), json(200, { id: 'x' })], { random: () => 0 });
     await http.send(get);
     expect(sleeps).toEqual([250]);
@@ -184,44 +184,44 @@ it('reports a 403 for an existing Vercel variable as a conflict', async () => {
 });
 
 describe('Retry-After', () => {
-  it('of up to two seconds is waited in place', async () => {
+  it('of up to two seconds is waited in process', async () => {
     const { http, sleeps } = client([json(429, {}, { 'retry-after': '2' }), json(200, { id: 'x' })]);
     expect(await http.send(post)).toEqual({ id: 'x' });
     expect(sleeps).toEqual([2_000]);
   });
 
-  it('as a date near enough is waited in place', async () => {
+  it('as a near date is waited in process', async () => {
     const { http, sleeps } = client([json(429, {}, { 'retry-after': 'Mon, 05 Jan 2026 12:00:01 GMT' }), json(200, { id: 'x' })]);
     await http.send(post);
     expect(sleeps).toEqual([1_000]);
   });
 
-  it.each(['3', 'Mon, 05 Jan 2026 12:00:03 GMT'])('of more (%s) says when to come back, and nothing waits', async (retryAfter) => {
+  it.each(['3', 'Mon, 05 Jan 2026 12:00:03 GMT'])('of more (%s) returns a retry time without waiting', async (retryAfter) => {
     const { http, sleeps } = client([json(429, {}, { 'retry-after': retryAfter })]);
     expect(await problemOf(http.send(post))).toMatchObject({ code: 'PROVIDER_AGAIN', details: { adapter: 'acme', at: epoch + 3_000 } });
     expect(sleeps).toEqual([]);
   });
 
-  it('beside a 503 does not make a POST repeatable', async () => {
+  it('on a 503 does not make a POST retryable', async () => {
     const { http } = client([json(503, {}, { 'retry-after': '1' })]);
     expect(await problemOf(http.send(post))).toMatchObject({ code: 'PROVIDER_TRANSIENT' });
   });
 });
 
 describe('the write guard', () => {
-  it('is asked before every attempt of a write, with the time-out', async () => {
+  it('is checked with the timeout before every write attempt', async () => {
     const { http, beforeWrite } = client([json(429, {}), json(429, {}), json(200, { id: 'x' })], { timeoutMs: 7_000 });
     await http.send(post);
     expect(beforeWrite.mock.calls).toEqual([[7_000], [7_000], [7_000]]);
   });
 
-  it('is not asked before a GET', async () => {
+  it('is not checked for a GET', async () => {
     const { http, beforeWrite } = client([json(200, { id: 'x' })]);
     await http.send(get);
     expect(beforeWrite).not.toHaveBeenCalled();
   });
 
-  it('that throws keeps the request from leaving, the second attempt too', async () => {
+  it('prevents the request by throwing, including on a retry', async () => {
     const lost = new LockkeeperError({ code: 'LOCK_LOST', message: 'too late' });
     const beforeWrite = vi
       .fn<(timeoutMs: number) => void>()
@@ -251,7 +251,7 @@ describe('a time-out', () => {
           deadline.abort(new DOMException('timed out', 'TimeoutError'));
         }),
     });
-    expect(await problemOf(http.send(get))).toMatchObject({ code: 'PROVIDER_TIMEOUT', message: 'acme: GET /things/1 was not answered within 30000 ms.' });
+    expect(await problemOf(http.send(get))).toMatchObject({ code: 'PROVIDER_TIMEOUT', message: 'acme: GET /things/1 timed out after 30000 ms.' });
     expect(asked).toEqual([30_000]);
     expect(sent).toHaveLength(1);
   });
@@ -274,7 +274,7 @@ describe('a time-out', () => {
   });
 });
 
-describe('a refusal', () => {
+describe('an error response', () => {
   it.each([
     [401, {}, 'PROVIDER_AUTH'],
     [403, {}, 'PROVIDER_AUTH'],
@@ -303,18 +303,18 @@ describe('a refusal', () => {
   it('of the credential names the variable and where to create one', async () => {
     const { http } = client([json(401, { message: 'bad token' })], { credential: { variable: 'ACME_KEY', createAt: 'https://acme.example/keys' } });
     expect((await problemOf(http.send(get))).message).toBe(
-      'acme: GET /things/1 was answered with 401: bad token. Check ACME_KEY. Create one at https://acme.example/keys.',
+      'acme: GET /things/1 returned 401: bad token. Check ACME_KEY. Create one at https://acme.example/keys.',
     );
   });
 
   it('shows the provider’s text without secrets', async () => {
     const { http } = client([json(400, { error: { message: 'value hunter2 is too weak' } })]);
-    expect((await problemOf(http.send(post))).message).toBe('acme: POST /things was answered with 400: value (secret) is too weak.');
+    expect((await problemOf(http.send(post))).message).toBe('acme: POST /things returned 400: value (secret) is too weak.');
   });
 
   it('never quotes what fetch says about a header', async () => {
     const { http } = client([() => Promise.reject(new TypeError('invalid header value Bearer token-1'))]);
-    expect((await problemOf(http.send(post))).message).toBe('acme: POST /things broke off before the answer was complete (connection failed).');
+    expect((await problemOf(http.send(post))).message).toBe('acme: POST /things failed with a network error (connection failed).');
   });
 
   it('masks its own path', async () => {
@@ -324,16 +324,19 @@ describe('a refusal', () => {
   });
 });
 
-describe('nonsense', () => {
+describe('an invalid response', () => {
   it.each([
-    ['a web page', '<html>hunter2</html>', 'the answer is not JSON'],
-    ['JSON cut in the middle', '{"id": "hunt', 'the answer is not JSON'],
-    ['nothing at all', '', 'the answer is empty'],
+    ['a web page', '<html>hunter2</html>', 'the response is not JSON'],
+    ['JSON cut in the middle', '{"id": "hunt', 'the response is not JSON'],
+    ['nothing at all', '', 'the response is empty'],
     ['another shape', '{"id": 7}', 'id should be string'],
-    ['null', 'null', 'the answer should be object'],
+    ['null', 'null', 'the response should be object'],
   ])('%s is PROVIDER_RESPONSE that names the request and what was wrong', async (_what, body, wrong) => {
     const { http, sent } = client([text(200, body), json(200, { id: 'x' })]);
-    expect(await problemOf(http.send(get))).toMatchObject({ code: 'PROVIDER_RESPONSE', message: `acme: GET /things/1 was answered with nonsense: ${wrong}.` });
+    expect(await problemOf(http.send(get))).toMatchObject({
+      code: 'PROVIDER_RESPONSE',
+      message: `acme: GET /things/1 returned an invalid response: ${wrong}.`,
+    });
     expect(sent).toHaveLength(1);
   });
 
@@ -344,7 +347,7 @@ describe('nonsense', () => {
     expect(JSON.stringify(problem)).not.toContain('token-of-somebody');
   });
 
-  it('more than eight megabytes is not read to the end [SEC-54]', async () => {
+  it('above eight megabytes is not fully read [SEC-54]', async () => {
     let chunks = 0;
     const endless: Reply = () =>
       Promise.resolve(

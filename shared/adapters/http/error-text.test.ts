@@ -5,13 +5,13 @@ const redact = (text: string): string => text.replaceAll('hunter2-hunter2', '(se
 const plain = (text: string): string => text;
 
 describe('the text of a provider’s error', () => {
-  it('is what the provider says, without the JSON around it', () => {
+  it('is extracted from JSON', () => {
     expect(errorText('{"errors":[{"code":"taken","message":"Taken.","long_message":"That one is taken."}],"trace":"z"}', plain)).toBe(
       'taken: Taken.: That one is taken.',
     );
   });
 
-  it('is the body where nothing in it speaks', () => {
+  it('falls back to the body if it has no message field', () => {
     expect(errorText('{"reason":"full"}', plain)).toBe('{"reason":"full"}');
   });
 
@@ -19,7 +19,7 @@ describe('the text of a provider’s error', () => {
     expect(errorText('a\r\n\tb\u001b[31m c\u202e d', plain)).toBe('a b[31m c d');
   });
 
-  it('is masked before it is cut, so that no half of a secret stands at the end', () => {
+  it('is masked before truncation, leaving no partial secret', () => {
     const text = errorText(`${'x'.repeat(errorTextLimit - 5)}hunter2-hunter2`, redact);
     expect(text).not.toContain('hunt');
     expect(text).toContain('(secr');
@@ -35,11 +35,11 @@ describe('the text of a provider’s error', () => {
     expect(errorText(`refused: ${key}`, (text) => text.replaceAll(key, '(secret)'))).toBe('refused: (secret)');
   });
 
-  it('is masked after JSON is undone, so that an escaped secret is found', () => {
+  it('is masked after JSON unescaping', () => {
     expect(errorText('{"message":"hunter2\\u002dhunter2 is weak"}', redact)).toBe('(secret) is weak');
   });
 
-  it('says how long it was when it is cut, and splits no character', () => {
+  it('reports its length when truncated and splits no character', () => {
     const text = errorText(`${'x'.repeat(errorTextLimit - 1)}😀${'y'.repeat(100)}`, plain);
     expect(text).toBe(`${'x'.repeat(errorTextLimit - 1)}… (601 characters)`);
   });

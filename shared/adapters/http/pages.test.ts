@@ -29,7 +29,7 @@ describe('a paged list', () => {
     expect(asked).toHaveLength(2);
   });
 
-  it('ends at a cursor that comes again', async () => {
+  it('ends at a repeated cursor', async () => {
     const { read, asked } = pages({ first: { items: ['a'], next: '2' }, '2': { items: ['b'], next: '2' } });
     expect(await read()).toEqual(['a', 'b']);
     expect(asked).toHaveLength(2);
@@ -40,12 +40,12 @@ describe('a paged list', () => {
     expect(await read()).toEqual(['a']);
   });
 
-  it('names each item once', async () => {
+  it('is deduplicated', async () => {
     const { read } = pages({ first: { items: ['a', 'b'], next: '2' }, '2': { items: ['b', 'c'] } });
     expect(await read()).toEqual(['a', 'b', 'c']);
   });
 
-  it('that never ends is refused, not cut: what exists must not look absent', async () => {
+  it('fails instead of truncating at the page limit', async () => {
     let count = 0;
     const endless = fetchAllPages('things', self, async () => ({ items: [`item ${count++}`], next: String(count) }));
     await expect(endless).rejects.toMatchObject({ code: 'PROVIDER_RESPONSE' });

@@ -11,7 +11,7 @@ afterEach(() => {
   server?.close();
 });
 
-/** A server on the loopback that nothing may reach, and what reached it. */
+/** A loopback server that records its requests. */
 async function forbidden(): Promise<{ port: number; asked: string[] }> {
   const asked: string[] = [];
   server = createServer((request, response) => {
@@ -39,8 +39,8 @@ function resolver(...lists: readonly (readonly string[])[]): { resolve: Resolve;
 
 const denied = (kind: string) => ({ problem: { code: 'POLICY_DENIED', details: { kind } } });
 
-describe('a connection to an address that a plan names', () => {
-  test.each(['127.0.0.1', '[::1]', 'localhost', '0x7f.1', '2130706433'])('is not made to %s, and nobody is asked where that is', async (host) => {
+describe('a connection to a URL from a plan', () => {
+  test.each(['127.0.0.1', '[::1]', 'localhost', '0x7f.1', '2130706433'])('is refused for %s without a DNS lookup', async (host) => {
     const { port, asked } = await forbidden();
     const { resolve, lookups } = resolver(['8.8.8.8']);
     await expect(publicFetch(resolve)(`http://${host}:${port}/`)).rejects.toMatchObject(denied('loopback'));
@@ -60,11 +60,11 @@ describe('a connection to an address that a plan names', () => {
     ['8.8.8.8', '10.0.0.1'],
     ['2606:4700::1111', '::ffff:10.0.0.1'],
     ['8.8.8.8', '64:ff9b::a00:1'],
-  ])('is not made where one answer of several is bad (%s, %s)', async (...addresses) => {
+  ])('is refused if any resolved address is not public (%s, %s)', async (...addresses) => {
     await expect(publicFetch(resolver(addresses).resolve)('http://api.example.com/')).rejects.toMatchObject({ problem: { code: 'POLICY_DENIED' } });
   });
 
-  test('asks for a name once: an answer that would be another the second time (DNS rebinding) is never heard [SEC-26]', async () => {
+  test('resolves the host once, preventing DNS rebinding [SEC-26]', async () => {
     const { port, asked } = await forbidden();
     const { resolve, lookups } = resolver(['127.0.0.1'], ['169.254.169.254']);
     const reach = publicFetch(resolve, (address) => (address === '127.0.0.1' ? undefined : nonPublicKind(address)));
@@ -72,7 +72,7 @@ describe('a connection to an address that a plan names', () => {
     expect([lookups, asked]).toEqual([['rebind.example.com'], ['/once']]);
   });
 
-  test('is judged anew for each connection', async () => {
+  test('is checked each time it is opened', async () => {
     const { port, asked } = await forbidden();
     const { resolve } = resolver(['203.0.113.9'], ['127.0.0.1']);
     const reach = publicFetch(resolve);
@@ -81,7 +81,7 @@ describe('a connection to an address that a plan names', () => {
     expect(asked).toEqual([]);
   });
 
-  test('goes to what was judged, with host, method, headers and body as asked; a redirect comes back as an answer', async () => {
+  test('sends the request to the checked address and does not follow redirects', async () => {
     const seen: unknown[] = [];
     server = createServer(async (request, response) => {
       let body = '';
@@ -110,7 +110,7 @@ describe('a connection to an address that a plan names', () => {
     expect(new Set(lookups)).toEqual(new Set(['api.example.com']));
   });
 
-  test('ends when its time is over, also while the answer is being read', async () => {
+  test('times out, including while reading the response', async () => {
     server = createServer((_request, response) => void response.writeHead(200).write('{'));
     await new Promise<void>((listening) => server?.listen(0, '127.0.0.1', listening));
     const { port } = server.address() as AddressInfo;
@@ -121,7 +121,7 @@ describe('a connection to an address that a plan names', () => {
     await expect(read).rejects.toThrow();
   });
 
-  test('that cannot be made is a broken one, with the system’s code', async () => {
+  test('reports the system error code on failure', async () => {
     const resolve: Resolve = (_hostname, answer) => answer(Object.assign(new Error('no such name'), { code: 'ENOTFOUND' }), []);
     await expect(publicFetch(resolve)('https://nowhere.example.com/')).rejects.toMatchObject({ message: 'fetch failed', cause: { code: 'ENOTFOUND' } });
   });

@@ -16,7 +16,7 @@ describe('Retry-After', () => {
     expect(retryAfterMs(header, now)).toBe(ms);
   });
 
-  it.each([null, '', '1.5', '-3', 'soon', '2026-01-05'])('%s is no answer', (header) => {
+  it.each([null, '', '1.5', '-3', 'soon', '2026-01-05'])('%s is ignored', (header) => {
     expect(retryAfterMs(header, now)).toBeUndefined();
   });
 });

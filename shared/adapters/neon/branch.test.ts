@@ -36,11 +36,11 @@ async function make(params: Params = {}) {
 const branches = () => world.sim.state().neon.projects[0]?.branches ?? [];
 
 describe('neon.branch', () => {
-  it('is named after environment and scope where the line does not say', async () => {
+  it('defaults its name to the environment and scope', async () => {
     expect((await make()).resources[0]?.key).toBe(`branch:${usual}`);
   });
 
-  it('creates the branch with one endpoint that takes writes, and resets its password', async () => {
+  it('creates the branch with a read-write endpoint and resets its password', async () => {
     const { outputs } = await make();
     const made = branches().find((found) => found.name === usual);
     expect(made?.endpoints.map((endpoint) => endpoint.type)).toEqual(['read_write']);
@@ -55,18 +55,18 @@ describe('neon.branch', () => {
     expect(made?.createdAt).toBe(branches().find((found) => found.name === usual)?.createdAt);
   });
 
-  it('grows from main where the line does not say', async () => {
+  it('defaults the parent to main', async () => {
     await make();
     expect(branches().find((found) => found.name === usual)?.parentId).toBe(demo.neonRootBranch);
   });
 
-  it('grows from the default branch where none is called main', async () => {
+  it('uses the default branch as parent if there is no main', async () => {
     world.sim.control.edit('neon.rename', { branch: 'main', to: 'trunk' });
     await make();
     expect(branches().find((found) => found.name === usual)?.parentId).toBe(demo.neonRootBranch);
   });
 
-  it.each(['by name', 'by id'])('grows from the parent that is given %s', async (how) => {
+  it.each(['by name', 'by id'])('uses the parent given %s', async (how) => {
     const { id } = world.sim.control.edit('neon.create', { name: 'staging' });
     await make({ parent: how === 'by id' ? id : 'staging' });
     expect(branches().find((found) => found.name === usual)?.parentId).toBe(id);
@@ -77,7 +77,7 @@ describe('neon.branch', () => {
     expect(world.writes()).toBe(0);
   });
 
-  it('foretells no hash while the parent is pending', async () => {
+  it('has no expected hash while the parent is pending', async () => {
     const pending: Value = { kind: 'pending', ref: 'base.branch_id', sensitive: false };
     const resolved = { ...paramsOf(), parent: pending };
     const [change] = branch.diff(resolved, await branch.read(resolved, call), context);
@@ -103,7 +103,7 @@ describe('neon.branch', () => {
     expect((await inspect()).reading.outputs).toEqual({ branch_id: id });
   });
 
-  it('reports a branch renamed by hand as changed, under the key it is remembered by', async () => {
+  it('reports a renamed branch as changed under its recorded key', async () => {
     const [made] = (await make()).resources;
     world.sim.control.edit('neon.rename', { branch: usual, to: 'mine-now' });
     const found = await branch.lookup({ key: made?.key ?? '', id: made?.id ?? '' }, call);
@@ -111,7 +111,7 @@ describe('neon.branch', () => {
     expect(found?.hash).not.toBe(made?.hash);
   });
 
-  it('waits out a busy project a few times, then says that it is busy', async () => {
+  it('retries a busy project, then reports it as busy', async () => {
     world.sim.control.rule({ provider: 'neon', times: 2, fail: { status: 423 } });
     expect((await make()).created).toEqual([`branch:${usual}`]);
     world.sim.control.rule({ provider: 'neon', times: 9, fail: { status: 423 } });
@@ -138,7 +138,7 @@ describe('neon.branch', () => {
     expect(branches().some((found) => found.id === made.id)).toBe(true);
   });
 
-  it('deletes by id alone: a branch of the same name that somebody made anew stays', async () => {
+  it('deletes by id, leaving a recreated branch in place', async () => {
     const [made] = (await make()).resources;
     if (made === undefined) throw new Error('nothing was made');
     const { id } = world.sim.control.edit('neon.recreate', { branch: usual });
@@ -187,7 +187,7 @@ describe('the password of a Neon branch', () => {
     expect((await inspect({ name: 'old' })).reading.warnings).toMatchObject([{ code: 'PASSWORD_SHARED' }]);
   });
 
-  it('is not quoted from a truncated answer', async () => {
+  it('is not quoted from a truncated response', async () => {
     world.sim.control.rule({ on: 'GET /**/reveal_password', nonsense: 'truncated' });
     await expect(make()).rejects.toMatchObject({ code: 'PROVIDER_RESPONSE', message: expect.not.stringContaining('npg') });
   });

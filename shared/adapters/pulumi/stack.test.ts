@@ -5,8 +5,8 @@ import { stack } from './stack.ts';
 const known = (value: string | number | boolean, sensitive = false): Value => ({ kind: 'known', value, sensitive });
 const of = (more: ResolvedParams = {}) => stack.stack?.of({ path: known('infra/net'), stack: known('acme/shop/dev.v2'), ...more });
 
-describe('a line of Pulumi', () => {
-  it('names one stack of one project, and what its configuration is given; what is pending is left out, and the line is not planned yet', () => {
+describe('a Pulumi line', () => {
+  it('describes its stack and config, omitting pending values', () => {
     expect(of()).toEqual({ tool: 'pulumi', root: { path: 'infra/net', stack: 'acme/shop/dev.v2', varFiles: [] }, variables: {}, secretVariables: [] });
     const config = { size: known(5), 'aws:secretKey': known('x', true), later: { kind: 'unresolved', reference: 'a.b' } as unknown as Value };
     expect(of({ version: known('3.259.0'), config })).toMatchObject({
@@ -34,7 +34,7 @@ describe('a line of Pulumi', () => {
     ['a path that has another name for the same folder', { path: 'infra//net' }, false],
     ['a name of the configuration that is an option', { config: { '--secret': 'x' } }, false],
     ['a name with a namespace', { config: { 'aws:region': 'eu-central-1' } }, true],
-    ['a version that is no whole one', { version: '3.259' }, false],
+    ['a partial version', { version: '3.259' }, false],
     ['what is no parameter', { refresh: true }, false],
   ])('as written with %s', (_, more, is) => {
     expect(stack.params.safeParse({ path: 'infra/net', stack: 'dev', ...more }).success).toBe(is);

@@ -16,7 +16,7 @@ beforeEach(async () => {
 });
 afterEach(() => world.stop());
 
-/** One visit of the job. */
+/** Runs one attempt of the job. */
 async function visit() {
   const reading = await deploy.read({}, call);
   const changes = deploy.diff({}, reading, call.context);
@@ -26,13 +26,13 @@ async function visit() {
 const built = () => world.sim.state().vercel.projects[0]?.deployments ?? [];
 
 describe('vercel.deploy', () => {
-  it('starts a build of the commit where there is none, and comes back instead of waiting', async () => {
+  it('starts a missing build and requeues instead of waiting', async () => {
     const { applied } = await visit();
     expect(applied).toMatchObject({ done: false, seconds: expect.any(Number) });
     expect(built()).toMatchObject([{ sha, branch, target: null, source: 'api-trigger-git-deploy' }]);
   });
 
-  it('starts it once, however often it comes back', async () => {
+  it('starts only one build across retries', async () => {
     await visit();
     await visit();
     expect(world.writes()).toBe(1);
@@ -46,7 +46,7 @@ describe('vercel.deploy', () => {
     expect(applied).toMatchObject({ done: true, outputs: { deployment_id: id, preview_url: `https://${url}` } });
   });
 
-  it('watches a build that Vercel began by itself, and does not call it its own', async () => {
+  it('waits for a build that Vercel started without claiming to have created it', async () => {
     world.sim.control.edit('vercel.build', { sha, branch });
     expect((await visit()).applied).toMatchObject({ done: false });
     world.sim.control.edit('vercel.finish', { sha });
@@ -54,7 +54,7 @@ describe('vercel.deploy', () => {
     expect(world.writes()).toBe(0);
   });
 
-  it('builds once more what failed by itself, and fails when that fails too', async () => {
+  it("retries Vercel's failed build once", async () => {
     world.sim.control.edit('vercel.build', { sha, branch, state: 'ERROR' });
     expect((await visit()).applied).toMatchObject({ done: false });
     world.sim.control.edit('vercel.finish', { sha, state: 'ERROR' });
@@ -62,13 +62,13 @@ describe('vercel.deploy', () => {
     expect(world.writes()).toBe(1);
   });
 
-  it('takes no build of another commit or target for its own', async () => {
+  it('ignores builds of other commits or targets', async () => {
     world.sim.control.edit('vercel.build', { sha: demo.mainCommit, branch, state: 'READY' });
     world.sim.control.edit('vercel.build', { sha, branch, target: 'production', state: 'READY' });
     expect((await visit()).applied).toMatchObject({ done: false });
   });
 
-  it('writes production under production, and says so before anything is read', async () => {
+  it('declares that it writes production before any read', async () => {
     expect(deploy.writesEnvironment({}, {}, { ...context, environment: 'production' })).toBe('production');
     expect(deploy.writesEnvironment({}, {}, context)).toBe('preview');
     await world.stop();
@@ -83,7 +83,7 @@ describe('vercel.deploy', () => {
     const [project] = state.vercel.projects;
     if (project === undefined) throw new Error('the seed has no project');
     world.sim.control.reset({ ...state, vercel: { ...state.vercel, projects: [{ ...project, link: undefined }] } });
-    await expect(visit()).rejects.toMatchObject({ code: 'PROVIDER_INVALID', message: expect.stringContaining('linked to no Git repository') });
+    await expect(visit()).rejects.toMatchObject({ code: 'PROVIDER_INVALID', message: expect.stringContaining('no linked Git repository') });
   });
 
   it('forgets a deployment that failed when it is looked up', async () => {

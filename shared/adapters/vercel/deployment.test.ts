@@ -24,7 +24,7 @@ describe('the deployments of a commit', () => {
     expect(found.map((one) => one.id)).toEqual(['new', 'old']);
   });
 
-  it('hold none of another commit or target, even where the filter was ignored', async () => {
+  it('exclude other commits and targets even if the filter is ignored', async () => {
     const strangers = [
       { ...entry, uid: 'commit', created: 3, meta: { githubCommitSha: 'theirs' } },
       { ...entry, uid: 'target', created: 2, target: 'production' },
@@ -32,12 +32,12 @@ describe('the deployments of a commit', () => {
     expect(await deploymentsOf(callWith(strangers), 'ours', 'preview')).toEqual([]);
   });
 
-  it('are taken without a mark of the commit: then the filter is all there is', async () => {
+  it('are trusted to match the filter if they have no commit metadata', async () => {
     const found = await deploymentsOf(callWith([{ uid: 'plain', created: 1, readyState: 'QUEUED' }]), 'ours', 'preview');
     expect(found).toMatchObject([{ id: 'plain', state: 'QUEUED', target: 'preview', url: undefined }]);
   });
 
-  it('without an id, a time or a state are nonsense', async () => {
-    await expect(deploymentsOf(callWith([{ url: 'a.vercel.app' }]), 'ours', 'preview')).rejects.toThrow('id, a time and a state');
+  it('are invalid without an id, time or state', async () => {
+    await expect(deploymentsOf(callWith([{ url: 'a.vercel.app' }]), 'ours', 'preview')).rejects.toThrow('id, a creation time and a state');
   });
 });

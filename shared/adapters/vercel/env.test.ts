@@ -21,7 +21,7 @@ beforeEach(async () => {
 });
 afterEach(() => world.stop());
 
-/** Parameters after resolution; preview of the current branch unless it is said. */
+/** Resolved parameters. Defaults to the current branch's preview. */
 const lineOf = (values: Record<string, Resolved>, place: Record<string, PlanValue> = {}): ResolvedParams => ({
   ...resolve(env.defaults(place as never, context)),
   values,
@@ -44,7 +44,7 @@ const variable = (key: string) => variables().find((found) => found.key === key)
 const console = (key: string, value: string, type: 'encrypted' | 'sensitive' | 'plain' = 'encrypted') =>
   world.sim.control.edit('vercel.add', { key, value, branch, type });
 
-describe('vercel.env: where a line writes', () => {
+describe('vercel.env: target', () => {
   it.each([
     ['preview', {}, { target: 'preview', branch }],
     ['production', {}, { target: 'production', branch: '*' }],
@@ -62,7 +62,7 @@ describe('vercel.env: where a line writes', () => {
     expect(env.writesEnvironment({}, {}, context)).toBe('preview');
   });
 
-  it('cannot be chosen by a reference: approval is judged before references are known', () => {
+  it('cannot be a reference, because policy is checked first', () => {
     expect(() => env.defaults({ target: { from: 'a.b' } }, context)).toThrow(expect.objectContaining({ code: 'PARAM_INVALID' }));
     expect(env.params.safeParse({ target: { from: 'a.b' } }).success).toBe(false);
   });
@@ -71,7 +71,7 @@ describe('vercel.env: where a line writes', () => {
     expect(() => env.defaults({ target: 'production', branch: 'x' }, context)).toThrow(expect.objectContaining({ code: 'PARAM_INVALID' }));
   });
 
-  it('is one project by id and by name, with its team or without', async () => {
+  it('has the same identity by project id or name, with or without a team', async () => {
     const byName = await simWorld(env, { project: demo.vercelProjectName });
     try {
       expect(await env.identity(byName.call)).toEqual(call.identity);
@@ -88,7 +88,7 @@ describe('vercel.env: reading', () => {
     expect(reading.resources).toMatchObject([{ key: `env:preview:${branch}:A`, id: variable('A')?.id, hash: sha256('one') }]);
   });
 
-  it('asks alone for values a list does not give, and only for those it manages', async () => {
+  it('fetches encrypted values individually, only for managed variables', async () => {
     console('A', 'one');
     console('B', 'two');
     console('KEPT', 'three');
@@ -105,13 +105,13 @@ describe('vercel.env: reading', () => {
     expect((await inspect(lineOf({ A: known('one') }))).changes).toMatchObject([{ kind: 'unchanged' }]);
   });
 
-  it('does not mistake the variable of another branch, or of all, for its own', async () => {
+  it('ignores variables for another branch or all branches', async () => {
     world.sim.control.edit('vercel.add', { key: 'A', value: 'one', branch: 'other' });
     world.sim.control.edit('vercel.add', { key: 'A', value: 'one' });
     expect((await inspect(lineOf({ A: known('one') }))).changes).toMatchObject([{ kind: 'create' }]);
   });
 
-  it('foretells no hash for a value that is pending', async () => {
+  it('has no expected hash for a pending value', async () => {
     const [change] = (await inspect(lineOf({ A: { kind: 'pending', ref: 'db.connection_string', sensitive: true } }))).changes;
     expect(change).toMatchObject({ kind: 'create', fields: [{ after: { state: 'pending', ref: 'db.connection_string' } }] });
     expect(change).not.toHaveProperty('hash');
@@ -126,7 +126,7 @@ describe('vercel.env: reading', () => {
     expect(JSON.stringify(changes)).not.toContain('from-the-console');
   });
 
-  it('writes a value it cannot read again, and says why', async () => {
+  it('rewrites an unreadable value and explains why', async () => {
     console('A', 'one', 'sensitive');
     const params = lineOf({ A: known('one') });
     expect((await inspect(params)).changes).toMatchObject([{ kind: 'update', label: expect.stringContaining('does not show its present value') }]);
@@ -136,7 +136,7 @@ describe('vercel.env: reading', () => {
 });
 
 describe('vercel.env: keep', () => {
-  it('asks only that the variable is there: an edit of its value is no change', async () => {
+  it('requires only that the variable exists', async () => {
     console('A', 'one');
     const before = await inspect(lineOf({ A: keep }));
     world.sim.control.edit('vercel.set', { key: 'A', branch, value: 'two' });
@@ -161,7 +161,7 @@ describe('vercel.env: a record that covers several targets', () => {
     expect((await inspect(lineOf({ NEXT_PUBLIC_SITE_NAME: keep }, shared))).changes).toMatchObject([{ kind: 'unchanged' }]);
   });
 
-  it('is not handed out for deletion', async () => {
+  it('cannot be deleted', async () => {
     const id = variable('NEXT_PUBLIC_SITE_NAME')?.id ?? '';
     await expect(env.lookup({ key: 'env:production:*:NEXT_PUBLIC_SITE_NAME', id }, call)).rejects.toMatchObject({ code: 'PROVIDER_CONFLICT' });
   });
@@ -186,7 +186,7 @@ describe('vercel.env: writing', () => {
     expect(resources.map((resource) => resource.hash).sort()).toEqual([sha256('new'), sha256('one')].sort());
   });
 
-  it('overwrites nothing that somebody made since the read', async () => {
+  it('does not overwrite a concurrently created variable', async () => {
     const params = lineOf({ A: known('ours') });
     const { reading, changes } = await inspect(params);
     console('A', 'theirs');
@@ -194,7 +194,7 @@ describe('vercel.env: writing', () => {
     expect(variable('A')?.value).toBe('theirs');
   });
 
-  it('does not say "exists" for a line of which a part was created', async () => {
+  it('does not report "exists" after a partial create', async () => {
     const params = lineOf({ A: known('ours'), B: known('ours') });
     const { reading, changes } = await inspect(params);
     console('A', 'theirs');
@@ -210,7 +210,7 @@ describe('vercel.env: writing', () => {
     expect(problem.details).not.toHaveProperty('exists');
   });
 
-  it('names the variables that Vercel refuses, without its sentences', async () => {
+  it("names rejected variables without quoting Vercel's messages", async () => {
     world.sim.control.set({ vercel: { refuseKeys: ['A'] } });
     await expect(apply(lineOf({ A: known('one') }))).rejects.toMatchObject({
       code: 'PROVIDER_INVALID',
@@ -218,7 +218,7 @@ describe('vercel.env: writing', () => {
     });
   });
 
-  it('does not create a variable anew that was deleted since the read: it had no intent', async () => {
+  it('does not recreate a concurrently deleted variable without an intent', async () => {
     console('A', 'old');
     const params = lineOf({ A: known('new') });
     const { reading, changes } = await inspect(params);
@@ -227,14 +227,14 @@ describe('vercel.env: writing', () => {
     expect(variable('A')).toBeUndefined();
   });
 
-  it('an update whose answer is lost is sent again, because twice does no harm', async () => {
+  it('retries an update after a lost response', async () => {
     console('A', 'old');
     world.sim.control.rule({ on: 'PATCH /**', drop: true });
     await apply(lineOf({ A: known('new') }));
     expect(variable('A')?.value).toBe('new');
   });
 
-  it('deletes by id alone: the same variable made anew stays', async () => {
+  it('deletes by id, leaving a recreated variable in place', async () => {
     const [made] = (await apply(lineOf({ A: known('one') }))).resources;
     if (made === undefined) throw new Error('nothing was made');
     world.sim.control.edit('vercel.recreate', { key: 'A', branch });
@@ -253,7 +253,7 @@ describe('vercel.env: writing', () => {
     ['to production and development', { target: ['production', 'development'] }],
     ['to every branch', { target: ['preview'] }],
     ['to another name', { key: 'B' }],
-  ])('marks a variable that somebody moved %s: it is not ours to delete (I7)', async (_where, to) => {
+  ])('marks a variable moved %s so that it is not deleted (I7)', async (_where, to) => {
     const [made] = (await apply(lineOf({ A: known('one') }))).resources;
     if (made === undefined) throw new Error('nothing was made');
     expect(await env.lookup(made, call)).not.toHaveProperty('moved');
@@ -273,14 +273,14 @@ describe('vercel.env: redeploy', () => {
     expect(builds()).toEqual([sha]);
   });
 
-  it('builds the commit again where it was built before the write, and says so of every look after it: there is one (P8)', async () => {
+  it('rebuilds an outdated deployment exactly once (P8)', async () => {
     world.sim.control.edit('vercel.build', { sha, branch, state: 'READY' });
     const written = await changed();
     expect([await redeploy(written), await redeploy(written)]).toEqual([true, true]);
     expect(builds()).toEqual([sha, sha]);
   });
 
-  it('finds what was written by its name where an interrupted create left no id', async () => {
+  it('finds a variable by name if an interrupted create left no id', async () => {
     world.sim.control.edit('vercel.build', { sha, branch, state: 'READY' });
     const written = await changed();
     expect(await redeploy(written.map(({ key }) => ({ key })))).toBe(true);
@@ -293,7 +293,7 @@ describe('vercel.env: redeploy', () => {
     expect(builds()).toEqual([sha]);
   });
 
-  it('is due for what a target is deployed with, and never in development', () => {
+  it('applies to every target except development', () => {
     expect([env.redeploy?.group({ target: 'preview' }, context), env.redeploy?.group({ target: 'development' }, context)]).toEqual(['preview', undefined]);
   });
 
@@ -304,7 +304,7 @@ describe('vercel.env: redeploy', () => {
     expect(world.writes()).toBe(1);
   });
 
-  it('builds nothing where what was written is gone', async () => {
+  it('builds nothing if the variables were deleted', async () => {
     world.sim.control.edit('vercel.build', { sha, branch, state: 'READY' });
     expect(await redeploy([{ key: `env:preview:${branch}:GONE`, id: 'gone' }])).toBe(false);
     expect(world.writes()).toBe(0);
@@ -315,7 +315,7 @@ describe('vercel.env: waiting for the deployment', () => {
   const params = lineOf({});
   const wait = () => env.awaitExternal?.(params, call);
 
-  it('gives nothing while there is none and while it is built, then address and id', async () => {
+  it('returns the URL and id only when the deployment is ready', async () => {
     expect(await wait()).toBeUndefined();
     const { id, url } = world.sim.control.edit('vercel.build', { sha, branch });
     expect(await wait()).toBeUndefined();
@@ -323,7 +323,7 @@ describe('vercel.env: waiting for the deployment', () => {
     expect(await wait()).toEqual({ preview_url: `https://${url}`, branch_url: 'https://storefront-git-feat-login-acme.vercel.app', deployment_id: id });
   });
 
-  it('goes by the newest: a redeploy that is being built is waited for', async () => {
+  it('waits for the newest rebuild', async () => {
     world.sim.control.edit('vercel.build', { sha, branch, state: 'READY' });
     world.sim.control.edit('vercel.build', { sha, branch });
     expect(await wait()).toBeUndefined();
@@ -360,8 +360,8 @@ describe('vercel.env: waiting for the deployment', () => {
   });
 });
 
-describe('vercel.env: what lies around', () => {
-  it('is every variable of the target for the branch or for all', async () => {
+describe('vercel.env: listing', () => {
+  it("returns the target's variables for the branch or all branches", async () => {
     console('A', 'one');
     world.sim.control.edit('vercel.add', { key: 'B', value: 'x', branch: 'other' });
     world.sim.control.edit('vercel.add', { key: 'C', value: 'x', target: 'production' });
@@ -382,7 +382,7 @@ describe('vercel.env: project and team settings', () => {
     [{ sensitive: true, target: 'development' }, 'development'],
     [{ custom_environment: 'Production' }, 'built-in'],
     [{ custom_environment: 'qa', target: 'preview' }, 'not both'],
-    [{ custom_environment: 'qa', branch: 'x' }, 'no branches'],
+    [{ custom_environment: 'qa', branch: 'x' }, 'applies only to target preview'],
   ])('refuses %j', (params, text) => {
     expect(() => env.defaults(params, context)).toThrow(text);
   });

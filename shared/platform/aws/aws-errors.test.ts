@@ -24,7 +24,7 @@ test('names of exceptions are read without the prefixes of emulators', () => {
   expect(exceptionName(answered('AWS.SimpleQueueService.NonExistentQueue', 400))).toBe('NonExistentQueue');
 });
 
-test('an unreachable store says what was asked, what was answered, and keeps the cause', () => {
+test('a request error includes the operation, response and cause', () => {
   const cause = answered('AccessDeniedException', 403);
   expect(awsRequestError('reading RUN#1', cause)).toMatchObject({
     code: 'STORE_UNREACHABLE',

@@ -18,14 +18,14 @@ function built(bundles: Readonly<Record<string, string>>): string | undefined {
   }
 }
 
-it('tells the code of two builds apart, by every function and by nothing beside it', () => {
+it('depends on every function bundle and nothing else', () => {
   const one = built({ webhook: 'a', worker: 'b' });
   expect(one).toMatch(/^[0-9a-f]{16}$/);
   expect(built({ worker: 'b', webhook: 'a' })).toBe(one);
   expect(new Set([one, built({ webhook: 'a', worker: 'c' }), built({ webhook: 'b', worker: 'a' }), built({ webhook: 'a' })]).size).toBe(4);
 });
 
-it('is none where nothing was built', () => {
+it('is undefined without bundles', () => {
   expect(built({})).toBeUndefined();
   expect(codeHash('/nowhere/functions')).toBeUndefined();
 });

@@ -23,7 +23,7 @@ const refused = (type: string): Answer => ({ status: 400, body: { __type: type, 
 const request = { token: 'run-0-token', purpose: 'apply', timeoutMs: 600_000 } as const;
 
 describe('a tool job in CodeBuild', () => {
-  it('is started with its token and its time, and nothing else: the token is the client token, too', async () => {
+  it('overrides only its token and timeout, and uses the token for idempotency', async () => {
     const runner = await runnerOn(() => started);
     expect(await runner.start(request)).toBe('applies:1');
     expect(endpoint.requests).toEqual([
@@ -39,13 +39,13 @@ describe('a tool job in CodeBuild', () => {
     ]);
   });
 
-  it('is given the least and the most time that CodeBuild takes', async () => {
+  it("has its timeout clamped to CodeBuild's limits", async () => {
     const runner = await runnerOn(() => started);
     for (const timeoutMs of [1, 301_000, 99 * 3_600_000]) await runner.start({ ...request, timeoutMs });
     expect(endpoint.requests.map(({ input }) => input['timeoutInMinutesOverride'])).toEqual([5, 6, 480]);
   });
 
-  it('is started with the very same request where the answer was lost, three times in all (P9)', async () => {
+  it('repeats the same start request up to three times after lost responses (P9)', async () => {
     const answers = [{ status: 500, body: {} }, { status: 503, body: {} }, started];
     const runner = await runnerOn(() => answers.shift() ?? started);
     expect(await runner.start(request)).toBe('applies:1');
@@ -95,7 +95,7 @@ describe('a tool job in CodeBuild', () => {
     });
   });
 
-  it('is unknown where CodeBuild knows none of that name, and is not when it cannot be asked', async () => {
+  it('is unknown if not found, but throws if the request fails', async () => {
     const none = await runnerOn(() => ({ body: { builds: [], buildsNotFound: ['applies:1'] } }));
     expect(await none.state('applies:1')).toBe('unknown');
     await endpoint.stop();
@@ -103,7 +103,7 @@ describe('a tool job in CodeBuild', () => {
     await expect(silent.state('applies:1')).rejects.toMatchObject({ code: 'STORE_UNREACHABLE' });
   });
 
-  it('that is gone needs no stop; one that cannot be stopped is said', async () => {
+  it('ignores a missing build on stop and reports other failures', async () => {
     const gone = await runnerOn(() => refused('ResourceNotFoundException'));
     await gone.stop('applies:1');
     expect(endpoint.requests).toEqual([{ operation: 'StopBuild', input: { id: 'applies:1' } }]);

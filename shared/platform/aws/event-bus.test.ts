@@ -12,13 +12,13 @@ async function busThat(Entries: unknown[]) {
   return eventBus(eventBridge({ ...emulated, AWS_ENDPOINT_URL_EVENTBRIDGE: endpoint.url }), 'bus');
 }
 
-test('an announcement is one event of ours on the bus', async () => {
+test('publishes one event with the lockkeeper source', async () => {
   await (await busThat([{ EventId: 'e' }])).publish('run.finished', { run: 'r1' });
   expect(endpoint.requests).toEqual([
     { operation: 'PutEvents', input: { Entries: [{ EventBusName: 'bus', Source: 'lockkeeper', DetailType: 'run.finished', Detail: '{"run":"r1"}' }] } },
   ]);
 });
 
-test('an entry that the bus did not take is an error, though the request succeeded', async () => {
+test('a rejected entry is an error even if the request succeeded', async () => {
   await expect((await busThat([{ ErrorCode: 'InternalFailure' }])).publish('run.finished', {})).rejects.toMatchObject({ code: 'STORE_UNREACHABLE' });
 });

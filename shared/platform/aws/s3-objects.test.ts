@@ -13,7 +13,7 @@ afterEach(() => {
   server.close();
 });
 
-/** A bucket that answers each request so: as S3 does whoever may not list it. */
+/** A bucket that denies every request, as S3 does for missing keys without ListBucket. */
 async function bucketThat(status: number, code: string, more: { readonly unlisted?: true } = {}): Promise<Objects> {
   server = createServer((_request, response) => response.writeHead(status, { 'content-type': 'application/xml' }).end(`<Error><Code>${code}</Code></Error>`));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -21,11 +21,11 @@ async function bucketThat(status: number, code: string, more: { readonly unliste
   return s3Objects({ bucket: 'objects', writes: s3Writes(environment), reads: s3Reads(environment), clock: manualClock(), ...more });
 }
 
-test('whoever may not list a bucket hears of what is not there that it is refused: a tool job takes that for nothing there', async () => {
+test('without ListBucket, a 403 on read means not found', async () => {
   expect(await (await bucketThat(403, 'AccessDenied', { unlisted: true })).get('tools/plan/token/input')).toBeUndefined();
 });
 
-test('whoever may list it is told that it is refused, and a refused put is no put for anybody', async () => {
+test('a 403 is an error with ListBucket, and always for a put', async () => {
   const refused = { code: 'STORE_UNREACHABLE' };
   await expect((await bucketThat(403, 'AccessDenied')).get('runs/one')).rejects.toMatchObject(refused);
   server.close();

@@ -20,7 +20,7 @@ async function queuesThat(answer: Parameters<typeof scriptedEndpoint>[0]) {
   return { clock, queues: sqsQueues({ client, control: 'https://elsewhere.test/1/control', lines: 'https://elsewhere.test/1/lines', clock }) };
 }
 
-/** The client refuses an answer whose digest is not that of the body it sent. */
+/** The SDK verifies the body digest in the response. */
 const digestOf = (body: unknown) => createHash('md5').update(String(body)).digest('hex');
 const sent = ({ Id, MessageBody }: Entry) => ({ Id, MessageId: Id, MD5OfMessageBody: digestOf(MessageBody) });
 const allSent = (request: ScriptedRequest) => ({ body: { Successful: entriesOf(request).map(sent), Failed: [] } });
@@ -41,7 +41,7 @@ test('requests go to the endpoint that is set, whatever host the queue’s URL n
   ]);
 });
 
-test('lines go ten to a request, each in its repository’s group, with the delay', async () => {
+test('line messages are batched by ten with their group and delay', async () => {
   const { queues } = await queuesThat(allSent);
   await queues.lines(
     Array.from({ length: 21 }, (_, index) => message(`l${index}`)),
@@ -51,7 +51,7 @@ test('lines go ten to a request, each in its repository’s group, with the dela
   for (const entry of endpoint.requests.flatMap(entriesOf)) expect(entry).toMatchObject({ MessageGroupId: '4711', DelaySeconds: 2 });
 });
 
-test('the part of a batch that failed is sent again, and no more than that part', async () => {
+test('only failed batch entries are retried', async () => {
   let first = true;
   const { queues, clock } = await queuesThat((request) => {
     if (!first) return allSent(request);
@@ -63,7 +63,7 @@ test('the part of a batch that failed is sent again, and no more than that part'
   expect(clock.slept.map((ms) => ms >= 50 && ms <= 100)).toEqual([true]);
 });
 
-test('an entry that is our own fault, or fails four times, is an unreachable store that names the code', async () => {
+test('a sender fault or four failures throws with the error code', async () => {
   const { queues } = await queuesThat(() => ({ body: { Successful: [], Failed: [{ Id: '0', Code: 'InvalidMessageContents', SenderFault: true }] } }));
   await expect(queues.lines([message('a')])).rejects.toMatchObject({ code: 'STORE_UNREACHABLE', message: expect.stringContaining('InvalidMessageContents') });
   expect(endpoint.requests).toHaveLength(1);

@@ -19,7 +19,7 @@ test('an execution is started under its name, with its input as JSON', async () 
   expect(endpoint.requests).toEqual([{ operation: 'StartExecution', input: { stateMachineArn: arn, name: 'run-1', input: '{"enter":"ask"}' } }]);
 });
 
-test('a name that was used before is no mistake', async () => {
+test('a reused execution name is not an error', async () => {
   const machine = await machineThat({ status: 400, body: { __type: 'ExecutionAlreadyExists', message: 'used' } });
   expect(await machine.start('run-1', {})).toBe('exists');
 });
@@ -30,12 +30,12 @@ test('a token is completed with its output as JSON', async () => {
   expect(endpoint.requests).toEqual([{ operation: 'SendTaskSuccess', input: { taskToken: 'token', output: '{"next":"guard"}' } }]);
 });
 
-test.each(['InvalidToken', 'TaskTimedOut', 'TaskDoesNotExist', 'com.amazonaws.states#TaskTimedOut'])('a token answered with %s is gone', async (type) => {
+test.each(['InvalidToken', 'TaskTimedOut', 'TaskDoesNotExist', 'com.amazonaws.states#TaskTimedOut'])('%s means that the token is gone', async (type) => {
   const machine = await machineThat({ status: 400, body: { __type: type, message: 'no such task' } });
   expect(await machine.succeed('token', {})).toBe('gone');
 });
 
-test('any other refusal says that the state machine did not do it', async () => {
+test('other errors are thrown', async () => {
   const machine = await machineThat({ status: 400, body: { __type: 'AccessDeniedException', message: 'not yours' } });
   const refused = { code: 'STORE_UNREACHABLE', message: expect.stringContaining('not yours') };
   await expect(machine.start('run-1', {})).rejects.toMatchObject(refused);

@@ -39,14 +39,14 @@ async function filesAt(sha: string): Promise<Record<string, string>> {
 }
 
 describe('the files of a commit, from git', () => {
-  it('are as they were made where something else is checked out', async () => {
+  it('match the commit if it is not HEAD', async () => {
     git('init', '--quiet', '--initial-branch', 'main');
     const first = commit({ 'infra/main.tf': 'a = 1\n' });
     commit({ 'infra/main.tf': 'a = 2\n' });
     expect(await filesAt(first)).toEqual({ 'infra/main.tf': 'a = 1\n' });
   });
 
-  it('are what lies in the folder where it is checked out: edits and new files, but nothing that git ignores or that is not source', async () => {
+  it('match the working tree for HEAD, excluding ignored and generated files', async () => {
     git('init', '--quiet', '--initial-branch', 'main');
     const head = commit({ '.gitignore': '*.tfstate\n', 'main.tf': 'a = 1\n', 'gone.tf': 'b = 1\n', 'ä b.tf': '' });
     write({ 'main.tf': 'a = 2\n', 'new.tf': 'c = 1\n', 'terraform.tfstate': '{}', '.lockkeeper/keys.json': '{}', 'x/.terraform/providers/p': 'p' });
@@ -55,12 +55,12 @@ describe('the files of a commit, from git', () => {
     expect(await filesAt(head)).toEqual({ '.gitignore': '*.tfstate\n', 'main.tf': 'a = 2\n', 'new.tf': 'c = 1\n', 'ä b.tf': '', 'linked.tf': '' });
   });
 
-  it('are all files of a folder that lies in no repository', async () => {
+  it('include every file of a folder outside a repository', async () => {
     write({ 'infra/main.tf': 'a = 1\n', '.lockkeeper/keys.json': '{}', 'node_modules/x/index.js': '', 'state/.gitignore': '*\n', 'state/keys.json': '{}' });
     expect(await filesAt('f'.repeat(40))).toEqual({ 'infra/main.tf': 'a = 1\n' });
   });
 
-  it('are refused for a commit that git does not know, and for what reads as an option', async () => {
+  it('are refused for an unknown commit or one that looks like an option', async () => {
     git('init', '--quiet', '--initial-branch', 'main');
     commit({ 'main.tf': '' });
     const host = gitCodeHost(folder);

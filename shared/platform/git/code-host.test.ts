@@ -52,7 +52,7 @@ async function problemOf(asked: Promise<unknown>): Promise<LockkeeperError['prob
 }
 
 describe('the policy of a folder', () => {
-  it('is that of the default branch, whatever it is called and whatever is checked out', async () => {
+  it('comes from the default branch regardless of the checkout', async () => {
     const folder = made('repository', 'master');
     commit(folder, { 'lockkeeper.yaml': strict });
     git(folder, 'checkout', '--quiet', '-b', 'feat');
@@ -60,7 +60,7 @@ describe('the policy of a folder', () => {
     expect(await isStrict(policyIn(folder, 'master'))).toBe(true);
   });
 
-  it('is found in a checkout that has the branch of the remote alone, and no branch of its own', async () => {
+  it('is found with only a remote-tracking branch', async () => {
     const origin = made('origin');
     commit(origin, { 'lockkeeper.yaml': strict });
     git(top, 'clone', '--quiet', origin, 'clone');
@@ -70,7 +70,7 @@ describe('the policy of a folder', () => {
     expect(await isStrict(policyIn(clone))).toBe(true);
   });
 
-  it('is the one everybody agreed on: a commit that lies on this machine alone does not loosen it, and an old branch does not hide it', async () => {
+  it('prefers the remote branch to unpushed or stale local commits', async () => {
     const origin = made('origin');
     commit(origin, { 'lockkeeper.yaml': strict });
     git(top, 'clone', '--quiet', origin, 'clone');
@@ -79,7 +79,7 @@ describe('the policy of a folder', () => {
     expect(await isStrict(policyIn(clone))).toBe(true);
   });
 
-  it('is asked of the only remote there is, whatever it is called', async () => {
+  it('uses the only remote regardless of its name', async () => {
     const origin = made('origin');
     commit(origin, { 'lockkeeper.yaml': strict });
     git(top, 'clone', '--quiet', '--origin', 'upstream', origin, 'clone');
@@ -89,7 +89,7 @@ describe('the policy of a folder', () => {
     expect(await isStrict(policyIn(clone))).toBe(true);
   });
 
-  it('cannot be read where the default branch was not fetched: nothing runs, and it says what to do', async () => {
+  it('fails with a hint if the default branch was not fetched', async () => {
     const origin = made('origin');
     commit(origin, { 'lockkeeper.yaml': strict });
     git(origin, 'checkout', '--quiet', '-b', 'feat');
@@ -99,7 +99,7 @@ describe('the policy of a folder', () => {
     expect(problem.message).toContain('git fetch origin main:refs/remotes/origin/main');
   });
 
-  it('cannot be read where a commit is checked out with no branch and no remote: what it holds may be anybody’s', async () => {
+  it('fails on a detached HEAD with no branch or remote', async () => {
     const folder = made('repository');
     commit(folder, { 'lockkeeper.yaml': 'version: 1\n' });
     git(folder, 'checkout', '--quiet', '--detach');
@@ -107,7 +107,7 @@ describe('the policy of a folder', () => {
     expect((await problemOf(policyIn(folder))).code).toBe('GIT_FAILED');
   });
 
-  it('is what is checked out where there is neither such a branch nor a remote: nobody else has a say there', async () => {
+  it('comes from HEAD if there is no default branch or remote', async () => {
     const folder = made('repository', 'trunk');
     commit(folder, { 'lockkeeper.yaml': strict });
     expect(await isStrict(policyIn(folder))).toBe(true);
@@ -119,7 +119,7 @@ describe('the policy of a folder', () => {
     expect(await isStrict(policyIn(join(top, 'plain')))).toBe(false);
   });
 
-  it('is never the default one because git fails', async () => {
+  it('never falls back to the default when git fails', async () => {
     const folder = made('repository');
     commit(folder, { 'lockkeeper.yaml': strict });
     rmSync(join(folder, '.git', 'objects'), { recursive: true });
@@ -129,9 +129,9 @@ describe('the policy of a folder', () => {
   });
 
   it.each([
-    ['a folder', { 'lockkeeper.yaml/inside': strict }, 'is no file'],
+    ['a folder', { 'lockkeeper.yaml/inside': strict }, 'must be a regular file'],
     ['lockkeeper.yml', { 'lockkeeper.yml': strict }, 'lockkeeper.yml'],
-  ])('is invalid, not absent, where %s stands in its place', async (_, files, says) => {
+  ])('is invalid when replaced by %s', async (_, files, says) => {
     const folder = made('repository');
     commit(folder, files);
     const problem = await problemOf(policyIn(folder));
@@ -139,7 +139,7 @@ describe('the policy of a folder', () => {
     expect(problem.message).toContain(says);
   });
 
-  it('is invalid where a repository of its own stands in its place', async () => {
+  it('is invalid when replaced by a submodule', async () => {
     const inner = made('inner');
     commit(inner, { a: '' });
     const folder = made('repository');
@@ -148,7 +148,7 @@ describe('the policy of a folder', () => {
     expect((await problemOf(policyIn(folder))).code).toBe('POLICY_INVALID');
   });
 
-  it('is that of lockkeeper.yaml where both names are there', async () => {
+  it('prefers lockkeeper.yaml if both names exist', async () => {
     const folder = made('repository');
     commit(folder, { 'lockkeeper.yaml': strict, 'lockkeeper.yml': 'version: 1\n' });
     expect(await isStrict(policyIn(folder))).toBe(true);
@@ -156,7 +156,7 @@ describe('the policy of a folder', () => {
 });
 
 describe('a file in git', () => {
-  it('is given byte for byte, from wherever in the repository it is asked', async () => {
+  it('is read exactly from any subdirectory', async () => {
     const folder = made('repository');
     const sha = commit(folder, { 'a/ü :(top)*.bin': '\u0000\uD83D\uDE00\r\n' });
     const bytes = Buffer.from('\u0000\uD83D\uDE00\r\n');
@@ -166,7 +166,7 @@ describe('a file in git', () => {
     expect(await gitCodeHost(folder).file(repository, 'b', sha)).toBeUndefined();
   });
 
-  it('is not said to be absent at a commit that git does not know, and a commit is never an option', async () => {
+  it('fails for an unknown commit or one that looks like an option', async () => {
     const folder = made('repository');
     commit(folder, {});
     expect((await problemOf(gitCodeHost(folder).file(repository, 'a', '0'.repeat(40)))).code).toBe('GIT_FAILED');
@@ -175,14 +175,14 @@ describe('a file in git', () => {
 });
 
 describe('branches and history in git', () => {
-  it('tell the tip of a branch of this machine, and nothing of one that is gone', async () => {
+  it("return a local branch's tip, or nothing if deleted", async () => {
     const folder = made('repository');
     const sha = commit(folder, {});
     expect(await gitCodeHost(folder).branchTip(repository, 'main')).toBe(sha);
     expect(await gitCodeHost(folder).branchTip(repository, 'gone')).toBeUndefined();
   });
 
-  it('tell how commits follow each other, and nothing of those that git does not know', async () => {
+  it('return ancestry, or unknown for missing commits', async () => {
     const folder = made('repository');
     const first = commit(folder, { a: '1' });
     const second = commit(folder, { a: '2' });

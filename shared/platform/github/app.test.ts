@@ -5,13 +5,13 @@ import { githubSend } from './send.ts';
 
 const { privateKey } = generateKeyPairSync('rsa', {
   modulusLength: 2048,
-  // As GitHub hands it out.
+  // The key format that GitHub issues.
   privateKeyEncoding: { type: 'pkcs1', format: 'pem' },
   publicKeyEncoding: { type: 'spki', format: 'pem' },
 });
 const clock = { now: () => Date.parse('2026-03-01T12:00:00Z'), sleep: async () => undefined };
 
-/** The app, in front of a GitHub that answers these bodies by path. */
+/** An App client with scripted responses by path. */
 function asking(answers: Readonly<Record<string, unknown>>) {
   const asked: { path: string; authorization: string }[] = [];
   const fetched: typeof fetch = async (input, init) => {
@@ -25,7 +25,7 @@ function asking(answers: Readonly<Record<string, unknown>>) {
   return { asked, app: githubApp({ appId: '7', privateKey }, githubSend({ baseUrl: 'https://github.example', clock, fetch: fetched })) };
 }
 
-it('asks as the app, with a key as GitHub hands it out, and reads what it is told', async () => {
+it('authenticates as the App and parses its configuration', async () => {
   const { asked, app } = asking({
     '/app': { id: 7, slug: 'lockkeeper-acme', permissions: { checks: 'write' }, events: ['push'], name: 'x' },
     '/app/hook/config': { url: 'https://a.example', content_type: 'json', secret: '********', insecure_ssl: '0' },
@@ -39,12 +39,12 @@ it('asks as the app, with a key as GitHub hands it out, and reads what it is tol
   expect(String(claims.iss)).toBe('7');
 });
 
-it('takes a webhook that was never set up, and the number that older answers have for SSL', async () => {
+it('accepts an unconfigured webhook and a numeric insecure_ssl', async () => {
   const { app } = asking({ '/app/hook/config': { insecure_ssl: 0 } });
   expect(await app.hook()).toEqual({ insecure_ssl: '0' });
 });
 
-it('says that GitHub refused, and that its answer makes no sense', async () => {
+it('reports rejected requests and invalid responses', async () => {
   await expect(asking({}).app.describe()).rejects.toMatchObject({ code: 'PROVIDER_NOT_FOUND' });
   await expect(asking({ '/app': { slug: 7 } }).app.describe()).rejects.toMatchObject({ code: 'CODE_HOST' });
 });

@@ -70,14 +70,14 @@ describe('logging in as an app', () => {
     ]);
   });
 
-  it('asks for a new token in the last minute of the old one', async () => {
+  it('renews a token in its last minute', async () => {
     await host.branchTip(repository, 'main');
     clock.advance(3_600_000 - 59_000);
     await host.branchTip(repository, 'main');
     expect(sim.requests({ provider: 'github' }).filter(({ path }) => path.endsWith('/access_tokens'))).toHaveLength(2);
   });
 
-  it('asks for a new token once when the kept one is refused', async () => {
+  it('renews a rejected token once', async () => {
     await host.branchTip(repository, 'main');
     sim.control.rule({ provider: 'github', on: 'GET /repos/*/*/git/**', fail: { status: 401, message: 'Bad credentials' } });
     expect(await host.branchTip(repository, 'main')).toBe(demo.mainCommit);
@@ -101,7 +101,7 @@ describe('logging in as an app', () => {
 });
 
 describe('reading a repository', () => {
-  it('tells its id, its names and its default branch, and nothing of one that is not there', async () => {
+  it('returns its id, names and default branch, or nothing if missing', async () => {
     expect(await host.repository({ ...repository, defaultBranch: 'told-otherwise' })).toEqual(repository);
     sim.control.rule({ provider: 'github', on: 'GET /repos/acme/storefront', fail: { status: 404 } });
     expect(await host.repository(repository)).toBeUndefined();
@@ -119,14 +119,14 @@ describe('reading a repository', () => {
     expect(await host.file(repository, 'release.plan.yaml', sha)).toHaveLength(text.length);
   });
 
-  it('gives nothing for a file that is not there, tells a folder from that, and refuses a commit that GitHub does not know', async () => {
+  it('distinguishes a missing file, a directory and an unknown commit', async () => {
     const { sha } = openPullRequest({ 'folder/file': '' });
     expect(await host.file(repository, 'release.plan.yaml', sha)).toBeUndefined();
     expect(await host.file(repository, 'folder', sha)).toBe('not-a-file');
     expect(await problemOf(host.file(repository, 'release.plan.yaml', '0'.repeat(40)))).toMatchObject({ code: 'PROVIDER_NOT_FOUND' });
   });
 
-  it('tells an open pull request, a closed one, and none', async () => {
+  it('distinguishes open, closed and missing pull requests', async () => {
     const { number, sha } = openPullRequest();
     expect(await host.pullRequest(repository, number)).toEqual({
       number,
@@ -140,14 +140,14 @@ describe('reading a repository', () => {
     expect(await host.pullRequest(repository, 999)).toBeUndefined();
   });
 
-  it('tells a fork [SEC-2]', async () => {
+  it('detects a fork [SEC-2]', async () => {
     const fork = { owner: 'stranger', name: 'storefront' };
     const { sha } = sim.control.edit('github.forkPush', { fork, branch: 'feat/x', files: { a: '' } });
     const { number } = sim.control.edit('github.open', { branch: 'feat/x', fork, sha });
     expect((await host.pullRequest(repository, number))?.head.fork).toBe(true);
   });
 
-  it('lists the open pull requests whose head is a commit, and no others that bring it', async () => {
+  it('lists only open pull requests whose head is the commit', async () => {
     const { number, sha } = openPullRequest();
     expect((await host.pullRequestsAt(repository, sha)).map((pull) => pull.number)).toEqual([number]);
     sim.control.edit('github.push', { branch: 'feat/checkout', files: { more: '' } });
@@ -164,7 +164,7 @@ describe('reading a repository', () => {
     expect(sim.state().github.repositories[0]?.comments.map(({ body }) => body)).toEqual([`${marker} hello`]);
   });
 
-  it('knows the pull request that was merged as a commit, and that a commit came by itself', async () => {
+  it("finds a commit's merged pull request, if any", async () => {
     const { number, sha } = openPullRequest();
     expect(await host.mergedPullRequest(repository, sha)).toBeUndefined();
     const merge = sim.control.edit('github.merge', { number }).sha;
@@ -199,7 +199,7 @@ describe('reading a repository', () => {
     expect(await host.branchTip(repository, 'feat/checkout')).toBeUndefined();
   });
 
-  it('knows the tip of the default branch, under its new name too, and never takes one it cannot see for a branch without a policy', async () => {
+  it('follows a renamed default branch and fails if it is missing', async () => {
     expect(await host.defaultTip(repository)).toBe(demo.mainCommit);
     expect(await host.defaultTip({ ...repository, defaultBranch: 'as-it-was-called' })).toBe(demo.mainCommit);
     sim.control.edit('github.deleteBranch', { branch: 'main' });
@@ -212,14 +212,14 @@ describe('reading a repository', () => {
   });
 
   it.each([
-    ['a folder', { 'lockkeeper.yaml/inside': '' }, 'is no file'],
-    ['the other ending', { 'lockkeeper.yml': 'version: 1\n' }, 'rename it to lockkeeper.yaml'],
-  ])('refuses a policy in %s, which no default stands in for', async (_, files, says) => {
+    ['a folder', { 'lockkeeper.yaml/inside': '' }, 'must be a regular file'],
+    ['the other ending', { 'lockkeeper.yml': 'version: 1\n' }, 'Rename it to lockkeeper.yaml'],
+  ])('rejects a policy in %s without using the default', async (_, files, says) => {
     sim.control.edit('github.push', { branch: 'main', files });
     expect(await problemOf(loadPolicy({ codeHost: host }, repository))).toMatchObject({ code: 'POLICY_INVALID', message: expect.stringContaining(says) });
   });
 
-  it('knows how a commit stands to another', async () => {
+  it('compares commit ancestry', async () => {
     const { sha } = openPullRequest();
     const other = sim.control.edit('github.push', { branch: 'other', files: { b: '' } }).sha;
     expect(await host.ancestry(repository, sha, sha)).toBe('same');
@@ -230,8 +230,8 @@ describe('reading a repository', () => {
   });
 });
 
-describe('people of a repository', () => {
-  it('may do what their role says now, whatever the case of their name', async () => {
+describe('repository users', () => {
+  it('have their current role, with case-insensitive logins', async () => {
     expect(await Promise.all(['kim', 'Robin', 'alex'].map((login) => host.permission(repository, login)))).toEqual(['write', 'maintain', 'admin']);
     sim.control.edit('github.role', { login: 'robin', role: 'triage' });
     expect(await host.permission(repository, 'robin')).toBe('triage');
@@ -239,19 +239,19 @@ describe('people of a repository', () => {
     expect(await host.permission(repository, 'robin')).toBe('none');
   });
 
-  it('of a role that an organization made may do what GitHub says it is worth', async () => {
+  it('get the base permission of a custom role', async () => {
     sim.control.edit('github.role', { login: 'robin', role: 'release captain' });
     expect(await host.permission(repository, 'robin')).toBe('write');
   });
 
-  it('whom GitHub does not know may do nothing; where GitHub fails, nothing is said', async () => {
+  it('have no permission if unknown; a GitHub failure throws', async () => {
     expect(await host.permission(repository, 'nobody')).toBe('none');
     expect(await host.permission(repository, 'a/../b')).toBe('none');
     sim.control.rule({ provider: 'github', on: 'GET /repos/*/*/collaborators/**', fail: { status: 403, message: 'Resource not accessible by integration' } });
     expect(await problemOf(host.permission(repository, 'alex'))).toMatchObject({ code: 'PROVIDER_AUTH' });
   });
 
-  it('are in a team, or in one below it, once they have accepted; nobody is in a team there is not', async () => {
+  it('are team members directly or through a child team, once accepted', async () => {
     sim.control.edit('github.team', { team: 'releases', login: 'Robin', state: 'active' });
     sim.control.edit('github.team', { team: 'releases', login: 'kim', state: 'pending' });
     sim.control.edit('github.team', { team: 'on-call', parent: 'releases', login: 'alex', state: 'active' });
@@ -266,7 +266,7 @@ describe('people of a repository', () => {
     expect(await inReleases('robin')).toBe(false);
   });
 
-  it('are in a team nobody is let see where the app may not read members; a GitHub that does not answer says nothing of them', async () => {
+  it('have hidden membership without the Members permission; a GitHub failure throws', async () => {
     const [forbidden, down] = [{ status: 403, message: 'Resource not accessible by integration' }, { status: 503 }];
     sim.control.rule({ provider: 'github', on: 'GET /orgs/**', fail: forbidden });
     expect(await host.inTeam(repository, 'acme/releases', 'robin')).toBe('hidden');
@@ -274,7 +274,7 @@ describe('people of a repository', () => {
     expect((await problemOf(host.inTeam(repository, 'acme/releases', 'robin'))).code).toMatch(/^PROVIDER_/);
   });
 
-  it('wrote and committed a commit, but for GitHub itself and addresses that are nobody’s', async () => {
+  it('count as commit authors, except web-flow and unlinked addresses', async () => {
     const by = (author: string | null, committer: string | null) => sim.control.edit('github.push', { branch: 'x', author, committer }).sha;
     expect(await host.authorsOf(repository, by('kim', 'robin'))).toEqual(['kim', 'robin']);
     expect(await host.authorsOf(repository, by('kim', 'kim'))).toEqual(['kim']);
@@ -304,7 +304,7 @@ describe('the comment', () => {
     expect(await surfaces().upsertComment(repository, number, marker, body('two'))).toBe(id);
   });
 
-  it('of somebody who quotes ours is left alone [SEC-36]', async () => {
+  it("is not confused with a user's quote of it [SEC-36]", async () => {
     const { number } = openPullRequest();
     sim.control.edit('github.comment', { number, body: `> ${body('quoted')}`, author: 'kim' });
     sim.control.edit('github.comment', { number, body: body('another app'), author: 'other[bot]' });
@@ -312,7 +312,7 @@ describe('the comment', () => {
     expect(bodies()?.map((comment) => comment.author)).toEqual(['kim', 'other[bot]', 'lockkeeper[bot]']);
   });
 
-  it('that somebody deleted is written again', async () => {
+  it('is recreated after deletion', async () => {
     const { number } = openPullRequest();
     const id = await surfaces().upsertComment(repository, number, marker, body('one'));
     sim.control.edit('github.deleteComment', { id });
@@ -320,21 +320,21 @@ describe('the comment', () => {
     expect(bodies()).toEqual([{ id: next, author: 'lockkeeper[bot]', body: body('two') }]);
   });
 
-  it('whose create got no answer is found, not made twice', async () => {
+  it('is not duplicated after a lost create response', async () => {
     const { number } = openPullRequest();
     sim.control.rule({ provider: 'github', on: 'POST /repos/*/*/issues/*/comments', drop: true });
     const id = await surfaces().upsertComment(repository, number, marker, body('one'));
     expect(bodies()).toEqual([{ id, author: 'lockkeeper[bot]', body: body('one') }]);
   });
 
-  it('whose create never arrived fails as it failed', async () => {
+  it('reports the original error if the create never arrived', async () => {
     const { number } = openPullRequest();
     sim.control.rule({ provider: 'github', on: 'POST /repos/*/*/issues/*/comments', reset: true });
     expect(await problemOf(surfaces().upsertComment(repository, number, marker, body('one')))).toMatchObject({ code: 'PROVIDER_TRANSIENT' });
     expect(bodies()).toEqual([]);
   });
 
-  it('under a token that may not say whose it is, is looked for among those of bots', async () => {
+  it('is searched among bot comments when using a workflow token', async () => {
     const withToken = hostWith({ credentials: { token: 'ghs_of_a_workflow' } });
     const { number } = openPullRequest();
     sim.control.edit('github.comment', { number, body: `> ${body('quoted')}`, author: 'kim' });
@@ -371,13 +371,13 @@ describe('the check run', () => {
     expect(await surfaces().upsertCheck(repository, done(sha))).toBe(id);
   });
 
-  it('whose known id is gone is made again', async () => {
+  it('is recreated if its id no longer exists', async () => {
     const { sha } = openPullRequest();
     const id = await surfaces().upsertCheck(repository, open(sha), 12345);
     expect(checks()?.map((check) => check.id)).toEqual([id]);
   });
 
-  it('whose create got no answer is found, not made twice', async () => {
+  it('is not duplicated after a lost create response', async () => {
     const { sha } = openPullRequest();
     sim.control.rule({ provider: 'github', on: 'POST /repos/*/*/check-runs', drop: true });
     const id = await surfaces().upsertCheck(repository, open(sha));
@@ -385,7 +385,7 @@ describe('the check run', () => {
   });
 });
 
-describe('when GitHub is not at its best', () => {
+describe('GitHub failures', () => {
   const tip = 'GET /repos/*/*/git/ref/**';
 
   it('repeats a read after 503 and after a broken connection', async () => {
@@ -395,7 +395,7 @@ describe('when GitHub is not at its best', () => {
     expect(clock.slept).toHaveLength(2);
   });
 
-  it('waits two seconds in place, a write too, since a limited request did nothing', async () => {
+  it('waits out a two-second rate limit, including for writes', async () => {
     const { number } = openPullRequest();
     sim.control.rule({
       provider: 'github',
@@ -406,7 +406,7 @@ describe('when GitHub is not at its best', () => {
     expect(clock.slept).toEqual([2_000]);
   });
 
-  it('hands a longer wait back with the instant to come back', async () => {
+  it('returns a retry time for longer limits', async () => {
     sim.control.rule({ provider: 'github', on: tip, fail: { status: 429, retryAfter: 30 } });
     const now = clock.now();
     expect(await problemOf(host.branchTip(repository, 'main'))).toMatchObject({ code: 'PROVIDER_AGAIN', details: { at: now + 30_000, status: 429 } });
@@ -430,7 +430,7 @@ describe('when GitHub is not at its best', () => {
     expect(await problemOf(limited.branchTip(repository, 'main'))).toMatchObject({ code: 'PROVIDER_AGAIN', details: { at: now + 90_000 } });
   });
 
-  it('takes any other 403 for what it is', async () => {
+  it('does not treat other 403s as rate limits', async () => {
     sim.control.rule({ provider: 'github', on: tip, fail: { status: 403, message: 'Resource not accessible by integration' } });
     expect(await problemOf(host.branchTip(repository, 'main'))).toMatchObject({
       code: 'PROVIDER_AUTH',
@@ -438,7 +438,7 @@ describe('when GitHub is not at its best', () => {
     });
   });
 
-  it.each(['html', 'truncated', 'empty', 'shape', 'null'] as const)('calls %s nonsense', async (nonsense) => {
+  it.each(['html', 'truncated', 'empty', 'shape', 'null'] as const)('rejects %s as an invalid response', async (nonsense) => {
     sim.control.rule({ provider: 'github', on: tip, nonsense });
     expect(await problemOf(host.branchTip(repository, 'main'))).toMatchObject({ code: 'CODE_HOST' });
   });
@@ -476,20 +476,20 @@ describe('the files of a commit', () => {
       .filter((name) => name !== '')
       .map((name) => name.replace(/^[^/]+\//, ''));
 
-  it('come from another host, to which the token of the App is not shown [SEC-42]', async () => {
+  it('are downloaded without sending the App token to the other host [SEC-42]', async () => {
     const { sha } = openPullRequest({ 'release.plan.yaml': 'version: 1\n', 'infra/main.tf': '' });
     expect(namesIn(await host.archive(repository, sha))).toEqual(expect.arrayContaining(['infra/main.tf', 'release.plan.yaml']));
     const [asked, had] = sim.requests({ provider: 'github' }).slice(-2);
     expect([asked?.path, had?.path]).toEqual([`${base}/tarball/${sha}`, `/codeload/acme/storefront/legacy.tar.gz/${sha}`]);
   });
 
-  it('are found where the repository has another name by now', async () => {
+  it('are found after a repository rename', async () => {
     const { sha } = openPullRequest({ 'infra/main.tf': '' });
     sim.control.edit('github.rename', { name: 'shop' });
     expect(namesIn(await host.archive(repository, sha))).toContain('infra/main.tf');
   });
 
-  it('are refused when there is more than can be held, and the address with its token is in no error', async () => {
+  it('are refused above the size limit without leaking the download URL', async () => {
     const more = Buffer.alloc(1024 * 1024);
     const answers = (body: () => Response) =>
       (async (url: string | URL | Request, init?: RequestInit) => (String(url).includes('codeload') ? body() : fetch(url, init))) as typeof fetch;
@@ -502,7 +502,7 @@ describe('the files of a commit', () => {
     expect(inspect(failed, { depth: 9, showHidden: true })).not.toContain('once-');
   });
 
-  it('are not asked for at a place that is not encrypted', async () => {
+  it('are not downloaded over plain HTTP', async () => {
     const leads = (async (url: string | URL | Request, init?: RequestInit) =>
       String(url).includes('/tarball/')
         ? new Response(null, { status: 302, headers: { location: 'http://files.example/x' } })
@@ -552,12 +552,12 @@ describe('the authors of a merged commit', () => {
     return sim.control.edit('github.open', { branch: author, author }).number;
   }
 
-  it('include whoever opened and merged its pull request', async () => {
+  it('include the users who opened and merged its pull request', async () => {
     const { sha } = sim.control.edit('github.merge', { number: openAs('mona'), author: 'robin' });
     expect((await host.authorsOf(repository, sha)).toSorted()).toEqual(['kim', 'mona', 'robin']);
   });
 
-  it('include nobody from an earlier merge group', async () => {
+  it('exclude earlier merge groups', async () => {
     sim.control.edit('github.enqueue', { number: openAs('ada'), by: 'alex' });
     sim.control.edit('github.mergeQueue', { minutesAgo: 5 });
     sim.control.edit('github.enqueue', { number: openAs('mona'), by: 'robin' });

@@ -46,19 +46,19 @@ describe('deliveries of the App’s webhook', () => {
     sim.control.set({ github: { pageSize: 100 } });
   });
 
-  it('are asked for again by id, as the app itself', async () => {
+  it('are redelivered by id with App authentication', async () => {
     const [newest] = await all(deliveriesOf().since(0));
     await deliveriesOf().redeliver(String(newest?.id));
     expect(sim.requests({ provider: 'github' }).at(-1)).toMatchObject({ method: 'POST', path: `/app/hook/deliveries/${newest?.id}/attempts` });
   });
 
-  it('keep ids that a number of JSON’s would round', async () => {
+  it('preserve 64-bit ids', async () => {
     const wide = '[{"id": 9007199254740993, "guid": "g", "delivered_at": "2026-01-01T00:00:00Z", "status_code": 502}]';
     const answering: typeof fetch = async () => new Response(wide, { headers: { 'content-type': 'application/json' } });
     expect(await all(deliveriesOf(answering).since(0))).toMatchObject([{ id: '9007199254740993', guid: 'g' }]);
   });
 
-  it('are told to no holder of a token', () => {
+  it('are unavailable with token authentication', () => {
     expect(githubCodeHost({ baseUrl: sim.urls.github, clock: manualClock(Date.now()), credentials: { token: 't' } }).deliveries).toBeUndefined();
   });
 });

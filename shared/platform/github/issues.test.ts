@@ -28,7 +28,7 @@ afterEach(() => sim.stop());
 const problemOf = (promise: Promise<unknown>) => promise.then(() => undefined, asProblem);
 
 describe('issues at GitHub', () => {
-  it('are made with a label, found by it and their first line, and written', async () => {
+  it('are created, found by label and marker, and updated', async () => {
     const { number } = await issues.create(repository, made);
     expect(await issues.find(repository, 'lockkeeper', rootPattern)).toMatchObject([{ number, open: true, title: 'Dashboard', body: made.body }]);
     expect(await issues.write(repository, number, { body: `${rootMarker}\nbye`, title: 'Another', open: false })).toBe(true);
@@ -36,39 +36,42 @@ describe('issues at GitHub', () => {
     expect(await issues.find(repository, 'another', rootPattern)).toEqual([]);
   });
 
-  it('made when the answer was lost are found, and not made twice', async () => {
+  it('are not duplicated after a lost create response', async () => {
     sim.control.rule({ provider: 'github', on: 'POST /repos/*/*/issues', drop: true });
     const { number } = await issues.create(repository, made);
     expect((await issues.find(repository, 'lockkeeper', rootPattern)).map((one) => one.number)).toEqual([number]);
   });
 
-  it('read with the line ends of a browser have ours', async () => {
+  it('have CRLF normalized', async () => {
     const { number } = await issues.create(repository, made);
     sim.control.edit('github.editIssue', { number, body: `${rootMarker}\r\nhello\r\n` });
     expect((await issues.read(repository, number))?.body).toBe(`${rootMarker}\nhello\n`);
   });
 
-  it('that were deleted are none', async () => {
+  it('are undefined after deletion', async () => {
     const { number } = await issues.create(repository, made);
     sim.control.edit('github.removeIssue', { number });
     expect(await issues.read(repository, number)).toBeUndefined();
     expect(await issues.write(repository, number, { body: 'x' })).toBe(false);
   });
 
-  it('that are turned off are said to be, as are those that the App may not write', async () => {
+  it('report disabled issues and missing permission', async () => {
     const { number } = await issues.create(repository, made);
     sim.control.edit('github.issues', { on: false });
-    expect(await problemOf(issues.read(repository, number))).toMatchObject({ code: 'ISSUES_OFF', message: 'In acme/storefront issues are turned off.' });
+    expect(await problemOf(issues.read(repository, number))).toMatchObject({
+      code: 'ISSUES_OFF',
+      message: 'Cannot use issues in acme/storefront: issues are turned off.',
+    });
     expect(await problemOf(issues.create(repository, made))).toMatchObject({ code: 'ISSUES_OFF' });
     sim.control.edit('github.issues', { on: true });
     sim.control.rule({ provider: 'github', on: 'PATCH /repos/*/*/issues/*', fail: { status: 403, message: 'Resource not accessible by integration' } });
     expect(await problemOf(issues.write(repository, number, { body: 'x' }))).toMatchObject({
       code: 'ISSUES_OFF',
-      message: 'In acme/storefront the GitHub App may not write issues.',
+      message: 'Cannot use issues in acme/storefront: the GitHub App lacks permission to write issues.',
     });
   });
 
-  it('tell who made each state of the body, the newest first, page after page', async () => {
+  it('list edits and editors across pages, newest first', async () => {
     const { number } = await issues.create(repository, made);
     expect(await issues.edits(repository, number)).toEqual([]);
     for (let count = 0; count < 45; count += 1)
@@ -79,7 +82,7 @@ describe('issues at GitHub', () => {
     expect(edits.at(-1)).toMatchObject({ by: { login: 'lockkeeper[bot]', type: 'Bot', ours: true }, body: made.body });
   });
 
-  it('whose history GitHub does not tell are an error, never an empty history', async () => {
+  it('fail if the edit history is unavailable', async () => {
     const { number } = await issues.create(repository, made);
     sim.control.rule({ provider: 'github', on: 'POST /graphql', fail: { status: 502, message: 'later' }, times: 9 });
     expect(await problemOf(issues.edits(repository, number))).toMatchObject({ code: 'PROVIDER_TRANSIENT' });

@@ -28,8 +28,8 @@ function source(scheme: 'doppler' | 'op', more: Record<string, string> = {}, tim
   return commandSource(scheme, { environment: { PATH: folder, HOME: folder, ...more }, timeoutMs, redactor });
 }
 
-describe('a secret that a command knows', () => {
-  test('is asked for without a shell: each part of the reference is one argument [SEC-27]', async () => {
+describe('a secret from a CLI', () => {
+  test('is requested with separate arguments and no shell [SEC-27]', async () => {
     install('doppler', 'process.stdout.write(JSON.stringify(process.argv.slice(2)))');
     install('op', 'process.stdout.write(JSON.stringify(process.argv.slice(2)))');
     expect(await source('doppler').resolve('preview', doppler)).toEqual({
@@ -42,7 +42,7 @@ describe('a secret that a command knows', () => {
     });
   });
 
-  test('loses one line end, and no more', async () => {
+  test('has exactly one trailing newline removed', async () => {
     install('doppler', String.raw`process.stdout.write('two\nlines\n\n')`);
     expect(await source('doppler').resolve('preview', doppler)).toEqual({ found: true, value: 'two\nlines\n' });
   });
@@ -59,19 +59,19 @@ describe('a secret that a command knows', () => {
   });
 });
 
-describe('a secret that a command does not give', () => {
+describe('a failing secret CLI', () => {
   const why = async (found: ReturnType<ReturnType<typeof source>['resolve']>) => {
     const answer = await found;
     return answer.found ? undefined : answer.why;
   };
 
-  test('because it is missing, or may not be executed, is told in different words', async () => {
+  test('distinguishes a missing command from a non-executable one', async () => {
     expect(await why(source('op').resolve('preview', op))).toMatch(/op is not installed/);
     install('op', '', 0o644);
-    expect(await why(source('op').resolve('preview', op))).toMatch(/op was found and cannot be executed/);
+    expect(await why(source('op').resolve('preview', op))).toMatch(/op cannot be executed/);
   });
 
-  test('because it failed says what the command said, without what it wrote or was signed in with (I1)', async () => {
+  test('reports stderr with its output and session tokens masked (I1)', async () => {
     install(
       'op',
       `process.stdout.write('half-a-secret'); process.stderr.write('no item with half-a-secret for ' + process.env.OP_SESSION_acme); process.exitCode = 3`,
@@ -80,7 +80,7 @@ describe('a secret that a command does not give', () => {
     expect(said).toBe('the command op failed (exit 3): no item with [REDACTED] for [REDACTED]');
   });
 
-  test('because it hangs is killed when its time is up, and not started again for the next one', async () => {
+  test('is killed on timeout and not started again', async () => {
     install('doppler', `require('node:fs').appendFileSync('${folder}/starts', '.'); setInterval(() => {}, 1000)`);
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
     onTestFinished(() => void vi.useRealTimers());
@@ -88,16 +88,16 @@ describe('a secret that a command does not give', () => {
     const reason = why(hanging.resolve('preview', doppler));
     await expect.poll(() => readFileSync(join(folder, 'starts'), 'utf8')).toBe('.');
     vi.advanceTimersByTime(900_000);
-    expect(await reason).toMatch(/did not answer within 900 s and was stopped/);
-    expect(await why(hanging.resolve('preview', { ...doppler, name: 'OTHER' }))).toMatch(/did not answer/);
+    expect(await reason).toMatch(/timed out after 900 s/);
+    expect(await why(hanging.resolve('preview', { ...doppler, name: 'OTHER' }))).toMatch(/timed out/);
     expect(readFileSync(join(folder, 'starts'), 'utf8')).toBe('.');
   });
 
   test.each([
     ['gives too much', 'process.stdout.write("x".repeat(1024 * 1024 + 1))', /more than 1 MiB/],
-    ['gives nothing', String.raw`process.stdout.write('\n')`, /gave nothing/],
-    ['gives bytes', 'process.stdout.write(Buffer.from([0xff, 0xfe, 0x00]))', /is no text/],
-  ])('because it %s is told', async (_what, body, words) => {
+    ['gives nothing', String.raw`process.stdout.write('\n')`, /returned an empty value/],
+    ['gives bytes', 'process.stdout.write(Buffer.from([0xff, 0xfe, 0x00]))', /is not UTF-8 text/],
+  ])('is reported when it %s', async (_what, body, words) => {
     install('doppler', body);
     expect(await why(source('doppler').resolve('preview', doppler))).toMatch(words);
   });

@@ -12,7 +12,7 @@ afterEach(async () => {
   await endpoint.stop();
 });
 
-/** Answers by the name that is asked for; anything else is not there. */
+/** Responds by name. Unknown names are not found. */
 async function answering(answers: Record<string, { status?: number; body: unknown }>) {
   endpoint = await scriptedEndpoint(({ input }) => {
     const name = String(input['Name'] ?? input['SecretId']);
@@ -31,7 +31,7 @@ async function answering(answers: Record<string, { status?: number; body: unknow
 const refused = (__type: string) => ({ status: 400, body: { __type, message: 'no' } });
 
 describe('a parameter', () => {
-  test('is read, or it is said why not', async () => {
+  test('resolves or gives a reason', async () => {
     const { parameter } = await answering({
       '/app/key': { body: { Parameter: { Value: 'v' } } },
       '/app/none': { body: { Parameter: {} } },
@@ -39,11 +39,11 @@ describe('a parameter', () => {
     });
     expect(await parameter('/app/key')).toEqual({ found: true, value: 'v' });
     expect(await parameter('/app/none')).toEqual({ found: false, why: 'the parameter /app/none is empty' });
-    expect(await parameter('/app/no')).toEqual({ found: false, why: 'the parameter /app/no may not be read by this function' });
+    expect(await parameter('/app/no')).toEqual({ found: false, why: 'the parameter /app/no cannot be read: access denied' });
     expect(await parameter('/app/other')).toEqual({ found: false, why: 'the parameter /app/other does not exist' });
   });
 
-  test('is asked of a store that must answer', async () => {
+  test('throws if the service fails', async () => {
     const { parameter } = await answering({ x: refused('UnrecognizedClientException') });
     await expect(parameter('x')).rejects.toMatchObject({ code: 'STORE_UNREACHABLE' });
   });
@@ -63,10 +63,10 @@ describe('a secret by its own name', () => {
   });
 });
 
-test('what lies under the prefix for another environment or for Lockkeeper itself is not even asked for', async () => {
+test('secrets of other environments and of Lockkeeper are refused without a request', async () => {
   const { parameter, secret } = await answering({});
   for (const answer of [await secret('lockkeeper/sealing-key'), await secret('lockkeeper/production/KEY'), await parameter('/lockkeeper/production/KEY')]) {
-    expect(answer).toEqual({ found: false, why: expect.stringContaining('lockkeeper/preview/, where a plan may look') });
+    expect(answer).toEqual({ found: false, why: expect.stringContaining('this run can read only lockkeeper/preview/') });
   }
   expect(asked).toEqual([]);
 });

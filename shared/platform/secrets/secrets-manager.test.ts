@@ -16,7 +16,7 @@ async function clientThat(secrets: Record<string, { status?: number; body: unkno
 const text = (SecretString: string) => ({ body: { SecretString } });
 
 describe('a secret of a plan', () => {
-  test('lies under prefix, environment and name', async () => {
+  test('is read from prefix/environment/name', async () => {
     const source = secretsManagerSource(await clientThat({ 'lockkeeper/preview/STRIPE_KEY': text('sk_1') }), 'lockkeeper');
     expect(await source.resolve('preview', { scheme: 'env', name: 'STRIPE_KEY' })).toEqual({ found: true, value: 'sk_1' });
     expect(await source.resolve('production', { scheme: 'env', name: 'STRIPE_KEY' })).toEqual({
@@ -27,15 +27,15 @@ describe('a secret of a plan', () => {
 
   test.each([
     ['is empty', text('')],
-    ['holds bytes, not text', { body: { SecretBinary: 'AAAA' } }],
-    ['may not be read', { status: 400, body: { __type: 'AccessDeniedException', message: 'no' } }],
+    ['is binary, not text', { body: { SecretBinary: 'AAAA' } }],
+    ['cannot be read', { status: 400, body: { __type: 'AccessDeniedException', message: 'no' } }],
     ['is marked for deletion', { status: 400, body: { __type: 'InvalidRequestException', message: 'no' } }],
-  ])('that %s is not found, and it is said why', async (why, answer) => {
+  ])('that %s is unresolved with a reason', async (why, answer) => {
     const source = secretsManagerSource(await clientThat({ 'lockkeeper/preview/A': answer }), 'lockkeeper');
     expect(await source.resolve('preview', { scheme: 'env', name: 'A' })).toEqual({ found: false, why: expect.stringContaining(why) });
   });
 
-  test('is asked of a service that must answer', async () => {
+  test('throws if the service fails', async () => {
     const source = secretsManagerSource(
       await clientThat({ 'lockkeeper/preview/A': { status: 400, body: { __type: 'UnrecognizedClientException', message: 'no' } } }),
       'lockkeeper',
@@ -45,14 +45,14 @@ describe('a secret of a plan', () => {
 });
 
 describe('Lockkeeper’s own secrets', () => {
-  test('must be there', async () => {
+  test('are required', async () => {
     await expect(readSecret(await clientThat({}), 'lockkeeper/github-webhook')).rejects.toMatchObject({
       code: 'SECRET_UNRESOLVED',
       message: expect.stringContaining('lockkeeper/github-webhook does not exist'),
     });
   });
 
-  test('the two keys are read as the stack keeps them', async () => {
+  test('include both keys in the deployed format', async () => {
     const generated = (digit: string) => text(JSON.stringify({ id: '1', key: digit.repeat(64) }));
     const keys = await readKeys(await clientThat({ f: generated('a'), s: generated('b') }), { fingerprint: 'f', sealing: 's' });
     expect(keys.fingerprint.id).not.toBe(keys.sealing.id);

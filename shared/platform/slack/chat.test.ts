@@ -33,7 +33,7 @@ test('posts, edits, replies, and finds what it posted by the id of its block', a
   expect(await chat.find(channel, 'card', { since: 0, until: clock.now() - 10_000 })).toBeUndefined();
 });
 
-test('looks through all pages of the time in which it was posted, and through none of what a busy channel says later', async () => {
+test('searches all pages within the posting time window only', async () => {
   const { chat, clock, calls } = open();
   const place = await chat.post(channel, message('card'));
   for (let at = 0; at < 650; at += 1) await chat.post(channel, message(`other-${at}`));
@@ -45,13 +45,13 @@ test('looks through all pages of the time in which it was posted, and through no
   expect(calls).toHaveLength(7);
 });
 
-test('asks for its workspace once', async () => {
+test('caches the workspace id', async () => {
   const { chat, calls } = open();
   expect([await chat.team(), await chat.team()]).toEqual(['T0000ACME', 'T0000ACME']);
   expect(calls).toEqual(['auth.test']);
 });
 
-test('a workspace that could not be told is asked for again', async () => {
+test('retries a failed workspace lookup', async () => {
   const slack = fakeSlack(manualClock());
   slack.answer = () => ({ status: 200, body: { ok: false, error: 'fatal_error' } });
   expect((await problemFrom(slack.chat.team()))?.code).toBe('PROVIDER_TRANSIENT');
@@ -80,13 +80,13 @@ test.each([
   });
 });
 
-test('what Slack says in another tongue than its words is not repeated', async () => {
+test('does not echo an error that is not a Slack error code', async () => {
   const slack = fakeSlack(manualClock());
   slack.answer = () => ({ status: 200, body: { ok: false, error: `${fakeBotToken} is no token` } });
   expect((await problemFrom(slack.chat.post(channel, message('card'))))?.message).toBe('slack: chat.postMessage was refused: an unknown reason.');
 });
 
-test('a rate limit says when to come back, and a short one is waited out in place', async () => {
+test('waits out a short rate limit and returns a retry time for a long one', async () => {
   const clock = manualClock();
   const slack = fakeSlack(clock);
   slack.answer = () => ({ status: 429, body: { ok: false, error: 'ratelimited' }, headers: { 'retry-after': '30' } });
@@ -104,13 +104,13 @@ test('a post that may have happened is not repeated; an edit is', async () => {
   expect(slack.cards()).toHaveLength(1);
 });
 
-test('what never answers is given up', async () => {
+test('times out a hanging request', async () => {
   const slack = fakeSlack(manualClock());
   slack.answer = () => 'hang';
   expect((await problemFrom(slack.chat.post(channel, message('card'))))?.code).toBe('PROVIDER_TIMEOUT');
 });
 
-test('an answer that is none of Slack’s is no answer', async () => {
+test('rejects a malformed response', async () => {
   const slack = fakeSlack(manualClock());
   slack.answer = () => ({ status: 200, body: { ok: true } });
   expect((await problemFrom(slack.chat.post(channel, message('card'))))?.code).toBe('PROVIDER_RESPONSE');

@@ -1,9 +1,9 @@
 import { account, arn, region } from '../../../infra/local/template/place.ts';
 import type { RecordedRequest } from './recorder.ts';
 
-/** One right that somebody used or needed, as IAM sees it. */
+/** One permission that a request requires. */
 export interface AwsCall {
-  /** Entry of the function, or kind of the tool job, whose role is asked. */
+  /** The function or tool job whose role applies. */
   readonly caller: string;
   /** `dynamodb:PutItem` */
   readonly action: string;
@@ -18,10 +18,7 @@ export const apiId = 'a1b2c3d4e5';
 type Json = Record<string, unknown>;
 type Reader = (request: RecordedRequest, stateMachines: readonly string[]) => Omit<AwsCall, 'caller'>[];
 
-/**
- * The rights one request needs. A service or operation that this page does not know is an error: whoever starts to use one says here
- * what it asks of IAM.
- */
+/** Maps a request to IAM permissions. Throws for an unknown operation, so new ones must be added here. */
 export function callsOf(request: RecordedRequest, stateMachines: readonly string[] = []): AwsCall[] {
   const read = readers[request.service];
   if (read === undefined) throw new Error(`${request.caller} calls ${request.service}, of which the IAM test knows nothing`);
@@ -36,7 +33,7 @@ const readers: Readonly<Record<string, Reader>> = {
     return [{ action: `dynamodb:${operationOf(request)}`, resource: arn('dynamodb', `table/${String(body['TableName'])}${index}`), keys }];
   },
   sqs: (request) => {
-    // A batch is judged as its single operation.
+    // A batch requires the permission of its single operation.
     const action = `sqs:${operationOf(request).replace(/Batch$/, '')}`;
     return [plain(action, arn('sqs', String(jsonOf(request)['QueueUrl']).split('/').at(-1) ?? ''))];
   },
@@ -47,7 +44,7 @@ const readers: Readonly<Record<string, Reader>> = {
     (jsonOf(request)['Entries'] as Json[]).map((entry) => plain(`events:${operationOf(request)}`, busArn(String(entry['EventBusName'] ?? 'default')))),
   states: (request, stateMachines) => {
     const { stateMachineArn, executionArn } = jsonOf(request);
-    // A task token says nothing about its machine: the right is asked for on the machine that made it.
+    // IAM checks a task token against the state machine that issued it.
     const resources = [stateMachineArn, executionArn].filter((one) => typeof one === 'string');
     return (resources.length > 0 ? resources : stateMachines).map((resource) => plain(`states:${operationOf(request)}`, resource));
   },
@@ -77,10 +74,10 @@ const operationOf = (request: RecordedRequest): string => String(request.headers
 
 const busArn = (bus: string): string => (bus.startsWith('arn:') ? bus : arn('events', `event-bus/${bus}`));
 
-/** Secrets Manager ends a secret's ARN with a hyphen and six characters of its own; a policy sees the whole. */
+/** Secrets Manager appends a hyphen and six characters to the ARN, which policies must match. */
 const secretArn = (id: string): string => (id.startsWith('arn:') ? id : `arn:aws:secretsmanager:${region}:${account}:secret:${id}-AbCdEf`);
 
-/** A parameter's name may begin with `/`, of which its ARN has one. */
+/** Avoids a double slash in the ARN if the name starts with one. */
 const parameterArn = (name: string): string => (name.startsWith('arn:') ? name : arn('ssm', `parameter/${name.replace(/^\//, '')}`));
 
 /** The partition key the request is about. */
@@ -107,10 +104,10 @@ function s3Calls({ method, url, headers, status, caller }: RecordedRequest): Omi
   const object = `${whole}/${decodeURIComponent(rest.join('/'))}`;
   const version = searchParams.has('versionId') ? 'Version' : '';
   if (method === 'GET' || method === 'HEAD') {
-    // Without the right to list, S3 answers 403 where nothing is, and the code would not hear that it is absent; a tool job knows, and takes it for that.
+    // A missing key needs ListBucket to return 404. Tool jobs handle the 403 instead.
     return [plain(`s3:GetObject${version}`, object), ...(status === 404 && !caller.endsWith('-job') ? [plain('s3:ListBucket', whole)] : [])];
   }
-  // A put on condition of an ETag looks at the object that is there.
+  // An If-Match put also requires read permission.
   if (method === 'PUT') return [plain('s3:PutObject', object), ...(headers['if-match'] === undefined ? [] : [plain('s3:GetObject', object)])];
   throw new Error(`${caller} sends ${method} ${pathname} to S3, of which the IAM test knows nothing`);
 }

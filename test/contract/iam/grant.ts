@@ -17,7 +17,7 @@ export interface Grant {
 
 const many = <T extends z.ZodType>(one: T) => z.union([z.array(one), one.transform((value) => [value])]);
 
-/** Strict: an element of IAM that is not read here (NotAction, NotResource) would change what the statement means. */
+/** Strict, because ignoring NotAction or NotResource would change a statement's meaning. */
 const statement = z.strictObject({
   Sid: z.string().optional(),
   Effect: z.enum(['Allow', 'Deny']),
@@ -37,7 +37,7 @@ export interface Named {
   physical(logicalId: string): string;
 }
 
-/** Everything the role of each function, and of each kind of tool job, grants, one action and one resource pattern at a time. */
+/** Flattens each role into action and resource pairs. */
 export function grantsOf(named: Named): Grant[] {
   const functions = functionsOf(named.template).map(({ entry, properties }) => ({ entry: String(entry), id: properties.Role['Fn::GetAtt'][0] }));
   const jobs = jobsOf(named.template).map(({ entry, project }) => ({ entry, id: project.ServiceRole['Fn::GetAtt'][0] }));
@@ -52,7 +52,7 @@ export function grantsOf(named: Named): Grant[] {
   );
 }
 
-/** The projects of tool jobs, each under the name by which its jobs are known here. */
+/** CodeBuild projects by caller name. */
 export const jobsOf = (template: Template): { entry: string; id: string; project: z.infer<typeof projectShape> }[] =>
   Object.entries(template.Resources).flatMap(([id, { Type, Properties }]) => {
     if (Type !== 'AWS::CodeBuild::Project') return [];
@@ -66,7 +66,7 @@ const projectShape = z.looseObject({
   Environment: z.looseObject({ EnvironmentVariables: z.array(z.looseObject({ Name: z.string(), Value: z.unknown() })) }),
 });
 
-/** What AWS itself does with a function's role: its poller reads the queue, its runtime writes the log. */
+/** Calls that Lambda makes with a function's role: polling queues and writing logs. */
 export function callsOfPlatform(named: Named): AwsCall[] {
   const entries = new Map(functionsOf(named.template).map(({ id, entry }) => [id, String(entry)]));
   const polls = mappingsOf(named.template).flatMap(({ queue, reader }) =>
@@ -88,7 +88,7 @@ export const stateMachinesOf = (named: Named): string[] =>
 
 const pseudo: Readonly<Record<string, string>> = { 'AWS::Partition': 'aws', 'AWS::Region': region, 'AWS::AccountId': account };
 
-/** A resource of a statement as text. @throws Error for a function of CloudFormation that no role uses yet. */
+/** Resolves a statement's resource. @throws Error for an unsupported intrinsic. */
 function textOf(value: unknown, named: Named): string {
   if (typeof value === 'string') return value;
   const { Ref, 'Fn::GetAtt': attribute, 'Fn::Join': join } = value as { Ref?: string; 'Fn::GetAtt'?: [string, string]; 'Fn::Join'?: [string, unknown[]] };

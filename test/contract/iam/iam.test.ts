@@ -18,7 +18,7 @@ import { reasons } from './unused.ts';
 
 const hastyJob = fileURLToPath(new URL('./hasty-job.fixture.ts', import.meta.url));
 
-/** No emulator asks IAM. So every call of every function is recorded here, and put to the role that the template gives it. */
+/** Emulators do not enforce IAM, so this records every call and evaluates it against the template's roles. */
 let folder: string;
 let stage: EmulatorHarness;
 let recorder: Recorder;
@@ -37,7 +37,7 @@ beforeAll(async () => {
   grants = grantsOf(named);
   const machines = stateMachinesOf(named);
   const all = [...recorder.requests().flatMap((request) => callsOf(request, machines)), ...callsOfPlatform(named)];
-  // A call that was made a thousand times is judged once.
+  // Deduplicate calls before evaluating them.
   calls = [...new Map(all.map((call) => [JSON.stringify(call), call])).values()];
 }, 420_000);
 afterAll(async () => {
@@ -46,24 +46,24 @@ afterAll(async () => {
   await recorder?.stop();
 });
 
-describe('what the functions do to AWS', () => {
-  it('is seen for every one of them, and reaches the stack', () => {
+describe('AWS calls from functions', () => {
+  it('are recorded and forwarded for every function', () => {
     expect(recorder.failures()).toEqual([]);
     expect([...new Set(recorder.requests().map(({ caller }) => caller))].sort()).toEqual([...entries, 'plan-job', 'apply-job'].sort());
   });
 
-  it('is allowed by the role each of them has', () => {
+  it("are allowed by each function's role", () => {
     const denied = calls.filter((call) => !judge(grants, call).allowed);
     expect([...new Set(denied.map((call) => `${call.caller} ${call.action} ${call.resource}: it lacks ${missingStatement(call)}`))]).toEqual([]);
   });
 
-  it('uses every grant, or the grant has its reason [SEC-107]', () => {
+  it('use every grant, except documented ones [SEC-107]', () => {
     const used = new Set(calls.flatMap((call) => judge(grants, call).by));
     const unused = grants.filter((grant) => !used.has(grant)).map(nameOf);
     expect(unused.sort()).toEqual(Object.keys(reasons).sort());
   });
 
-  it('would be denied somewhere without any one of the grants in use: none says what another says already', () => {
+  it('have no redundant grants', () => {
     const used = new Set(calls.flatMap((call) => judge(grants, call).by));
     const missed = [...used].filter((grant) => {
       const rest = grants.filter((one) => one !== grant);
@@ -77,7 +77,7 @@ describe('what the functions do to AWS', () => {
 const nameOf = ({ entry, action, resource }: Grant): string =>
   `${entry} ${action} ${resource.replace(/^arn:aws:\w*:[\w-]*:\d*:/, '').replace(/[0-9A-Fa-f]{8}(?=$|[/:])/, '')}`;
 
-/** Tells each function and each kind of tool job an address of the recorder that is its own. */
+/** Gives each function and tool job its own recorder endpoint. */
 function throughRecorder(template: Template): Template {
   const jobs = jobsOf(template).map(({ entry, id, project }) => {
     const { EnvironmentVariables } = project.Environment;

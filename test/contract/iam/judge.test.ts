@@ -41,26 +41,26 @@ describe('a call', () => {
     expect(missingStatement(put())).toBe(`{"Effect":"Allow","Action":"dynamodb:PutItem","Resource":"${table}"}`);
   });
 
-  it('is denied by a denial, whatever allows it', () => {
+  it('is denied by an explicit deny despite any allow', () => {
     expect(judge([grant(), grant({ effect: 'Deny', action: 'dynamodb:*' })], put()).allowed).toBe(false);
   });
 
-  it('is held to the leading keys of a condition', () => {
+  it('must satisfy a LeadingKeys condition', () => {
     const runs = grant({ condition: { 'ForAllValues:StringLike': { 'dynamodb:LeadingKeys': ['RUN#*'] } } });
     expect(judge([runs], put()).allowed).toBe(true);
     expect(judge([runs], put({ keys: { 'dynamodb:LeadingKeys': ['SCOPE#1'] } })).allowed).toBe(false);
     expect(judge([runs], put({ keys: { 'dynamodb:LeadingKeys': ['RUN#1', 'SCOPE#1'] } })).allowed).toBe(false);
   });
 
-  it('is not judged by an operator nobody has read up on', () => {
+  it('throws for an unsupported condition operator', () => {
     expect(() => judge([grant({ condition: { Bool: { 'aws:SecureTransport': ['true'] } } })], put())).toThrow('condition operator Bool');
   });
 });
 
-describe('the rights a request needs', () => {
+describe('required permissions', () => {
   const target = (operation: string) => ({ 'x-amz-target': `DynamoDB_20120810.${operation}` });
 
-  it('are, for a query of an index, those of the index, under the partition asked for', () => {
+  it('an index query needs the index and partition', () => {
     const body = JSON.stringify({
       TableName: 'T',
       IndexName: 'due',
@@ -72,13 +72,13 @@ describe('the rights a request needs', () => {
     ]);
   });
 
-  it('are, for a batch of messages, those of the single operation on the queue', () => {
+  it('a message batch needs the single operation', () => {
     const body = JSON.stringify({ QueueUrl: 'http://127.0.0.1:1/000000000000/lines' });
     const [call] = callsOf(request({ service: 'sqs', headers: { 'x-amz-target': 'AmazonSQS.SendMessageBatch' }, body }));
     expect(call).toMatchObject({ action: 'sqs:SendMessage', resource: 'arn:aws:sqs:us-east-1:000000000000:lines' });
   });
 
-  it('are, for an object that is not there, the list too; for a put on an ETag, the read', () => {
+  it('a missing object needs list, and an If-Match put needs read', () => {
     const actions = (change: Partial<RecordedRequest>) =>
       callsOf(request({ service: 's3', url: '/bucket/a/b', method: 'GET', ...change })).map(({ action }) => action);
     expect(actions({})).toEqual(['s3:GetObject']);
@@ -89,12 +89,12 @@ describe('the rights a request needs', () => {
     expect(() => actions({ method: 'DELETE' })).toThrow('sends DELETE /bucket/a/b to S3');
   });
 
-  it('are, for a secret by its name, those of the ARN with the six characters AWS adds', () => {
+  it('a secret name maps to an ARN with a six-character suffix', () => {
     const [call] = callsOf(request({ service: 'secretsmanager', headers: { 'x-amz-target': 'secretsmanager.GetSecretValue' }, body: '{"SecretId":"a/b/C"}' }));
     expect(call?.resource).toMatch(/:secret:a\/b\/C-\w{6}$/);
   });
 
-  it('are not guessed for a service or a key that is not known', () => {
+  it('an unknown service or key throws', () => {
     expect(() => callsOf(request({ service: 'kms' }))).toThrow('calls kms');
     expect(() => callsOf(request({ headers: target('BatchWriteItem'), body: '{"RequestItems":{}}' }))).toThrow('BatchWriteItem names no key');
   });

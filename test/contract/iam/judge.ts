@@ -7,7 +7,7 @@ export interface Verdict {
   readonly by: readonly Grant[];
 }
 
-/** What IAM answers: denied unless something allows it and nothing denies it. Nothing but the role's own policies speaks here. */
+/** Allows a call if a grant allows it and none denies it. Considers only the role's own policies. */
 export function judge(grants: readonly Grant[], call: AwsCall): Verdict {
   const speaking = grants.filter(
     (grant) =>
@@ -20,14 +20,14 @@ export function judge(grants: readonly Grant[], call: AwsCall): Verdict {
 /** The statement that a denied call lacks. */
 export const missingStatement = ({ action, resource }: AwsCall): string => JSON.stringify({ Effect: 'Allow', Action: action, Resource: resource });
 
-/** All operators and all keys must hold; one value of the policy is enough for each value of the request. */
+/** Operators and keys are ANDed. Policy values are ORed. */
 const holds = ({ condition }: Grant, call: AwsCall): boolean =>
   Object.entries(condition).every(([operator, tests]) => Object.entries(tests).every(([key, patterns]) => passes(operator, patterns, call.keys[key])));
 
 function passes(operator: string, patterns: readonly string[], values: readonly string[] | undefined): boolean {
   const [, quantifier, comparison] = /^(?:(ForAllValues|ForAnyValue):)?(StringLike|StringEquals|ArnLike|ArnEquals)$/.exec(operator) ?? [];
   if (comparison === undefined) throw new Error(`the IAM test does not know the condition operator ${operator}`);
-  // A key that the request does not have: true for all of its values, false for any of them.
+  // A missing key satisfies ForAllValues but not ForAnyValue.
   if (values === undefined) return quantifier === 'ForAllValues';
   const matches = (value: string) => patterns.some((pattern) => (comparison === 'StringEquals' ? pattern === value : like(pattern, value)));
   return quantifier === 'ForAnyValue' ? values.some(matches) : values.every(matches);

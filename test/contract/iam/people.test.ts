@@ -28,8 +28,8 @@ import { judge, missingStatement } from './judge.ts';
 import { openRecorder, type Recorder } from './recorder.ts';
 
 /**
- * What a person's commands do to AWS through `--stack`, put to the policies that docs/deploy.md gives people. Asking CloudFormation for the
- * outputs is written down by hand, because the embedded stack has none; who one is STS tells everybody.
+ * Evaluates `--stack` commands against the user policies in docs/deploy.md. The CloudFormation call is added manually because it is not
+ * emulated. GetCallerIdentity needs no permission.
  */
 const people = ['reader', 'operator', 'approver'] as const;
 const stackName = 'Lockkeeper';
@@ -58,8 +58,8 @@ afterAll(async () => {
   await recorder?.stop();
 });
 
-describe('what people do to AWS through --stack', () => {
-  it('is seen for each of them, and reaches the stack', () => {
+describe('user access to AWS through --stack', () => {
+  it('is recorded and forwarded for every user', () => {
     expect(recorder.failures()).toEqual([]);
     expect([...new Set(recorder.requests().map(({ caller }) => caller))].sort()).toEqual([...people].sort());
   });
@@ -71,7 +71,7 @@ describe('what people do to AWS through --stack', () => {
     ]).toEqual([]);
   });
 
-  it('uses every right in them', () => {
+  it('uses every granted permission', () => {
     const used = new Set(calls.flatMap((call) => judge(grants, call).by));
     const read = (grant: Grant) =>
       grants.filter((one) => one.entry !== grant.entry && one.action === grant.action && one.resource === grant.resource).some((one) => used.has(one));
@@ -86,7 +86,7 @@ describe('what people do to AWS through --stack', () => {
     ]);
   });
 
-  it('is logged under the person who signed the request, whoever the CLI thinks it is', async () => {
+  it('is logged under the signer, regardless of the identity the CLI claims', async () => {
     const events = (await readLog(stage, decidedRun.id)).map(({ event, detail }) => `${event} ${detail}`);
     expect(events).toEqual(expect.arrayContaining(['decided approve by robin', 'withdrawn by robin']));
   });
@@ -108,7 +108,7 @@ describe('what people do to AWS through --stack', () => {
 
 const tableName = (): string => String(stage.stack.outputs['TableName']);
 
-/** The stack as the CLI opens it, with every request told apart by its caller. */
+/** Opens the installation as the CLI does, recording requests per caller. */
 async function stackFor(caller: (typeof people)[number]): Promise<DeployedStack> {
   const endpoints = recorder.variablesOf(caller);
   const outputs = { ...stage.stack.outputs, CliApiUrl: `${endpoints['AWS_ENDPOINT_URL_EXECUTE_API']}/cli` };
@@ -175,7 +175,7 @@ interface Statement {
   readonly Condition?: Grant['condition'];
 }
 
-/** The policy under one heading of docs/deploy.md, with the names of this stack in place of its words in capitals. */
+/** Reads a policy from docs/deploy.md and substitutes its uppercase placeholders. */
 function policyUnder(heading: string): readonly Statement[] {
   const page = readFileSync(join(import.meta.dirname, '..', '..', '..', 'docs', 'deploy.md'), 'utf8');
   const [, text] = new RegExp(`### ${heading}\\n[\\s\\S]*?\`\`\`json\\n([\\s\\S]*?)\`\`\``).exec(page) ?? [];

@@ -16,13 +16,13 @@ export interface RecordedRequest {
 }
 
 /**
- * Stands between the functions and the emulators. Each function is told an address of its own, so that the address says who
- * calls: nothing in the product knows of it, and what a process keeps per endpoint (clients, keys) is kept per function, as in AWS.
+ * A recording proxy in front of the emulators. Each function gets its own endpoint, which identifies the caller and separates cached clients
+ * and keys, as in AWS.
  */
 export interface Recorder {
   /** Endpoint variables of one function. */
   variablesOf(entry: string): Record<string, string>;
-  /** Where requests go from here on: the environment of the stack. */
+  /** Sets the emulator endpoints to forward to. */
   sendTo(environment: Readonly<Record<string, string>>): void;
   requests(): readonly RecordedRequest[];
   /** Requests that could not be passed on. */
@@ -46,7 +46,7 @@ const services = {
 
 const variableOf = (service: string): string => `AWS_ENDPOINT_URL_${services[service as keyof typeof services] ?? service.toUpperCase()}`;
 
-/** @param allows judges each S3 read by its outcome. A refused one is answered 403, as S3 answers for a missing key without `s3:ListBucket`. */
+/** @param allows authorizes each S3 read. A denied read returns 403, like a missing key without `s3:ListBucket`. */
 export async function openRecorder(entries: readonly string[], allows: (request: RecordedRequest) => boolean = () => true): Promise<Recorder> {
   const recorded: RecordedRequest[] = [];
   const failures: unknown[] = [];

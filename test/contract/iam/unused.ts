@@ -1,4 +1,4 @@
-/** Grants that the drive does not use, by function, action and resource, each with why it stands all the same. */
+/** Grants that the test workload does not use, each with a justification. */
 export const reasons: Readonly<Record<string, string>> = {
   'cli-api s3:GetObject lockkeeper-objectsbucket/runs/*/seen-*':
     'Read while GitHub is down. Only a deployed stack stores these objects; functions/cli-api/request.test.ts covers the read.',

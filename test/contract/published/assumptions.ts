@@ -1,14 +1,11 @@
-/** Departures from what is published that are meant, each with the numbered assumption in `infra/simulator/<provider>/routes.ts` that says why. */
+/** Intended deviations from provider specs, each with its assumption id in `infra/simulator/<provider>/routes.ts`. */
 export const meant: Readonly<Record<string, string>> = {
   'vercel GET /v10/projects/:project/env: query until: not published': 'V3',
   'vercel GET /v9/projects/:project: query rollbackInfo: not published': 'V18',
   'vercel POST /v10/projects/:project/promote/:deployment: $: a body where none is published': 'V18',
 };
 
-/**
- * What nobody publishes, so that nothing but an assumption stands behind it. Of errors the descriptions give at most the status;
- * the bytes of a file have no form.
- */
+/** Exchanges with no published schema, such as error bodies and raw files, and the assumptions that cover them. */
 export const unpublished: Readonly<Record<string, string>> = {
   'clerk GET /instance 500': 'C1',
   'clerk POST /redirect_urls 422': 'C1',
@@ -59,7 +56,7 @@ export const unpublished: Readonly<Record<string, string>> = {
   'vercel GET /v9/projects/:project 500': 'V1',
 };
 
-/** Requests in the source that the drive does not send, each with the assumption that stands in for what is not tried. */
+/** Requests that the test workload never sends, and the assumptions that cover them. */
 export const notDriven: Readonly<Record<string, string>> = {
   'github GET /git/blobs/*': 'G19',
   'github GET /user': 'G15',

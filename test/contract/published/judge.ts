@@ -1,24 +1,21 @@
 import type { Answer, Incoming } from '../../../infra/simulator/wire/answer.ts';
 
-/**
- * What a provider's published description says about a request or an answer: where it departs from it, or `unchecked`, where the
- * description says nothing.
- */
+/** Spec violations of a request or response, or `unchecked` if the spec does not cover it. */
 export type Judgement = readonly string[] | 'unchecked';
 
-/** One provider's published description, as a judge of what goes over the wire. */
+/** Validates traffic against one provider's spec. */
 export interface Judge {
   request(request: Incoming): Judgement;
   answer(request: Incoming, answer: Answer): Judgement;
 }
 
-/** The published operation that a request is for, and what stands in the places of its path. */
+/** The matched operation and its path parameters. */
 export interface Place<T> {
   readonly operation: T;
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-/** Finds the operation by method and path. Of several that fit, the one with the most fixed text is meant. */
+/** Finds the operation by method and path, preferring the most specific match. */
 export function placeOf<T>(
   operations: readonly { readonly method: string; readonly path: string; readonly operation: T }[],
   request: Incoming,
@@ -30,7 +27,7 @@ export function placeOf<T>(
   return fitting.toSorted((a, b) => b.fixed - a.fixed)[0];
 }
 
-/** Parameters whose values hold slashes: GitHub takes files and refs so, and its description has no word for it. */
+/** GitHub parameters that may contain slashes, which OpenAPI cannot express. */
 const withSlashes = ['path', 'ref', 'basehead', 'branch'];
 
 function match(template: string, path: string): Record<string, string> | undefined {

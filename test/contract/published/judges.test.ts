@@ -11,23 +11,23 @@ const request = (method: string, url: string, body?: unknown): Incoming => {
 const check = { name: 'Lockkeeper', head_sha: 'a'.repeat(40), status: 'completed', conclusion: 'success' };
 const variable = { key: 'A', value: 'x', type: 'encrypted', target: ['preview'] };
 
-describe('a request, held against a description in OpenAPI', () => {
+describe('request validation against OpenAPI', () => {
   const github = (method: string, url: string, body?: unknown) => judges.github.request(request(method, url, body));
 
-  it('departs nowhere as the adapters send it', () => {
+  it("accepts the adapters' requests", () => {
     expect(github('POST', '/repos/acme/storefront/check-runs', check)).toEqual([]);
     expect(github('GET', '/repos/acme/storefront/commits/abc/pulls?per_page=100&page=2')).toEqual([]);
     expect(github('GET', '/repos/acme/storefront/git/ref/heads/feat/cart')).toEqual([]);
   });
 
-  it('departs with a query nobody publishes, or one that is no number', () => {
+  it('reports unknown and mistyped query parameters', () => {
     expect(github('GET', '/repos/acme/storefront/pulls?stat=open')).toEqual(['query stat: not published']);
     expect(github('GET', '/repos/acme/storefront/pulls?state=opened')).toEqual(['query state: "opened" is none of open, closed, all']);
     expect(github('GET', '/repos/acme/storefront/pulls?per_page=many')).toEqual(['query per_page: integer expected, null found']);
     expect(judges.neon.request(request('GET', '/projects/p/connection_uri?role_name=r'))).toEqual(['query database_name: missing']);
   });
 
-  it('departs with a body of another form, with a member nobody publishes, with none, or with one too many', () => {
+  it('reports malformed, missing and unexpected bodies, and unknown fields', () => {
     const to = '/repos/acme/storefront/issues/1/comments';
     expect(github('POST', to, { body: 7 })).toEqual(['$.body: string expected, 7 found']);
     expect(github('POST', to, { body: 'x', colour: 'red' })).toEqual(['$.colour: not published']);
@@ -41,16 +41,16 @@ describe('a request, held against a description in OpenAPI', () => {
   });
 });
 
-describe('a request, held against Vercel’s client', () => {
+describe('request validation against the Vercel SDK', () => {
   const vercel = (method: string, url: string, body?: unknown) => judges.vercel.request(request(method, url, body));
 
-  it('departs nowhere as the adapter sends it, numbers in the query included', () => {
+  it("accepts the adapter's requests, including numeric query values", () => {
     expect(vercel('POST', '/v10/projects/p/env?teamId=t', [variable])).toEqual([]);
     expect(vercel('GET', '/v7/deployments?projectId=p&limit=20&target=preview')).toEqual([]);
     expect(vercel('PATCH', '/v9/projects/p/env/e', { value: 'x', type: 'encrypted' })).toEqual([]);
   });
 
-  it('departs with a query, a member or a value nobody publishes', () => {
+  it('reports unknown parameters, fields and values', () => {
     expect(vercel('GET', '/v9/projects/p?team=t')).toEqual(['query team: not published']);
     expect(vercel('POST', '/v10/projects/p/env', [{ ...variable, colour: 'red' }])).toEqual(['$[0].colour: not published']);
     expect(vercel('POST', '/v10/projects/p/env', [{ ...variable, type: 'odd' }])).not.toEqual([]);
@@ -63,11 +63,11 @@ describe('a request, held against Vercel’s client', () => {
   });
 });
 
-describe('an answer', () => {
+describe('response validation', () => {
   const one = { object: 'redirect_url', id: 'ru_1', url: 'https://a.example', created_at: 1, updated_at: 1 };
   const asked = request('GET', '/redirect_urls/ru_1');
 
-  it('departs with a member nobody publishes, with one it lacks, and with a status of success nobody publishes', () => {
+  it('reports unknown or missing fields and unpublished success statuses', () => {
     expect(judges.clerk.answer(asked, { status: 200, body: one })).toEqual([]);
     expect(judges.clerk.answer(asked, { status: 200, body: { ...one, colour: 'red' } })).not.toEqual([]);
     expect(judges.clerk.answer(asked, { status: 200, body: { ...one, url: undefined } })).not.toEqual([]);
@@ -76,7 +76,7 @@ describe('an answer', () => {
     expect(judges.vercel.answer(request('POST', '/v10/projects/p/env'), { status: 201, body: { created: [] } })).toEqual(['$.failed: Required']);
   });
 
-  it('is unchecked when it is an error of a form nobody publishes, or bytes', () => {
+  it('skips raw bytes and errors without a schema', () => {
     expect(judges.clerk.answer(asked, { status: 500, body: {} })).toBe('unchecked');
     expect(judges.vercel.answer(request('GET', '/v9/projects/p'), { status: 404, body: {} })).toBe('unchecked');
     expect(judges.github.answer(request('GET', '/repos/a/b/contents/x'), { status: 200, raw: 'x' })).toBe('unchecked');
@@ -84,7 +84,7 @@ describe('an answer', () => {
 });
 
 describe('a record', () => {
-  it('counts requests and answers, and names each departure and each route nobody publishes once, by the fake’s route', () => {
+  it('counts exchanges and lists each violation and unpublished route once', () => {
     const asked = request('GET', '/redirect_urls?colour=red');
     const exchange = { provider: 'clerk', request: asked, answer: { status: 500, body: {} } } as const;
     const held = { provider: 'github', request: request('GET', '/app') } as const;

@@ -6,7 +6,7 @@ import { githubCodeHost } from '../../../shared/platform/github/code-host.ts';
 import { appDeliveries } from '../../../shared/platform/github/deliveries.ts';
 import { githubSend } from '../../../shared/platform/github/send.ts';
 
-/** What is asked of GitHub outside of a run: about the App by the doctor, about lost deliveries, about people where one decides, about a comment that somebody decides by, about the dashboard issue, and for the files of a stack. */
+/** Exercises GitHub requests that a basic run does not send: App settings, deliveries, approvers, comments, the dashboard and source archives. */
 export async function lookedUp(baseUrl: string, comment: number, mergeCommit: string): Promise<void> {
   const { privateKey } = generateKeyPairSync('rsa', {
     modulusLength: 2048,

@@ -3,7 +3,7 @@ import type { Answer, Incoming } from '../../../infra/simulator/wire/answer.ts';
 import { type Judge, type Judgement, type Place, placeOf } from './judge.ts';
 import { strangers } from './strangers.ts';
 
-/** The judge that a description in OpenAPI 3.0 makes. */
+/** Builds a validator from an OpenAPI 3.0 spec. */
 export function openapiJudge(document: Description): Judge {
   const operations = Object.entries(document.paths).flatMap(([path, methods]) =>
     Object.entries(methods).map(([method, operation]) => ({ method: method.toUpperCase(), path, operation })),
@@ -20,7 +20,7 @@ export function openapiJudge(document: Description): Judge {
   };
 }
 
-/** Path and query, each by its parameter; a query that is not published, and one that is required and lacks. */
+/** Validates path and query parameters, including unknown and missing ones. */
 function parameters(document: Description, { operation, parameters: inPath }: Place<Operation>, { query }: Incoming): string[] {
   const published = (operation.parameters ?? []).map((each) => (each.$ref === undefined ? each : (resolve(document, each.$ref) as Parameter)));
   const of = (name: string, where: string) => published.find((each) => each.name === name && each.in === where);
@@ -37,7 +37,7 @@ function parameters(document: Description, { operation, parameters: inPath }: Pl
   ];
 }
 
-/** Text of a URL as the schema means it. */
+/** Coerces URL text to the schema's type. */
 function textAs({ type }: Schema, text: string): unknown {
   if (type === 'integer' || type === 'number') return text === '' ? text : Number(text);
   if (type === 'boolean') return text === 'true' ? true : text === 'false' ? false : text;
@@ -53,7 +53,7 @@ function body(document: Description, { requestBody }: Operation, request: Incomi
   return [...check(document, schema, request.body, '$'), ...strangers(document, [schema], request.body)];
 }
 
-/** An error whose form is not published, and bytes that are sent as they are, cannot be judged. */
+/** Raw bytes and errors without a schema cannot be validated. */
 function answered(document: Description, operation: Operation, answer: Answer): Judgement {
   const published = operation.responses[String(answer.status)];
   if (published === undefined) return answer.status < 400 ? [`status ${answer.status}: not published`] : 'unchecked';

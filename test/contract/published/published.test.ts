@@ -9,12 +9,12 @@ import { lookedUp } from './looked-up.ts';
 import { judgesOf, type Verdict, verdictOf } from './record.ts';
 import { sentRoutes, undriven } from './sent-routes.ts';
 
-/** Neither an adapter nor its fake is believed: what goes between them is held against what the provider publishes. */
+/** Validates traffic between adapters and simulators against the providers' specs. */
 const exchanges: Exchange[] = [];
 let sim: Sim;
 let stage: EmulatorHarness;
 let verdict: Verdict;
-/** Requests of the source that nothing sent. */
+/** Requests in the source that the workload never sent. */
 let left: string[];
 
 beforeAll(async () => {
@@ -34,20 +34,20 @@ afterAll(async () => {
   await sim?.stop();
 });
 
-describe('what is sent to providers and what the fakes answer', () => {
-  it('departs from what is published only where a numbered assumption says so', () => {
+describe('provider traffic', () => {
+  it('deviates from the specs only as documented in assumptions', () => {
     expect(verdict.departures).toEqual(Object.keys(meant).sort());
   });
 
-  it('is checked, but for what a numbered assumption names', () => {
+  it('is validated unless an assumption covers it', () => {
     expect(verdict.unchecked).toEqual(Object.keys(unpublished).sort());
   });
 
-  it('is everything that adapters and GitHub client can send', () => {
+  it('covers every request that the adapters and GitHub client can send', () => {
     expect(left.toSorted()).toEqual(Object.keys(notDriven).sort());
   });
 
-  it('rests on assumptions that stand in the fakes, numbered (R1.9)', () => {
+  it('cites only assumptions that exist (R1.9)', () => {
     for (const [what, number] of [meant, unpublished, notDriven].flatMap((list) => Object.entries(list))) {
       const routes = readFileSync(new URL(`../../../infra/simulator/${what.split(' ')[0]}/routes.ts`, import.meta.url), 'utf8');
       expect(routes, what).toMatch(new RegExp(`^ \\* - ${number} `, 'm'));

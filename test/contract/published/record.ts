@@ -7,13 +7,13 @@ import type { Judge } from './judge.ts';
 import { openapiJudge } from './openapi.ts';
 import { vercelJudge } from './vercel.ts';
 
-/** What the published descriptions say of a record of exchanges. */
+/** Validation results for recorded exchanges. */
 export interface Verdict {
   readonly requests: number;
   readonly answers: number;
-  /** `<provider> <route>: <departure>` of requests and `<provider> <route> <status>: <departure>` of answers, each once, sorted. */
+  /** Sorted, unique violations as `<provider> <route> [<status>]: <violation>`. */
   readonly departures: readonly string[];
-  /** Requests and answers nobody publishes, as `<provider> <route>` and `<provider> <route> <status>`, each once, sorted. */
+  /** Sorted, unique exchanges without a spec, as `<provider> <route> [<status>]`. */
   readonly unchecked: readonly string[];
 }
 
@@ -23,7 +23,7 @@ export async function judgesOf(): Promise<Readonly<Record<Provider, Judge>>> {
     neon: openapiJudge(description('neon')),
     clerk: openapiJudge(description('clerk')),
     vercel: await vercelJudge(),
-    // Slack publishes no description of its Web API any more; habits of many APIs nobody does.
+    // Slack and the generic API have no current spec.
     slack: { request: () => 'unchecked', answer: () => 'unchecked' },
     rest: { request: () => 'unchecked', answer: () => 'unchecked' },
   };

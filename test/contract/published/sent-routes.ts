@@ -2,10 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import type { Exchange } from '../../../infra/simulator/wire/exchange.ts';
 import type { Provider } from '../../../infra/simulator/wire/rule.ts';
 
-/**
- * One place in the source that sends a request: `github POST /check-runs`, with `*` where a value stands, and `**` where one does that
- * may hold slashes: a file's path and a branch are put together here, everything else by the client.
- */
+/** A request found in the source, such as `github POST /check-runs`. `*` is one segment; `**` is a file path or branch. */
 interface Sent {
   readonly name: string;
   readonly provider: Provider;
@@ -14,14 +11,14 @@ interface Sent {
 }
 
 const root = new URL('../../../', import.meta.url).pathname;
-/** Where each provider is spoken to, and how a request reads there. */
+/** Each provider's source folder and request syntax. */
 const places: readonly { provider: Provider; files: string; request: RegExp }[] = [
   ...(['neon', 'vercel', 'clerk'] as const).map((provider) => ({
     provider,
     files: `shared/adapters/${provider}/*.ts`,
     request: /method: '([A-Z]+)',\s*path: path`([^`]+)`/g,
   })),
-  // Every text that reads like a request, wherever it stands; a repository itself is asked for as `GET ` alone.
+  // Matches any route-like string. `GET ` means the repository itself.
   { provider: 'github', files: 'shared/platform/github/*.ts', request: /['`](GET|POST|PATCH|PUT|DELETE) (\/[^'`\s]*|(?='))['`]/g },
 ];
 
@@ -43,7 +40,7 @@ export function sentRoutes(): Sent[] {
   return [...new Map(all.map((one) => [one.name, one])).values()];
 }
 
-/** Those of them that no exchange of the record is one of. */
+/** Returns the requests that no recorded exchange matches. */
 export const undriven = (sent: readonly Sent[], exchanges: readonly Exchange[]): string[] =>
   sent.filter((one) => !exchanges.some((exchange) => isOne(one, exchange))).map(({ name }) => name);
 

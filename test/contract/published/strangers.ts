@@ -1,9 +1,6 @@
 import { type Description, resolve, type Schema } from '../../../infra/simulator/published/conform.ts';
 
-/**
- * Members of a value that no part of its schema names. JSON Schema lets them pass where nothing forbids them; a request or a fake
- * that has one was written from something else than the description.
- */
+/** Lists fields that the schema does not declare. JSON Schema allows them by default, but here they indicate a deviation from the spec. */
 export function strangers(document: Description, schemas: readonly Schema[], value: unknown, at = '$'): string[] {
   const parts = schemas.flatMap((schema) => partsOf(document, schema));
   if (Array.isArray(value)) {

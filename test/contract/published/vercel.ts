@@ -3,10 +3,7 @@ import { fileURLToPath } from 'node:url';
 import type { Answer, Incoming } from '../../../infra/simulator/wire/answer.ts';
 import { type Judge, type Judgement, type Place, placeOf } from './judge.ts';
 
-/**
- * Vercel publishes its API as a client, with one schema for what goes in and one for what comes back of each operation. A call of
- * that client is one file of generated text, and names method, path, query parameters, schemas and the statuses of errors.
- */
+/** Extracts Vercel's spec from its generated SDK, which has one file per operation with the route, parameters, schemas and error statuses. */
 const calls = [
   'projectsGetProject',
   'projectsUpdateProject',
@@ -22,7 +19,7 @@ const calls = [
   'deploymentsCreateDeployment',
 ] as const;
 
-/** What the client's schemas can do, whatever version of zod they are made of. */
+/** The part of a schema that is common to all zod versions. */
 interface PublishedSchema {
   safeParse(value: unknown): { success: true; data: unknown } | { success: false; error: { issues: readonly Issue[] } };
 }
@@ -55,7 +52,7 @@ export async function vercelJudge(): Promise<Judge> {
   };
 }
 
-/** Reads one call of the client. @throws Error when its text is not as it was. */
+/** Parses one SDK operation. @throws Error if the generated format has changed. */
 async function read(name: string): Promise<{ method: string; path: string; operation: Call }> {
   const text = readFileSync(fileURLToPath(import.meta.resolve(`@vercel/sdk/funcs/${name}.js`)), 'utf8');
   const one = (pattern: RegExp): string => {
@@ -86,7 +83,7 @@ function judgeRequest({ operation, parameters }: Place<Call>, { query, text, bod
   if (text !== '' && !operation.hasBody) unknown.push('$: a body where none is published');
   const given = { ...parameters, ...Object.fromEntries(query), ...(operation.hasBody ? { requestBody: body } : {}) };
   const parsed = operation.request.safeParse(given);
-  // A number in a query is text; only what is still wrong when it is read as one is wrong.
+  // Query values are strings, so retry them as numbers before reporting an error.
   const read = parsed.success ? parsed : operation.request.safeParse(withNumbers(given, query));
   if (!read.success) return [...unknown, ...complaints(read.error.issues)];
   const { RequestBody } = read.data as { RequestBody?: unknown };
@@ -98,7 +95,7 @@ const withNumbers = (given: object, query: URLSearchParams): object => ({
   ...Object.fromEntries([...query].filter(([, text]) => /^\d+$/.test(text)).map(([name, text]) => [name, Number(text)])),
 });
 
-/** Of an answer that is refused only the status is published, not its form. */
+/** Error responses have a published status but no schema. */
 function judgeAnswer(operation: Call, { status, body }: Answer): Judgement {
   if (status >= 400) return 'unchecked';
   if (status !== operation.status) return [`status ${status}: not published`];
@@ -107,7 +104,7 @@ function judgeAnswer(operation: Call, { status, body }: Answer): Judgement {
   return parsed.success ? dropped(body, parsed.data) : complaints(parsed.error.issues);
 }
 
-/** Of a union's complaints those of the choice that fits best. */
+/** For a union, reports the issues of the best-matching alternative. */
 function complaints(issues: readonly Issue[]): string[] {
   return issues.flatMap(({ path, message, unionErrors }) => {
     const [best] = (unionErrors ?? []).map((choice) => complaints(choice.issues)).toSorted((a, b) => a.length - b.length);
@@ -115,7 +112,7 @@ function complaints(issues: readonly Issue[]): string[] {
   });
 }
 
-/** What the client drops, since no schema names it. It gives members with an underscore another name. */
+/** Finds fields that the SDK strips as unknown, allowing for its renaming of snake_case fields. */
 function dropped(wire: unknown, parsed: unknown, at = '$'): string[] {
   if (Array.isArray(wire)) return Array.isArray(parsed) ? wire.flatMap((item, index) => dropped(item, parsed[index], `${at}[${index}]`)) : [];
   if (!isObject(wire) || !isObject(parsed)) return [];
