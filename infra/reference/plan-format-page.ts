@@ -85,7 +85,13 @@ const rules = [
 /** Generates `docs/plan-format.md`. */
 export function planFormatPage(registry: OpRegistry): string {
   const found = registry.adapters().flatMap((adapter) => registry.ops(adapter).flatMap((name) => registry.find(adapter, name) ?? []));
-  const sections = found.map((op) => opSection(op, adapters.includes(op) ? 'A custom op from `adapters.ts`.' : described(ops, `${op.adapter}.${op.name}`)));
+  const sections = found.map((op, index) =>
+    opSection(
+      op,
+      adapters.includes(op) ? 'A custom op from `adapters.ts`.' : described(ops, `${op.adapter}.${op.name}`),
+      op.provider !== found[index - 1]?.provider,
+    ),
+  );
   refuseLeftOver(
     ops,
     found.map((op) => `${op.adapter}.${op.name}`),
