@@ -30,3 +30,35 @@ export function parseLineCommand(body: string): Said | undefined {
   const reason = why.join(' ').slice(0, 1000);
   return { verb, line, ...(until === undefined ? {} : { until: until.slice(0, 64) }), ...(reason === '' ? {} : { reason }) };
 }
+
+/** `/lockkeeper approve|reject <digest>`. */
+export interface DecisionComment {
+  readonly verdict: 'approve' | 'reject';
+  /** The digest as typed, or `(none)` if omitted. */
+  readonly digest: string;
+}
+
+const decisionPattern = /^[ \t]*\/lockkeeper[ \t]+(approve|reject)(?:[ \t]+(\S{1,128}))?[ \t]*(?:\r?\n|$)/;
+
+export function parseDecisionComment(body: string): DecisionComment | undefined {
+  const [, verdict, digest = '(none)'] = decisionPattern.exec(body) ?? [];
+  return verdict === undefined ? undefined : { verdict: verdict as DecisionComment['verdict'], digest };
+}
+
+/** `/lockkeeper withdraw|cancel|undo`. */
+export interface RunComment {
+  readonly verb: 'withdraw' | 'cancel' | 'undo';
+  /** A run id prefix or, for `withdraw`, a plan digest prefix. */
+  readonly of: string;
+  readonly restore?: true;
+}
+
+const runPattern = /^[ \t]*\/lockkeeper[ \t]+(withdraw|cancel|undo)[ \t]+(\S{1,128})[ \t]*(?:\r?\n|$)/;
+const restorePattern = /^[ \t]*\/lockkeeper[ \t]+undo[ \t]+(?:--restore[ \t]+(\S{1,128})|(\S{1,128})[ \t]+--restore)[ \t]*(?:\r?\n|$)/;
+
+export function parseRunComment(body: string): RunComment | undefined {
+  const [, afterFlag, run = afterFlag] = restorePattern.exec(body) ?? [];
+  if (run !== undefined) return { verb: 'undo', of: run, restore: true };
+  const [, verb, of] = runPattern.exec(body) ?? [];
+  return verb === undefined || of === undefined ? undefined : { verb: verb as RunComment['verb'], of };
+}

@@ -1,8 +1,7 @@
 import { createHash } from 'node:crypto';
 import type * as z from 'zod/mini';
 import { parseButtonId } from '../../events/check-button.ts';
-import { isRetryComment, parseLineCommand, parsePruneComment } from '../../events/comment-commands.ts';
-import { parseDecisionComment } from '../../events/decision-comment.ts';
+import { isRetryComment, parseDecisionComment, parseLineCommand, parsePruneComment, parseRunComment } from '../../events/comment-commands.ts';
 import {
   type CommonPayload,
   checkRunPayload,
@@ -15,7 +14,6 @@ import {
   pushPayload,
 } from '../../events/github.ts';
 import type { InboundEvent, InboundEventOf } from '../../events/inbound-event.ts';
-import { parseRunComment } from '../../events/run-comment.ts';
 import { parseDashboardVersion } from '../../shared/model/dashboard/marker.ts';
 
 type StorageField = 'kind' | 'id' | 'source' | 'deliveryId' | 'receivedAt' | 'status' | 'since' | 'writeId' | 'ttl';

@@ -2,7 +2,6 @@ import { lambdaHandler } from '../runtime/chain.ts';
 import { createBasePorts } from '../runtime/ports.ts';
 import { requestNightlyCleanup } from './nightly.ts';
 import { runPeriodicTasks } from './periodic.ts';
-import { scheduledTime } from './scheduled-time.ts';
 
 /** The 15-minute schedule sends `scheduledAt` (ISO 8601). The nightly schedule sends `tick: 'clean-up'`. */
 interface ScheduleEvent {
@@ -16,3 +15,9 @@ export const handler = lambdaHandler(async (event: ScheduleEvent | undefined, co
     ? requestNightlyCleanup(createBasePorts(process.env, context))
     : runPeriodicTasks(createBasePorts(process.env, context), scheduledTime(event?.scheduledAt)),
 );
+
+/** Returns the scheduled time in epoch ms. Manual invocations and older templates send none, and the caller then uses the current time. */
+function scheduledTime(text: string | undefined): number | undefined {
+  const at = text === undefined ? Number.NaN : Date.parse(text);
+  return Number.isNaN(at) ? undefined : at;
+}

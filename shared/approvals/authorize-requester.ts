@@ -1,11 +1,10 @@
 import type { Problem } from '../errors/error.ts';
 import type { Policy } from '../model/config/policy.ts';
-import type { Permission, Repository } from '../ports/code-host.ts';
+import type { Repository } from '../ports/code-host.ts';
+import { hasWriteAccess } from '../ports/code-host.ts';
 import type { DashboardRequest } from '../store/dashboard/dashboard-request.ts';
 import { type ApproverPorts, loadEligibleApprovers } from './eligible-approvers.ts';
 import { checkEligibility } from './evaluate-decisions.ts';
-
-const mayPush: ReadonlySet<Permission> = new Set(['write', 'maintain', 'admin']);
 
 export interface RequestTarget {
   readonly repository: Repository;
@@ -31,7 +30,7 @@ export async function authorizeRequester(ports: ApproverPorts, policy: Policy, t
 /** Returns a problem unless the login is a personal account with write access. */
 export async function checkWriteAccess({ codeHost }: Pick<ApproverPorts, 'codeHost'>, repository: Repository, login: string): Promise<Problem | undefined> {
   if (!(await codeHost.isPerson(repository, login))) return notAPerson(login);
-  if (mayPush.has(await codeHost.permission(repository, login))) return undefined;
+  if (hasWriteAccess(await codeHost.permission(repository, login))) return undefined;
   return {
     code: 'NOT_AN_APPROVER',
     message: `${login} does not have write access to the repository.`,

@@ -5,7 +5,8 @@ import type { Run } from '../model/run/run.ts';
 import { environmentsOf } from '../model/run/run-scope.ts';
 import { isProtected } from '../policy/policy.ts';
 import { unmappedPrincipalError } from '../policy/unmapped-principal.ts';
-import type { Permission, Repository } from '../ports/code-host.ts';
+import type { Repository } from '../ports/code-host.ts';
+import { hasWriteAccess } from '../ports/code-host.ts';
 import type { Actor } from '../store/overrides/override.ts';
 import { type ApproverPorts, loadEnvironmentApprovers } from './eligible-approvers.ts';
 import { checkEligibility, type Eligibility } from './evaluate-decisions.ts';
@@ -19,8 +20,6 @@ export interface AuthorizationTarget {
 
 type AuthorizationPorts = Pick<ApproverPorts, 'stack'> & { readonly codeHost: Omit<ApproverPorts['codeHost'], 'authorsOf'> };
 
-const writePermissions: ReadonlySet<Permission> = new Set(['write', 'maintain', 'admin']);
-
 /**
  * Requires an approver in protected environments, and write access elsewhere, using current permissions. The commit's author is not excluded,
  * because a protected run still needs its own approval.
@@ -33,7 +32,7 @@ export async function authorizeActor(ports: AuthorizationPorts, by: Actor, { rep
   if (!eligibility.allowed) throw refusal(by, protectedEnvironments, eligibility);
   if (protectedEnvironments.length > 0 || by.through === 'machine') return;
   const permission = eligible.permissions.get(by.name.toLowerCase()) ?? (await ports.codeHost.permission(repository, by.name));
-  if (!writePermissions.has(permission))
+  if (!hasWriteAccess(permission))
     throw new LockkeeperError({
       code: 'NOT_AN_APPROVER',
       message: `${by.name} does not have write access to the repository.`,

@@ -3,7 +3,7 @@ import { LockkeeperError } from '../errors/error.ts';
 import type { ReleaseContext } from '../model/config/plan.ts';
 import { activateLines } from './activate.ts';
 import { readPlan } from './read.ts';
-import { sampleRegistry } from './sample-registry.ts';
+import { sampleRegistry } from './sample-registry.fixture.ts';
 
 const pullRequest: ReleaseContext = { environment: 'preview', scope: 'pr-42', branch: 'feat/x', sha: '0123456789abcdef0123', pullRequest: 42 };
 const production: ReleaseContext = { environment: 'production', scope: 'main', branch: 'main', sha: 'fedcba9876543210', pullRequest: undefined };

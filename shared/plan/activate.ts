@@ -13,10 +13,10 @@ import {
   type TextForm,
 } from '../model/config/plan.ts';
 import type { Op, OpRegistry } from '../model/op/op.ts';
-import { interpolateText } from './interpolate.ts';
+import { shapeProblems } from './form-rules.ts';
 import { formatCycle, orderLines } from './order.ts';
 import { mapTexts, needsOf, referencesIn, secretsIn } from './references.ts';
-import { shapeProblems } from './shape-problems.ts';
+import { interpolateText } from './template.ts';
 
 /** Reads an environment variable named by a provider block. */
 export type VariableOf = (name: string) => string | undefined;

@@ -1,12 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { registry } from '../adapters/registry.ts';
-import { blockMatches } from '../policy/block-matches.ts';
+import { blockMatches } from '../policy/authorize-lines.ts';
 import { environmentPolicy } from '../policy/policy.ts';
 import { policyFrom, readPolicy } from '../policy/read.ts';
 import type { PlanParseResult } from './parse.ts';
 import { readPlan } from './read.ts';
-import { scopeName } from './scope.ts';
-import { slugOf } from './slug.ts';
+import { scopeName, slugOf } from './scope.ts';
 
 const head = `# A plan
 version: 1

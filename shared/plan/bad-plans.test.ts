@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Code } from '../errors/codes.ts';
 import { readPlan } from './read.ts';
-import { sampleRegistry } from './sample-registry.ts';
+import { sampleRegistry } from './sample-registry.fixture.ts';
 
 /** An invalid plan file and its single expected problem. */
 type BadPlan = readonly [title: string, text: string | Uint8Array, code: Code, line: number, column: number, message: string];

@@ -6,11 +6,11 @@ import { declaredOutputs } from '../model/op/declared-outputs.ts';
 import type { Op, OpRegistry } from '../model/op/op.ts';
 import type { PositionOf } from '../yaml/path.ts';
 import { type AddProblem, collectProblems } from '../yaml/problem-collector.ts';
+import { shapeProblems } from './form-rules.ts';
 import { formatCycle, orderLines } from './order.ts';
 import { needsOf, referencesIn } from './references.ts';
 import { isReservedAdapter, isReservedOp } from './reserved-ops.ts';
 import { lineKeys } from './schema.ts';
-import { shapeProblems } from './shape-problems.ts';
 
 /** Validates a plan's ops, parameters, provider blocks, output references and dependencies against the registry. Returns all errors in file order. */
 export function checkPlan(plan: Plan, registry: OpRegistry): readonly Problem[] {

@@ -1,5 +1,5 @@
 import type { ReleaseContext } from '../model/config/plan.ts';
-import { slugOf } from './slug.ts';
+import { slugOf } from './scope.ts';
 
 /** The `${ctx.…}` variables. A getter returns undefined if the run has no such value. */
 const variables = {

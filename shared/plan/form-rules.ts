@@ -1,9 +1,14 @@
 /** Recognizes and validates the value forms `{ from }`, `{ secret }` and `{ keep: true }`. */
 import type { Code } from '../errors/codes.ts';
+import type { Problem } from '../errors/error.ts';
 import { describeType, quoted } from '../errors/quoted.ts';
-import { isFrom, isKeep, isSecret, type PlanPath } from '../model/config/plan.ts';
+import type { PlanPath } from '../model/config/plan.ts';
+import { isFrom, isKeep, isSecret } from '../model/config/plan.ts';
 import { describeInvalidReference, parseReference } from '../secrets/reference.ts';
-import { type ValueLocation, type Violation, validatePlaceholders } from './placeholder-rules.ts';
+import type { SchemaCheck } from '../yaml/shape-problems.ts';
+import { shapeProblems as problemsOfShape } from '../yaml/shape-problems.ts';
+import type { ValueLocation, Violation } from './placeholder-rules.ts';
+import { validatePlaceholders } from './placeholder-rules.ts';
 import { referencePattern, variablePattern } from './value-forms.ts';
 
 type FormName = 'from' | 'secret' | 'keep';
@@ -27,7 +32,7 @@ function formOf(map: Readonly<Record<string, unknown>>): FormName | undefined {
   return content === null || typeof content !== 'object' ? (only as FormName) : undefined;
 }
 
-export const isInvalidForm = (map: Readonly<Record<string, unknown>>): boolean => isFormLike(map) && validateForm(map, [], 'line').length > 0;
+const isInvalidForm = (map: Readonly<Record<string, unknown>>): boolean => isFormLike(map) && validateForm(map, [], 'line').length > 0;
 
 export function validateForm(form: Readonly<Record<string, unknown>>, path: PlanPath, place: ValueLocation): readonly Violation[] {
   const name = formOf(form) ?? 'from';
@@ -61,3 +66,6 @@ function validateContent(name: FormName, content: unknown, path: PlanPath, viola
   if (placeholders.length > 0 || referencePattern.test(content)) return placeholders;
   return violation('REF_UNKNOWN', `${quoted(content)} is not a valid output reference: write ${examples.from}, with the line's id before the dot`);
 }
+
+/** Validates part of a plan against a schema. Skips invalid value forms, which `form-rules.ts` already reports. */
+export const shapeProblems = (input: Omit<SchemaCheck, 'alreadyReported'>): Problem[] => problemsOfShape({ ...input, alreadyReported: isInvalidForm });

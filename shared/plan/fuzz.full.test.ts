@@ -5,7 +5,7 @@ import { codes } from '../errors/codes.ts';
 import { activateLines } from './activate.ts';
 import { readPlan } from './read.ts';
 import { leaves, resolveParams } from './resolve.ts';
-import { sampleRegistry } from './sample-registry.ts';
+import { sampleRegistry } from './sample-registry.fixture.ts';
 
 const sample = `version: 1
 environments: [preview, production]

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { planJsonSchema } from './json-schema.ts';
-import { sampleRegistry } from './sample-registry.ts';
+import { sampleRegistry } from './sample-registry.fixture.ts';
 
 type Json = { readonly [key: string]: Json } & readonly Json[];
 const schema = planJsonSchema(sampleRegistry) as unknown as Json;

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { parsePlan } from './parse.ts';
 import { readPlan } from './read.ts';
-import { sampleRegistry } from './sample-registry.ts';
+import { sampleRegistry } from './sample-registry.fixture.ts';
 
 const withLines = (body: string) => `version: 1\nproviders:\n  neon: { project: shop }\n  vercel: { project: shop }\nchanges:\n${body}`;
 

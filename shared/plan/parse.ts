@@ -12,10 +12,10 @@ import { type AddProblem, byPosition, collectProblems } from '../yaml/problem-co
 import { readYaml } from '../yaml/read.ts';
 import type { YamlTree } from '../yaml/tree.ts';
 import type { ChooseReading } from '../yaml/unquoted.ts';
+import { shapeProblems } from './form-rules.ts';
 import { planFile } from './plan-file.ts';
 import { parseLines, uniqueLines, validateDependencies, validateLineEnvironments } from './plan-lines.ts';
 import { fileSchema } from './schema.ts';
-import { shapeProblems } from './shape-problems.ts';
 import { validateValues } from './value-rules.ts';
 
 /** `plan` is set only if `problems` is empty. Both lists are in file order. */

@@ -3,7 +3,7 @@ import { didYouMean } from '../errors/nearest.ts';
 import { listed, quoted } from '../errors/quoted.ts';
 import type { PlanPath } from '../model/config/plan.ts';
 import { isVariable, variableNames } from './context-variables.ts';
-import { type TextPart, textParts } from './text-parts.ts';
+import { type TextPart, textParts } from './template.ts';
 
 /** A validation error, with the path of the offending key or value. */
 export interface Violation {

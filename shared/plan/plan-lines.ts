@@ -4,9 +4,9 @@ import { isPlainMap, listed, quoted } from '../errors/quoted.ts';
 import type { Params, PlanLine, PlanPath } from '../model/config/plan.ts';
 import type { AddProblem } from '../yaml/problem-collector.ts';
 import type { YamlTree } from '../yaml/tree.ts';
+import { shapeProblems } from './form-rules.ts';
 import { referencesIn } from './references.ts';
 import { lineKeys, lineSchema } from './schema.ts';
-import { shapeProblems } from './shape-problems.ts';
 import { validateValues } from './value-rules.ts';
 
 /** A line and its index in `changes`. */

@@ -1,8 +1,11 @@
 import type { OpRegistry } from '../model/op/op.ts';
 import { byPosition, collectProblems } from '../yaml/problem-collector.ts';
+import { valueAt } from '../yaml/shape-problems.ts';
+import type { ChooseReading } from '../yaml/unquoted.ts';
+import { readingBySchema } from '../yaml/unquoted.ts';
 import { checkPlan } from './check.ts';
-import { draftPlan, type PlanParseResult } from './parse.ts';
-import { scalarReading } from './scalar-reading.ts';
+import type { PlanParseResult } from './parse.ts';
+import { draftPlan } from './parse.ts';
 import { passwordWarnings, secretAddressWarnings } from './url-warnings.ts';
 
 /** Parses a plan file and validates it against the ops, so that the user sees all errors at once. */
@@ -15,4 +18,22 @@ export function readPlan(bytes: Uint8Array | string, file: string, registry: OpR
   return everything.length === 0
     ? { plan: draft, problems: everything, warnings: [...warnings, ...passwordWarnings(draft), ...secretAddressWarnings(draft)].toSorted(byPosition) }
     : { problems: everything, warnings };
+}
+
+/** Reads the unquoted numbers and booleans of a plan as text wherever the op takes text. */
+function scalarReading(registry: OpRegistry): ChooseReading {
+  return (scalar, [section, entry = '', ...path], root) => {
+    if (section === 'providers') {
+      const op = registry.find(String(entry), registry.ops(String(entry))[0] ?? '');
+      return op ? readingBySchema(op.provider, path, scalar) : 'parsed';
+    }
+    if (section !== 'changes') return 'parsed';
+    const line = valueAt(root, [section, entry]);
+    const [adapter, name] = [valueAt(line, ['adapter']), valueAt(line, ['op'])];
+    const op = typeof adapter === 'string' && typeof name === 'string' ? registry.find(adapter, name) : undefined;
+    if (!op) return 'parsed';
+    const reading = readingBySchema(op.params, path, scalar);
+    if (reading !== 'ambiguous') return reading;
+    return op.keepsType?.({ path, value: scalar.value, source: scalar.source, line, block: valueAt(root, ['providers', op.adapter]) }) ? reading : 'text';
+  };
 }

@@ -1,5 +1,5 @@
 import { isFrom, isKeep, isSecret, isText, type Params, type PlanLine, type PlanPath, type PlanValue } from '../model/config/plan.ts';
-import { outputsInText } from './text-parts.ts';
+import { outputsInText } from './template.ts';
 
 /** A reference to another line's output, from `{ from }` or `${lines.…}`. `path` locates it in the parameters. */
 export interface Reference {

@@ -1,3 +1,5 @@
+import { createHash } from 'node:crypto';
+
 /** Determines a run's scope. `defaultBranch` is undefined if the code host cannot be queried. */
 export interface ScopeSource {
   readonly pullRequest: number | undefined;
@@ -39,4 +41,19 @@ export function scopeOwner(scope: string): ScopeOwner | undefined {
   } catch {
     return undefined;
   }
+}
+
+/**
+ * A scope as one DNS label of at most 40 characters, which leaves room for a prefix. `main` and `pr-42` stay as they are. A branch ends with a
+ * hash of its exact name, so `fix/a`, `fix-a` and `Fix/A` differ. Resources are named after this: the result must never change.
+ */
+export function slugOf(scope: string): string {
+  const owner = scopeOwner(scope);
+  if (typeof owner !== 'object' || !('branch' in owner)) return scope;
+  const readable = `branch-${owner.branch}`
+    .replace(/[^A-Za-z0-9]+/g, '-')
+    .toLowerCase()
+    .slice(0, 27)
+    .replace(/-$/, '');
+  return `${readable}-${createHash('sha256').update(owner.branch).digest('hex').slice(0, 12)}`;
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { ActiveLine } from '../model/config/plan.ts';
 import { authorizeLines } from './authorize-lines.ts';
 import { policyOf } from './policy.ts';
-import type { PolicyContent } from './schema.ts';
+import type { PolicyContent } from './schema/file.ts';
 
 const line = (part: Partial<ActiveLine>): ActiveLine => ({
   id: 'web',

@@ -3,16 +3,16 @@
  * host taken from a variable, is denied.
  */
 import type { Problem } from '../errors/error.ts';
-import { listed, quoted } from '../errors/quoted.ts';
+import { isPlainMap, listed, quoted } from '../errors/quoted.ts';
 import type { ActiveLine } from '../model/config/plan.ts';
 import type { EnvironmentPolicy, Policy } from '../model/config/policy.ts';
 import { secretOwnership } from '../secrets/ownership.ts';
-import { describeInvalidReference, parseReference, type SecretReference } from '../secrets/reference.ts';
-import { blockMatches } from './block-matches.ts';
-import { apiNameOf, blockedHostKind, hostOf } from './http-host.ts';
+import type { SecretReference } from '../secrets/reference.ts';
+import { describeInvalidReference, parseReference } from '../secrets/reference.ts';
 import { matchesGlob } from './name-glob.ts';
 import { environmentPolicy } from './policy.ts';
 import { policyPath } from './policy-file.ts';
+import { nonPublicHostKind } from './public-address.ts';
 
 /** `called` formats a list's location in the policy file for error messages. */
 interface AllowLists extends EnvironmentPolicy {
@@ -123,4 +123,38 @@ function deniedHost(line: ActiveLine, { environment, called, httpHosts }: AllowL
   if (httpHosts.includes(host)) return [];
   const allowed = httpHosts.length === 0 ? 'allowed: none' : `allowed: ${listed(httpHosts)}`;
   return [`the host ${quoted(host)} may not be reached from ${quoted(environment)} (${allowed}); add it to ${called('http_hosts')}`];
+}
+
+/** Deep partial match. Maps may have extra keys, lists must match item by item, and scalars must be equal. */
+export function blockMatches(value: unknown, expected: unknown): boolean {
+  if (Array.isArray(expected))
+    return Array.isArray(value) && value.length === expected.length && expected.every((item, index) => blockMatches(value[index], item));
+  // An unquoted `project: 123` is text in the plan, and a number here.
+  if (typeof expected === 'number' && typeof value === 'string') return value === String(expected);
+  if (!isPlainMap(expected)) return Object.is(value, expected);
+  return isPlainMap(value) && Object.entries(expected).every(([key, inside]) => Object.hasOwn(value, key) && blockMatches(value[key], inside));
+}
+
+/**
+ * Returns the host called by an `http` line or a manual step's `verify`, in lower case and with any non-default port. Undefined if the plan
+ * alone does not determine it.
+ */
+function hostOf({ params, provider }: ActiveLine): string | undefined {
+  const api = apiNameOf(params);
+  const block = typeof api === 'string' && Object.hasOwn(provider, api) ? provider[api] : undefined;
+  if (!isPlainMap(block) || block['base_url_env'] !== undefined) return undefined;
+  const address = block['base_url'];
+  if (typeof address !== 'string' || !URL.canParse(address)) return undefined;
+  const { protocol, host } = new URL(address);
+  return (protocol === 'https:' || protocol === 'http:') && host !== '' ? host : undefined;
+}
+
+/** The name of the API in the provider block that the line calls, if any. */
+function apiNameOf({ api, verify }: ActiveLine['params']): unknown {
+  return isPlainMap(verify) ? verify['api'] : api;
+}
+
+/** Returns the address category, such as `loopback`, if the host is non-public without a DNS lookup. No policy can allow such a host. */
+function blockedHostKind(host: string): string | undefined {
+  return nonPublicHostKind(new URL(`http://${host}`).hostname);
 }

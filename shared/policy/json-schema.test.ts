@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { policyJsonSchema } from './json-schema.ts';
-import { policySchema } from './schema.ts';
+import { policySchema } from './schema/file.ts';
 
 /** A validator built from the JSON Schema, to compare an editor's result with the parser's. */
 const editor = z.fromJSONSchema(policyJsonSchema() as Parameters<typeof z.fromJSONSchema>[0]);

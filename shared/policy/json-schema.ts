@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { policySchema } from './schema.ts';
+import { policySchema } from './schema/file.ts';
 
 /** Generates the JSON Schema (draft 2020-12) of `lockkeeper.yaml` for editors. Only `readPolicy` checks cross-field rules. */
 export function policyJsonSchema(): Record<string, unknown> {

@@ -1,9 +1,13 @@
 /** Rejects a `required` above the number of approvers, and a lease too short for the work it covers. */
-import { quoted } from '../errors/quoted.ts';
+
+import type { Problem } from '../errors/error.ts';
+import { isPlainMap, quoted } from '../errors/quoted.ts';
+import { roleTimeLimitMs } from '../model/iac/role-time-limit.ts';
 import type { PositionOf } from '../yaml/path.ts';
 import type { AddProblem } from '../yaml/problem-collector.ts';
-import { durationMs, leasePattern } from './duration.ts';
-import { type PathMatch, selectStrings, selectValues } from './select.ts';
+import { durationMs, leasePattern } from './schema/duration.ts';
+import type { PathMatch } from './select.ts';
+import { selectStrings, selectValues } from './select.ts';
 
 type Root = Readonly<Record<string, unknown>>;
 
@@ -33,4 +37,13 @@ function countApprovers(root: Root, path: PathMatch['path']): number | undefined
   const people = selectStrings(root, [...path, 'approvers', '*', 'github']);
   const teams = selectValues(root, [...path, 'approvers', '*', 'team']);
   return people.length === 0 || teams.length > 0 ? undefined : new Set(people.map(({ value }) => value.toLowerCase())).size;
+}
+
+/** Warns about a `time_limit` that a role's credentials would not outlast. */
+export function timeLimitWarnings(root: Readonly<Record<string, unknown>>, positionOf: PositionOf): Problem[] {
+  return selectValues(root, ['environments', '*', 'stacks']).flatMap(({ value, path }): Problem[] => {
+    const isCapped = isPlainMap(value) && (value['plan_role'] ?? value['apply_role']) && durationMs(String(value['time_limit'])) > roleTimeLimitMs;
+    const message = `under a role the tool is interrupted after ${roleTimeLimitMs / 60_000} minutes, before its credentials expire: lower \`time_limit\``;
+    return isCapped ? [{ code: 'POLICY_DOUBTFUL', message, at: positionOf([...path, 'time_limit']) }] : [];
+  });
 }

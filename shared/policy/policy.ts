@@ -11,9 +11,14 @@ import type {
   SlackTarget,
   StacksPolicy,
 } from '../model/config/policy.ts';
-import { durationMs } from './duration.ts';
-import { matchesPrincipal } from './principal.ts';
-import { defaultExpires, defaultLabel, defaultScanInterval, defaultTimeLimit, defaultTitle, type PolicyContent } from './schema.ts';
+import type { PullRequest } from '../ports/code-host.ts';
+import { defaultScanInterval } from './schema/drift.ts';
+import { durationMs } from './schema/duration.ts';
+import { defaultExpires } from './schema/environment.ts';
+import type { PolicyContent } from './schema/file.ts';
+import { defaultLabel, defaultTitle } from './schema/file.ts';
+import { matchesPrincipal } from './schema/principal.ts';
+import { defaultTimeLimit } from './schema/stacks.ts';
 
 /** These environments exist without being declared. */
 export const defaultEnvironments: readonly string[] = ['preview', 'production'];
@@ -205,4 +210,12 @@ export function runsFor(policy: Policy, event: PolicyEvent): readonly EventRun[]
   return policy.plans.flatMap(({ name, path, events }) =>
     (event.kind === 'push' ? events.push : events.pullRequest).map((environment) => ({ plan: name, path, environment })),
   );
+}
+
+/** Whether `exclude_bots` covers the author of a pull request. An App matches with or without its `[bot]` suffix. */
+export function isExcludedBot({ excludeBots }: Policy, { openedBy }: Pick<PullRequest, 'openedBy'>): boolean {
+  if (!excludeBots || !openedBy) return false;
+  if (excludeBots === true) return openedBy.bot;
+  const login = openedBy.login.toLowerCase();
+  return excludeBots.map((listed) => listed.toLowerCase()).some((listed) => login === listed || login === `${listed}[bot]`);
 }

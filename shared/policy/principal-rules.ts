@@ -1,7 +1,7 @@
 import { quoted } from '../errors/quoted.ts';
 import type { PositionOf } from '../yaml/path.ts';
 import type { AddProblem } from '../yaml/problem-collector.ts';
-import { parsePrincipal } from './principal.ts';
+import { parsePrincipal } from './schema/principal.ts';
 import { type StringMatch, selectStrings, selectValues } from './select.ts';
 
 interface Mapping {

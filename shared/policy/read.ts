@@ -9,13 +9,12 @@ import { shapeProblems } from '../yaml/shape-problems.ts';
 import { type ChooseReading, readingBySchema } from '../yaml/unquoted.ts';
 import { shownTypeWarnings, validateDriftRules } from './drift-rules.ts';
 import { environmentWarnings, unknownAdapterWarnings, validateNames } from './name-rules.ts';
-import { defaultMinLeaseMs, validateNumbers } from './number-rules.ts';
+import { defaultMinLeaseMs, timeLimitWarnings, validateNumbers } from './number-rules.ts';
 import { policyOf } from './policy.ts';
 import { policyFile, policyPath } from './policy-file.ts';
 import { validatePrincipals, validateSlackMembers } from './principal-rules.ts';
-import { policySchema } from './schema.ts';
+import { policySchema } from './schema/file.ts';
 import { sessionNameWarnings } from './session-names.ts';
-import { timeLimitWarnings } from './time-limit-rules.ts';
 
 /** `policy` is set only if `problems` is empty. Both lists are in file order. Every problem is `POLICY_INVALID`. */
 export interface PolicyParseResult {

@@ -3,7 +3,7 @@ import type { Problem } from '../errors/error.ts';
 import { quoted } from '../errors/quoted.ts';
 import type { Policy } from '../model/config/policy.ts';
 import type { PositionOf } from '../yaml/path.ts';
-import { matchesPrincipal, parsePrincipal } from './principal.ts';
+import { matchesPrincipal, parsePrincipal } from './schema/principal.ts';
 import { selectStrings } from './select.ts';
 
 /** Only IAM Identity Center can assume these roles, and it sets the session name to the user name. */

@@ -1,5 +1,5 @@
 import { LockkeeperError } from '../errors/error.ts';
-import { principalPattern } from './principal.ts';
+import { principalPattern } from './schema/principal.ts';
 
 export function unmappedPrincipalError(principal: string): LockkeeperError {
   const message = `${principal} is not mapped to a user in lockkeeper.yaml on the default branch.`;

@@ -182,3 +182,5 @@ export interface HostIssues {
   /** Body revisions, newest first, up to and including the first one older than `since` (ISO 8601). At most 100. */
   edits(repository: Repository, number: number, since?: string): Promise<readonly IssueEdit[]>;
 }
+
+export const hasWriteAccess = (permission: Permission): boolean => permission === 'write' || permission === 'maintain' || permission === 'admin';

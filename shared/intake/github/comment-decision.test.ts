@@ -56,9 +56,9 @@ describe('a decision comment', () => {
   });
 
   test.each([
-    ['somebody else wrote', { login: 'eve', body: '/lockkeeper approve $' }],
+    ['its author differs', { login: 'eve', body: '/lockkeeper approve $' }],
     ['its text has changed', { login: 'ada', body: 'never mind' }],
-    ['rejects by now', { login: 'ada', body: '/lockkeeper reject $' }],
+    ['it is now a rejection', { login: 'ada', body: '/lockkeeper reject $' }],
   ])('is ignored if %s [SEC-82]', async (_, { login, body }) => {
     const { bench, run } = await asked();
     await comment(bench, 'ada', 'approve', digestOf(run), { login, body: body.replace('$', digestOf(run)) });

@@ -1,16 +1,17 @@
 import { isDeepStrictEqual } from 'node:util';
-import { parseDecisionComment } from '../../../events/decision-comment.ts';
+import { parseDecisionComment } from '../../../events/comment-commands.ts';
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import { whyIgnored } from '../../approvals/evaluate-request.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
+import { hasWriteAccess } from '../../ports/code-host.ts';
 import { renderRefusedCommand } from '../../render/github/refused-command.ts';
 import { formatUtc } from '../../render/text/labels.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listRequestsForPlan } from '../../store/approvals/approval-request.ts';
 import { findPendingApproval, findPreviousDecision, type PendingApproval } from '../../store/approvals/find-request.ts';
-import { recordGitHubDecision } from '../requests/github-decision.ts';
+import { recordGitHubDecision } from '../requests/submit-decision.ts';
 import { isTransientProblem } from '../requests/transient.ts';
 import { verifyComment } from '../requests/verify-comment.ts';
 
@@ -34,7 +35,7 @@ export async function handleDecisionComment(ports: Ports, event: CommentEvent, d
 async function decide(ports: Ports, event: CommentEvent, { verdict, digest }: CommentDecision, repository: Repository): Promise<Problem | undefined> {
   const posted = await verifyComment(ports, event, repository, (body) => isDeepStrictEqual(parseDecisionComment(body), { verdict, digest }));
   if (!posted) return undefined;
-  const canPush = writePermissions.has(await ports.codeHost.permission(repository, event.sender.login));
+  const canPush = hasWriteAccess(await ports.codeHost.permission(repository, event.sender.login));
   const found = await findPendingRequest(ports, event, { verdict, digest }, repository);
   if (found === 'answered') return undefined;
   if ('code' in found) return canPush ? found : logIgnored(ports, event);
@@ -47,8 +48,6 @@ async function decide(ports: Ports, event: CommentEvent, { verdict, digest }: Co
   const receivedAt = new Date(Math.min(at, Date.parse(event.receivedAt))).toISOString();
   return recordGitHubDecision(ports, { ...event, receivedAt }, found.run, found, verdict, 'comment');
 }
-
-const writePermissions: ReadonlySet<string> = new Set(['write', 'maintain', 'admin']);
 
 const personOf = ({ sender }: CommentEvent) => ({ name: sender.login, through: 'github', via: 'comment' }) as const;
 const decisionOf = (event: CommentEvent, verdict: CommentDecision['verdict']) => ({ verdict, person: personOf(event), at: event.receivedAt });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { RunComment } from '../../../events/run-comment.ts';
+import type { RunComment } from '../../../events/comment-commands.ts';
 import { answer, askedRun, principalOf, putPolicy, throughAws } from '../../../test/support/ports/people.ts';
 import { openWorkbench, repository, type Workbench } from '../../../test/support/ports/workbench.ts';
 import { submitDecision } from '../../approvals/submit-decision.ts';
@@ -36,7 +36,7 @@ describe.each(['withdraw', 'cancel'] as const)('%s in a comment (P6)', (verb) =>
   });
 
   test.each([
-    ['somebody else wrote', { login: 'eve', body: '/lockkeeper $verb $of' }],
+    ['its author differs', { login: 'eve', body: '/lockkeeper $verb $of' }],
     ['its text has changed', { login: 'ada', body: 'never mind' }],
     ['its target has changed', { login: 'ada', body: '/lockkeeper $verb ffffffffffff' }],
   ])('is ignored if %s [SEC-83]', async (_, { login, body }) => {

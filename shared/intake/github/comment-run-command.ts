@@ -1,11 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
+import { parseRunComment } from '../../../events/comment-commands.ts';
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
-import { parseRunComment } from '../../../events/run-comment.ts';
 import { authorizeActor } from '../../approvals/authorize.ts';
 import { givenBefore, withdrawDecisionByDigest } from '../../approvals/withdraw-decision.ts';
 import { LockkeeperError, type Problem, problemOf } from '../../errors/error.ts';
 import { affectedEnvironments, cancelRun } from '../../lifecycle/control/cancel.ts';
 import type { Comment, Repository } from '../../ports/code-host.ts';
+import { hasWriteAccess } from '../../ports/code-host.ts';
 import { renderRefusedCommand } from '../../render/github/refused-command.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -31,13 +32,11 @@ export async function handleRunComment(ports: Ports, event: CommentEvent, comman
   const problem = await execute(ports, event, command, repository, written);
   if (!problem) return;
   ports.log.info('refused a comment command', { intake: id, code: problem.code });
-  if (!writePermissions.has(await ports.codeHost.permission(repository, sender.login))) return;
+  if (!hasWriteAccess(await ports.codeHost.permission(repository, sender.login))) return;
   const refused = { author: sender.login, asked: `${command.verb} ${command.of}`, problem: maskProblem(ports, problem), stack: ports.stackName };
   const { marker, body } = renderRefusedCommand(id, refused);
   await ports.codeHost.surfaces?.upsertComment(repository, comment.pullRequest, marker, body);
 }
-
-const writePermissions: ReadonlySet<string> = new Set(['write', 'maintain', 'admin']);
 
 async function execute(ports: Ports, event: CommentEvent, { verb, of }: CommentCommand, repository: Repository, { at }: Comment): Promise<Problem | undefined> {
   const by = { name: event.sender.login, through: 'github' } as const;

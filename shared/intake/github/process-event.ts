@@ -1,18 +1,21 @@
-import { type InboundEvent, inboundEvent as intakeSchema } from '../../../events/inbound-event.ts';
+import type { InboundEvent, InboundEventOf } from '../../../events/inbound-event.ts';
+import { inboundEvent as intakeSchema } from '../../../events/inbound-event.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { any, equal } from '../../ports/condition.ts';
 import type { Item } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { issueItemOf } from '../../store/dashboard/issue-item.ts';
+import { markDashboardDirty } from '../../store/dashboard/mark-dirty.ts';
 import { recordRepository } from '../../store/repositories/known-repository.ts';
-import { runKey } from '../../table/keys.ts';
+import { issueKey, runKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { triggerOf } from '../requests/trigger.ts';
-import { type CheckButtonEvent, handleCheckButton } from './check-button.ts';
+import type { CheckButtonEvent } from './check-button.ts';
+import { handleCheckButton } from './check-button.ts';
 import { handleDecisionComment } from './comment-decision.ts';
 import { handleLineComment } from './comment-line-command.ts';
 import { handlePruneComment } from './comment-prune.ts';
 import { handleRunComment } from './comment-run-command.ts';
-import { handleDashboardEvent } from './dashboard-issue.ts';
 import { handleDeployment } from './deployment.ts';
 import { checkMergeGroup } from './merge-group.ts';
 import { handlePullRequest } from './pull-request.ts';
@@ -82,4 +85,11 @@ function dispatch(ports: Ports, event: InboundEvent, repository: Repository): Pr
       if (event.comment.prune) return handlePruneComment(ports, event, repository);
       return event.comment.said ? handleLineComment(ports, event, event.comment.said, repository) : handleRetryComment(ports, event, repository);
   }
+}
+
+/** Queues a dashboard refresh after the issue was edited, closed or removed. Only the stored issue number identifies the dashboard. */
+async function handleDashboardEvent(ports: Ports, event: InboundEventOf<'issues'>, repository: Repository): Promise<void> {
+  const item = issueItemOf(await ports.table.get(issueKey(repository.id)));
+  if (item?.number !== event.issue.number) return ports.log.info('ignored an issue that is not the dashboard', { intake: event.id });
+  await markDashboardDirty(ports, repository);
 }

@@ -6,9 +6,8 @@ import type { Ports } from '../../runtime/ports.ts';
 import { markDashboardDisabled } from '../../store/dashboard/mark-dirty.ts';
 import { createRun } from '../../store/runs/create-run.ts';
 import { syncScanSchedules } from '../../store/scans/update-schedule.ts';
-import { buildDefaultBranchRun } from '../requests/default-branch.ts';
 import { findPolicy, showBrokenPolicy } from '../requests/policy.ts';
-import { type RunTrigger, triggerOf } from '../requests/trigger.ts';
+import { buildDefaultBranchRun, type RunTrigger, triggerOf } from '../requests/trigger.ts';
 import { rescanDrifted } from '../schedule/rescan-drifted.ts';
 import { showNothingToDo, showStillManaged } from './skipped-checks.ts';
 

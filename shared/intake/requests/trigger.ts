@@ -1,4 +1,8 @@
 import type { InboundEvent } from '../../../events/inbound-event.ts';
+import { scopeName } from '../../plan/scope.ts';
+import type { EventRun } from '../../policy/policy.ts';
+import type { Repository } from '../../ports/code-host.ts';
+import type { NewRun } from '../../store/runs/create-run.ts';
 
 /** `start` is the idempotency key from which run ids are derived. `by` is the triggering user. */
 export interface RunTrigger {
@@ -7,3 +11,19 @@ export interface RunTrigger {
 }
 
 export const triggerOf = ({ id, sender }: InboundEvent): RunTrigger => ({ start: id, by: sender.login });
+
+/** Builds a run in the default branch's scope, for its tip or a commit about to be merged. */
+export function buildDefaultBranchRun({ by }: RunTrigger, repository: Repository, { plan, path, environment }: EventRun, commit: string): NewRun {
+  const branch = repository.defaultBranch;
+  return {
+    intent: 'follow',
+    repository,
+    plan: { name: plan, path },
+    environment,
+    scope: scopeName({ pullRequest: undefined, branch, defaultBranch: branch }),
+    commit,
+    branch,
+    triggeredBy: by,
+    options: { busy: 'wait' },
+  };
+}

@@ -36,10 +36,10 @@ describe.each([
   });
 
   test.each([
-    ['somebody else wrote', { login: 'eve', body }],
+    ['its author differs', { login: 'eve', body }],
     ['its text has changed', { login: 'mona', body: 'never mind' }],
     ['its command has changed', { login: 'mona', body: '/lockkeeper prune other' }],
-    ['is gone', undefined],
+    ['it was deleted', undefined],
   ])('starts nothing if %s [SEC-84]', async (_, written) => {
     const bench = await failed();
     await told(bench, what, written);

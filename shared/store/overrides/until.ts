@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
-import { durationMs, durationPattern } from '../../policy/duration.ts';
+import { durationMs, durationPattern } from '../../policy/schema/duration.ts';
 
 /** A change that should last longer belongs in the plan file. */
 const maxAcceptDays = 90;

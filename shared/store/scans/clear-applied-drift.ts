@@ -7,8 +7,7 @@ import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { readLinesOfRound } from '../runs/run-store.ts';
-import { type DriftState, readDriftStates } from './drift-state.ts';
-import { updateDriftState } from './update-drift-state.ts';
+import { type DriftState, readDriftStates, updateDriftState } from './drift-state.ts';
 
 /**
  * Clears the drift state of applied and unchanged lines. No new scan is needed, because an apply reads each line just before writing it.

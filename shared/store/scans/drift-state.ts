@@ -1,7 +1,10 @@
 import type { KnownResource, ScanFailure } from '../../model/scan/scanned-line.ts';
+import { absent, equal } from '../../ports/condition.ts';
 import type { Item, Table } from '../../ports/table.ts';
 import { assertReadableItem, isText } from '../../table/damaged.ts';
-import { driftFoundPrefix, scopePartition } from '../../table/keys.ts';
+import { driftFoundKey, driftFoundPrefix, scopePartition } from '../../table/keys.ts';
+import type { Writer } from '../../table/write.ts';
+import { write } from '../../table/write.ts';
 
 /**
  * A line's known drift, stored as `SCOPE#<scope>` / `DRIFT#<line>` where scans are enabled. It is unfenced and separate from the ledger. An
@@ -35,4 +38,20 @@ export function parseDriftState(item: Item): DriftState {
 export async function readDriftStates(table: Table, scope: string): Promise<ReadonlyMap<string, DriftState>> {
   const items = await table.query(scopePartition(scope), driftFoundPrefix);
   return new Map(items.map((item) => [String(item['line']), parseDriftState(item)]));
+}
+
+/** Computes the new state, or returns undefined to skip the write. */
+type DriftUpdate = (before: DriftState | undefined) => Omit<DriftState, 'line' | 'version'> | undefined;
+
+/** Updates a line's drift state by compare-and-swap. After a conflict, calls `next` again with the current state. */
+export async function updateDriftState(writer: Writer, scope: string, line: string, known: DriftState | undefined, next: DriftUpdate): Promise<void> {
+  const content = next(known);
+  if (content === undefined) return;
+  const when = known ? equal('version', known.version) : absent;
+  const result = await write(writer, driftFoundKey(scope, line), (version) => ({ put: { format: 1, line, ...content, version } }), when);
+  if (!result.won) await updateDriftState(writer, scope, line, result.found && parseDriftState(result.found), next);
+}
+
+export async function deleteDriftState(writer: Writer, scope: string, { line, version }: DriftState): Promise<void> {
+  await write(writer, driftFoundKey(scope, line), { delete: true }, equal('version', version));
 }

@@ -1,0 +1,126 @@
+import { z } from 'zod';
+import { approvalChannels } from '../../model/config/policy.ts';
+import { person, slack, team } from './approvers.ts';
+import { drift } from './drift.ts';
+import { durationMs, durationPattern, leasePattern } from './duration.ts';
+import { durationHint, patternString, variable } from './fields.ts';
+import { stacks } from './stacks.ts';
+
+/** Default lifetime of an approval request. */
+export const defaultExpires = '24h';
+/** An older plan is unlikely to match the live state. */
+export const maxExpires = '14d';
+/** With more required approvals, absent approvers would block releases. */
+export const maxRequired = 10;
+/** Bounds how long a scope stays locked after a worker crashes. */
+export const maxLease = '24h';
+const expires = patternString(durationPattern, `${durationHint} \`24h\``, defaultExpires).refine(
+  (text) => durationMs(text) <= durationMs(maxExpires),
+  `an approval request must expire in \`${maxExpires}\` or less`,
+);
+
+const leaseTtl = patternString(leasePattern, 'write a whole number and `s`, `m`, `h` or `d`, as in `30m`', '30m').refine(
+  (text) => durationMs(text) <= durationMs(maxLease),
+  `the lease duration must be \`${maxLease}\` or less`,
+);
+const variableGlob = patternString(
+  /^[A-Za-z_*][A-Za-z0-9_*]*$/,
+  'expected a variable name without a scheme, as in `NEON_API_KEY`; `*` is a wildcard',
+  'NEON_API_KEY',
+);
+
+const secretGlob = patternString(
+  /^(?:env:\/\/[A-Za-z_*][A-Za-z0-9_*]*|(?:aws-sm|ssm|doppler|op):\/\/[^\s\p{Cc}](?:[^\p{Cc}]*[^\s\p{Cc}])?)$/u,
+  'expected an `env://`, `aws-sm://`, `ssm://`, `doppler://` or `op://` address, as in `env://STRIPE_*`; `*` is a wildcard',
+  'env://STRIPE_*',
+);
+
+const host = patternString(
+  /^(?=.{1,253}(?::|$))[a-z0-9](?:[a-z0-9-]*[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]*[a-z0-9])?)*(?::[1-9]\d{0,4})?$/,
+  'expected a lower-case host and any non-default port, as in `api.example.com`; no scheme, path or wildcard',
+  'api.example.com',
+);
+
+const blockValue: z.ZodType = z
+  .union([
+    z.string(),
+    z.number(),
+    z.boolean(),
+    z.array(z.lazy(() => blockValue)),
+    z.record(
+      z.string(),
+      z.lazy(() => blockValue),
+    ),
+  ])
+  .meta({ id: 'blockValue', description: 'A value that the plan’s provider block must match. Maps in the plan may have additional keys.' });
+
+export const environment = z
+  .strictObject({
+    protected: z
+      .boolean()
+      .optional()
+      .meta({ description: 'Requires approval before changes are applied. `production` is always protected. Default: `false`.' }),
+    approvers: z
+      .array(z.union([person, team]))
+      .min(1)
+      .optional()
+      .meta({ description: 'Users and teams who may approve or reject. Default: anyone with `maintain` or `admin` on the repository.' }),
+    required: z
+      .int()
+      .min(1)
+      .max(maxRequired)
+      .optional()
+      .meta({
+        description: `Number of approvals required, up to ${maxRequired}. One rejection always ends the run. Default: 1.`,
+      }),
+    approval_channels: z
+      .array(z.enum(approvalChannels))
+      .min(1)
+      .optional()
+      .meta({ description: 'Channels that may approve or reject: any of `aws`, `check`, `comment`, `dashboard`, `slack`. Default: all.' }),
+    allow_self: z.boolean().optional().meta({ description: 'Lets the commit’s author and the user who triggered the run approve it. Default: `false`.' }),
+    recheck: z.boolean().optional().meta({
+      description: 'Checks every line against the live state again after approval, before any is applied. Default: the value of `ci_only`.',
+    }),
+    ci_only: z.boolean().optional().meta({
+      description:
+        'Declares that runs come from CI and are cheap to repeat. Turns on `recheck` by default and does not restrict who may run. Default: `false`.',
+    }),
+    expires: expires.optional().meta({
+      description: `Lifetime of an approval request, up to \`${maxExpires}\`. A run that changes several protected environments makes one request with the shortest lifetime. Default: \`${defaultExpires}\`.`,
+    }),
+    secrets: z.array(secretGlob).optional().meta({
+      description:
+        'Secret addresses that lines may use. `*` is a wildcard and `[]` allows none. Default: all `env://` names, and AWS secrets and parameters under `lockkeeper/<environment>/`.',
+    }),
+    credentials: z.array(variableGlob).optional().meta({
+      description: 'Credential variables that lines may use. `*` is a wildcard and `[]` allows none. Default: those of every adapter that `providers` allows.',
+    }),
+    read_credentials: z.record(variable, variable).optional().meta({
+      description:
+        'Maps a credential variable to the name of a read-only secret in this environment. A pull request’s preview of this environment uses only these. The secret must not be named after a credential variable, because that secret has write access.',
+    }),
+    providers: z
+      .record(z.string().min(1), z.array(z.record(z.string(), blockValue)).min(1))
+      .optional()
+      .meta({ description: 'Allowed provider blocks for each adapter. If set, unlisted adapters are denied. Default: no restriction.' }),
+    http_hosts: z.array(host).optional().meta({
+      description:
+        'Hosts that `http` lines may call. They must resolve to public addresses. Credentials named in the provider block count as `secrets`. Default: none.',
+    }),
+    slack: slack.optional().meta({ description: 'Where to post approval requests in Slack. Default: not posted.' }),
+    lease_ttl: leaseTtl.optional().meta({
+      description: `How long a run’s lease lasts without renewal, up to \`${maxLease}\`. Must be at least five minutes and nine times the installation’s line timeout. Default: the installation’s setting.`,
+    }),
+    drift: drift.optional().meta({
+      description: 'Drift scans of resources applied from the default branch. Scheduled scans need an installation. Locally, run `lockkeeper drift`.',
+    }),
+    plan_on_pull_request: z.boolean().optional().meta({
+      description:
+        'Lets a pull request’s preview of this environment call `http` hosts, run `verify` requests and run infrastructure tools with `stacks.plan_role`. It gets no secrets. Default: `false`.',
+    }),
+    stacks: stacks.optional().meta({
+      description: 'Enables Terraform, OpenTofu and Pulumi lines, which execute code from the commit. Default: disabled.',
+    }),
+  })
+  .meta({ id: 'environment' });

@@ -1,0 +1,52 @@
+import { z } from 'zod';
+import { isCredentialName } from '../../redact/credentials.ts';
+import { durationMs, durationPattern } from './duration.ts';
+import { durationHint, patternString, variable } from './fields.ts';
+
+/** Time limit for one run of an infrastructure tool. */
+export const defaultTimeLimit = '1h';
+export const maxTimeLimit = '7h';
+
+const secretAddress = patternString(
+  /^(?:env:\/\/[A-Za-z_][A-Za-z0-9_]*|(?:aws-sm|ssm|doppler|op):\/\/[^\s\p{Cc}](?:[^\p{Cc}]*[^\s\p{Cc}])?)$/u,
+  'expected a secret address, as in `env://STATE_PASSWORD`',
+  'env://STATE_PASSWORD',
+);
+
+const role = patternString(
+  /^arn:aws[a-z-]*:iam::\d{12}:role\/[\w+=,.@/-]{1,512}$/,
+  'expected the ARN of an IAM role, as in `arn:aws:iam::111122223333:role/lockkeeper-stack-plan`',
+  'arn:aws:iam::111122223333:role/lockkeeper-stack-plan',
+);
+
+const timeLimit = patternString(durationPattern, `${durationHint} \`1h\``, defaultTimeLimit).refine(
+  (text) => durationMs(text) <= durationMs(maxTimeLimit),
+  `the time limit must be \`${maxTimeLimit}\` or less`,
+);
+
+/** The tool job sets these variables itself. */
+const reservedVariables: ReadonlySet<string> = new Set(['PATH', 'HOME', 'TMPDIR']);
+const toolVariable = variable.refine((name) => !reservedVariables.has(name), 'this variable is reserved for the tool job: remove it');
+
+export const stacks = z
+  .strictObject({
+    plan_role: role.optional().meta({
+      description: 'IAM role assumed for plans, for up to one hour. Grant only read access and state locking. Default: no AWS access.',
+    }),
+    apply_role: role.optional().meta({ description: 'IAM role assumed for applies, for up to one hour. Default: no AWS access.' }),
+    env: z
+      .record(toolVariable, z.string())
+      .optional()
+      .meta({ description: 'Plaintext environment variables for the tool. It receives only these, `secrets` and the role’s credentials.' })
+      .superRefine((env = {}, context) => {
+        for (const name of Object.keys(env).filter(isCredentialName))
+          context.addIssue({ code: 'custom', path: [name], message: 'this variable looks like a secret: put its address under `secrets` instead' });
+      }),
+    secrets: z.record(toolVariable, secretAddress).optional().meta({
+      description: 'Maps the tool’s environment variables to secret addresses, such as `env://NAME`. Values are read when the run is prepared.',
+    }),
+    time_limit: timeLimit.optional().meta({
+      description: `Time limit for one tool run, up to \`${maxTimeLimit}\`. With a role, the tool is interrupted after at most 50 minutes so that it can save its state before the credentials expire. Default: \`${defaultTimeLimit}\`.`,
+    }),
+  })
+  .meta({ id: 'stacks' });
