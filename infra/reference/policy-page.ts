@@ -1,6 +1,7 @@
 import { policyFile } from '../../shared/policy/policy-file.ts';
 import { readPolicy } from '../../shared/policy/read.ts';
-import { defaultExpires, maxExpires, policyParts } from '../../shared/policy/schema.ts';
+import { defaultExpires, maxExpires } from '../../shared/policy/schema/environment.ts';
+import { policyParts } from '../../shared/policy/schema/file.ts';
 import { code, generatedFrom, keyTable, page, table } from './markdown.ts';
 
 /** The tag after `yaml` tells the documentation tests that the example is a policy. */

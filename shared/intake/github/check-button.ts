@@ -17,8 +17,8 @@ import { openRequestOf } from '../../store/approvals/find-request.ts';
 import { createRun } from '../../store/runs/create-run.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
 import { readRun } from '../../store/runs/run-store.ts';
-import { recordGitHubDecision } from '../requests/github-decision.ts';
 import { optionsForLineCommand, recordLineCommand } from '../requests/record-line-command.ts';
+import { recordGitHubDecision } from '../requests/submit-decision.ts';
 import { isTransientProblem } from '../requests/transient.ts';
 
 export type CheckButtonEvent = InboundEventOf<'check_run'> & { readonly check: { readonly pressed: CheckButton; readonly id: number } };

@@ -6,6 +6,7 @@ import { hasEnded, isAwaitingApproval, isWaitingForEvent } from '../../model/pha
 import type { Run } from '../../model/run/run.ts';
 import { followsBranch, isDashboardRun } from '../../model/run/run.ts';
 import type { Repository } from '../../ports/code-host.ts';
+import { hasWriteAccess } from '../../ports/code-host.ts';
 import { publish, publishStart } from '../../reporting/publish/publish.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
@@ -64,7 +65,7 @@ export async function authorizeComment(
   const { pullRequest } = comment;
   if (sender.type === 'Bot') return { ignored: 'the author is a bot' };
   const permission = await ports.codeHost.permission(repository, sender.login);
-  if (!['write', 'maintain', 'admin'].includes(permission)) return { ignored: 'the author has no write access' };
+  if (!hasWriteAccess(permission)) return { ignored: 'the author has no write access' };
   // Older versions did not store the comment id.
   const known = comment.id === undefined || (await verifyComment(ports, event, repository, matchesCommand));
   if (!known) return { ignored: 'the comment on GitHub does not match the event' };
