@@ -1,6 +1,7 @@
 import type { Problem } from '../errors/error.ts';
 import { listed } from '../errors/quoted.ts';
 import { canonicalJson } from '../json/canonical-json.ts';
+import { resourceOf } from '../model/approval/differences.ts';
 import { areEffectsApproved, type Effect } from '../model/approval/effect.ts';
 import { findEffects, type LineEffects, normalizeWrites } from '../model/approval/effects-document.ts';
 import type { PlanDocument } from '../model/approval/plan-document.ts';
@@ -37,10 +38,8 @@ function skippedResources(id: string, approved: readonly Effect[], fresh: LineEf
   // Compare counts first, because an address changes once its outputs are resolved.
   if (approved.length === fresh.length) return [];
   const now = new Set(fresh.map(({ address }) => address));
-  return approved.filter(({ address, waitsFor }) => !now.has(address) && waitsFor.length === 0).map(({ address }) => `${keyOf(address)} (line ${id})`);
+  return approved.filter(({ address, waitsFor }) => !now.has(address) && waitsFor.length === 0).map(({ address }) => `${resourceOf({ address })} (line ${id})`);
 }
-
-const keyOf = (address: string): string => String((JSON.parse(address) as readonly unknown[])[2]);
 
 function skippedProblem(left: readonly string[], all: number): Problem {
   const message = `Skipped ${left.length} of ${all} requested resources: ${listed(left, 'and', 10)}. The drift is already resolved, accepted or ignored by policy.`;

@@ -1,10 +1,12 @@
 import type { DashboardMessage } from '../../../events/control-message.ts';
+import { finishDashboardRequest } from '../../reporting/dashboard/finish-request.ts';
 import { updateDashboardIssue } from '../../reporting/dashboard/update-issue.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import type { DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
 import { isActiveRequest, parseDashboardRequest } from '../../store/dashboard/dashboard-request.ts';
 import { markDashboardDirty } from '../../store/dashboard/mark-dirty.ts';
 import { dashboardPartition } from '../../table/keys.ts';
-import { advanceDashboardRequest } from './request-step.ts';
+import { processDashboardRequest } from './process-request.ts';
 
 /** Handles a dashboard queue message: updates the issue, or processes one request and schedules an update with its result. */
 export async function dashboardStep(ports: Ports, { tick: sk, group }: DashboardMessage): Promise<void> {
@@ -13,4 +15,14 @@ export async function dashboardStep(ports: Ports, { tick: sk, group }: Dashboard
   const item = await ports.table.get({ pk: dashboardPartition(group), sk });
   const tick = item && parseDashboardRequest(item);
   if (tick?.status && !isActiveRequest(tick)) await markDashboardDirty(ports, { id: group });
+}
+
+/** Processes a new request, or updates one from its run's state. Idempotent. @param sk the request item's sort key. */
+export async function advanceDashboardRequest(ports: Ports, repository: string, sk: string): Promise<void> {
+  const item = await ports.table.get({ pk: dashboardPartition(repository), sk });
+  if (!item) return ports.log.warn('queue message refers to an unknown dashboard request', { repository, tick: sk });
+  const request: DashboardRequest = parseDashboardRequest(item);
+  // mutation-point: dashboard.process-once
+  if (request.state === 'asked') return processDashboardRequest(ports, request, sk);
+  if (request.started !== undefined && (isActiveRequest(request) || request.say === undefined)) return finishDashboardRequest(ports, request);
 }

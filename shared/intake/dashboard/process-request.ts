@@ -1,13 +1,18 @@
-import { identifyRequester } from '../../approvals/authorize-requester.ts';
-import { type Problem, problemOf } from '../../errors/error.ts';
+import { checkWriteAccess, identifyRequester } from '../../approvals/authorize-requester.ts';
+import type { Problem } from '../../errors/error.ts';
+import { problemOf } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import { refuseDashboardRequest } from '../../reporting/dashboard/refuse-request.ts';
+import { refuseDashboardRequest } from '../../reporting/dashboard/finish-request.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
 import { issueItemOf } from '../../store/dashboard/issue-item.ts';
+import { updateDashboardRequest } from '../../store/dashboard/request-store.ts';
+import { readRows } from '../../store/dashboard/row-store.ts';
+import { loadPolicy } from '../../store/repositories/load-policy.ts';
+import type { NewScan } from '../../store/scans/start-scan.ts';
+import { startScan } from '../../store/scans/start-scan.ts';
 import { issueKey } from '../../table/keys.ts';
 import { isTransientProblem } from '../requests/transient.ts';
-import { rescanAll } from './rescan-all.ts';
 import { resumeDashboardRequest, startRequestedRun } from './start-requested-run.ts';
 import { validateDashboardRequest } from './validate-request.ts';
 
@@ -61,4 +66,25 @@ async function repositoryOf(ports: Ports, id: string): Promise<Repository | unde
   const known = issueItemOf(await ports.table.get(issueKey(id)))?.repository;
   const found = known && (await ports.codeHost.repository(known));
   return found?.id === id && ports.serves(found) ? found : undefined;
+}
+
+/** Handles the rescan checkbox: scans every row, and every default-branch environment that has no row yet. */
+export async function rescanAll(ports: Ports, request: DashboardRequest, sk: string, repository: Repository, login: string): Promise<Problem | undefined> {
+  const refused = await checkWriteAccess(ports, repository, login);
+  if (refused) return refused;
+  const commit = await ports.codeHost.defaultTip(repository);
+  if (commit === undefined) return { code: 'NOT_FOUND', message: `Branch ${repository.defaultBranch} no longer exists.` };
+  const scan = { by: 'person', slot: sk, person: login } as const;
+  for (const place of await scanTargets(ports, repository)) await startScan(ports, { repository, ...place, commit, scan });
+  await updateDashboardRequest(ports, request, { state: 'done' });
+  return undefined;
+}
+
+async function scanTargets(ports: Ports, repository: Repository): Promise<readonly Pick<NewScan, 'plan' | 'environment'>[]> {
+  const { plans } = await loadPolicy(ports, repository);
+  const rows = await readRows(ports.table, repository.id);
+  return plans.flatMap(({ name, path, events }) => {
+    const shown = rows.filter(({ plan }) => plan === name).map(({ environment }) => environment);
+    return [...new Set([...events.push, ...shown])].map((environment) => ({ plan: { name, path }, environment }));
+  });
 }

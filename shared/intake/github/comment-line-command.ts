@@ -6,7 +6,7 @@ import { type Problem, problemOf } from '../../errors/error.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import { renderRefusedComment } from '../../render/github/refused-comment.ts';
+import { renderRefusedComment } from '../../render/github/refused-command.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { createRun } from '../../store/runs/create-run.ts';

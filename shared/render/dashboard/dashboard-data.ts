@@ -13,13 +13,13 @@ export interface DashboardData {
   /** Number of pull requests with an active preview. */
   readonly previews: number;
   /** Rows that are being scanned, in any order. */
-  readonly looking: readonly Pick<Row, 'plan' | 'environment'>[];
+  readonly scanning: readonly Pick<Row, 'plan' | 'environment'>[];
   /** Active freezes. */
   readonly freezes: readonly Freeze[];
   /** Identifies the rescan checkbox. */
   readonly rescan: Pick<CheckboxMarker, 'run' | 'digest'>;
   /** The time (ISO 8601) and requester of the last rescan. */
-  readonly lookedFor?: { readonly at: string; readonly by?: string };
+  readonly lastRescan?: { readonly at: string; readonly by?: string };
   readonly pictures?: string;
   /** The `--branch` and `--stack` values for suggested commands. Local runs have no `stack`. */
   readonly at: CommandTarget;

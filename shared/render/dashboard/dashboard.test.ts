@@ -15,7 +15,7 @@ const facts = (rows: readonly Row[], more: Partial<DashboardData> = {}): Dashboa
   answered: new Map(),
   previews: 2,
   freezes: [],
-  looking: [],
+  scanning: [],
   rescan: { run: 'f00d', digest: 'd'.repeat(64) },
   ...more,
 });
@@ -336,3 +336,21 @@ const nasty = [
   '</code>@mona',
   '" onerror="x',
 ];
+
+it('parses checkboxes written by the first release, whose labels differ', () => {
+  const released = [
+    '<!-- lockkeeper:dashboard v="1" -->',
+    '- [ ] Look at everything again: nothing is written <!-- lockkeeper:rescan plan="" env="" run="f00d" digest="dddddddddddddddddddddddddddddddddddddddddddddddddddddddddddddddd" no="0" -->',
+    '- [x] **Apply** 3 pending changes: deletes 1, writes over 1 edit <!-- lockkeeper:apply plan="billing" env="production" run="aaaa5ca1ab1e0000f00d5ca1ab1e0000" digest="aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa" no="0" -->',
+    '- [ ] **Repair** 2 drifted resources, and nothing else: 1 that is gone is made anew <!-- lockkeeper:repair plan="catalog" env="production" run="cccc5ca1ab1e0000f00d5ca1ab1e0000" digest="cccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccc" no="0" -->',
+  ].join('\r\n');
+  const checkboxes = parseCheckboxes(released);
+  expect(checkboxes.map(({ marker, ticked }) => [marker.box, ticked])).toEqual([
+    ['rescan', false],
+    ['apply', true],
+    ['repair', false],
+  ]);
+  const current = parseCheckboxes(bodyOf(sampleRows)).map(({ marker }) => marker);
+  for (const { marker } of checkboxes) expect(current).toContainEqual(marker);
+  expect(released.startsWith(rootMarker)).toBe(true);
+});

@@ -10,7 +10,8 @@ import { qualifyCommands } from '../text/qualify-commands.ts';
 import { driftLine, omittedDeletionsNote, pendingLines } from './change-lines.ts';
 import type { CommandTarget, DashboardData } from './dashboard-data.ts';
 import { countsLine, statusBanner } from './header.ts';
-import { fitParts, fixedPart, type Part } from './layout.ts';
+import type { Part } from './layout.ts';
+import { fitParts, fixedPart } from './layout.ts';
 import { renderCheckbox, renderRowCheckboxes } from './row-checkboxes.ts';
 import { byText, commitLink, driftSuffix, driftText, notesOf, pendingText, rowName, runName, stackFlag } from './row-text.ts';
 import { hasDestructiveChanges, tally } from './tally.ts';
@@ -28,17 +29,18 @@ const rank = {
   recent: 8,
 } as const;
 
-const sections: readonly { readonly state: RowState; readonly title: string; readonly says?: string }[] = [
+const sections: readonly { readonly state: RowState; readonly title: string; readonly intro?: string }[] = [
   { state: 'deploying', title: 'Deploying' },
   {
     state: 'pending',
     title: 'Pending',
-    says: 'Select a checkbox to apply the listed changes. If they are out of date, nothing is applied and the row is updated.',
+    intro: 'Select a checkbox to apply the listed changes. If they are out of date, nothing is applied and the row is updated.',
   },
   {
     state: 'drift',
     title: 'Drifted',
-    says: 'These resources were changed outside Lockkeeper. **Repair** restores only their last applied configuration. Deleted resources are recreated without their data.',
+    intro:
+      'These resources were changed outside Lockkeeper. **Repair** restores only their last applied configuration. Deleted resources are recreated without their data.',
   },
   { state: 'preview-failed', title: 'Plan failed' },
   { state: 'unknown', title: 'Not scanned' },
@@ -46,25 +48,25 @@ const sections: readonly { readonly state: RowState; readonly title: string; rea
 ];
 
 /** Fits the body into `longest` characters: row names and checkboxes first, then destructive changes, then other changes. Every omission is noted. */
-export function renderDashboard(facts: DashboardData, longest = maxDashboardLength): string {
-  const rows = facts.rows.toSorted(byName);
+export function renderDashboard(data: DashboardData, longest = maxDashboardLength): string {
+  const rows = data.rows.toSorted(byName);
   const byState = Object.groupBy(rows, rowState);
   const parts: readonly RowPart[] = [
     fixedPart(`${rootMarker}\n`, rank.head),
-    fixedPart(statusBanner(tally(rows), facts.pictures), rank.head),
+    fixedPart(statusBanner(tally(rows), data.pictures), rank.head),
     fixedPart(countsLine(tally(rows)), rank.head),
-    ...facts.freezes.map(freezeLine),
-    fixedPart(`\n${rescanLine(facts)}`, rank.head),
+    ...data.freezes.map(freezeLine),
+    fixedPart(`\n${rescanLine(data)}`, rank.head),
     ...caution(byState),
-    ...sections.flatMap(({ state, title, says }) => section(state, title, says, byState[state] ?? [], facts)),
+    ...sections.flatMap(({ state, title, intro }) => section(state, title, intro, byState[state] ?? [], data)),
     ...recent(rows),
-    fixedPart(`\n---\n<sub>${footer(facts)}</sub>\n`, rank.head),
+    fixedPart(`\n---\n<sub>${footer(data)}</sub>\n`, rank.head),
   ];
   const { text: placed, left } = fitParts(parts, longest - omissionNoteLength);
   const text = sections.reduce((body, { state, title }) => withEmpty(body, title, byState[state] ?? [], left), placed);
   const hidden = parts.filter((part) => left.includes(part)).reduce((all, { rows: of = [] }) => all + of.length, 0);
   if (hidden === 0) return text.trimEnd();
-  return `${text.trimEnd()}\n\n> [!NOTE]\n> ${count(hidden, 'row')} omitted for length, but included in the counts. Run ${code(`lockkeeper plan --env <environment>${stackFlag(facts.at)}`)} or ${code(`lockkeeper drift --env <environment>${stackFlag(facts.at)}`)} to see pending changes or drift.`;
+  return `${text.trimEnd()}\n\n> [!NOTE]\n> ${count(hidden, 'row')} omitted for length, but included in the counts. Run ${code(`lockkeeper plan --env <environment>${stackFlag(data.at)}`)} or ${code(`lockkeeper drift --env <environment>${stackFlag(data.at)}`)} to see pending changes or drift.`;
 }
 
 /** Space reserved for the notes about omitted rows. */
@@ -98,13 +100,13 @@ type Named = Pick<Row, 'plan' | 'environment' | 'line'>;
 const byName = (a: Named, b: Named): number =>
   naturalCompare(a.plan, b.plan) || naturalCompare(a.environment, b.environment) || naturalCompare(a.line ?? '', b.line ?? '');
 
-function section(state: RowState, title: string, says: string | undefined, rows: readonly Row[], facts: DashboardData): RowPart[] {
+function section(state: RowState, title: string, intro: string | undefined, rows: readonly Row[], data: DashboardData): RowPart[] {
   if (rows.length === 0) return [];
-  const heading = fixedPart(`\n### ${title} (${rows.length})\n${says === undefined ? '' : `\n${says}\n`}`, rank.head);
-  const silent = state === 'in-sync' ? rows.filter((row) => notesOf(row, facts.at).length === 0) : [];
-  if (silent.length <= maxExpandedInSyncRows) return [heading, ...rows.flatMap((row, at) => rowParts(row, facts, rows.length - at))];
+  const heading = fixedPart(`\n### ${title} (${rows.length})\n${intro === undefined ? '' : `\n${intro}\n`}`, rank.head);
+  const silent = state === 'in-sync' ? rows.filter((row) => notesOf(row, data.at).length === 0) : [];
+  if (silent.length <= maxExpandedInSyncRows) return [heading, ...rows.flatMap((row, at) => rowParts(row, data, rows.length - at))];
   const withNotes = rows.filter((row) => !silent.includes(row));
-  return [heading, ...withNotes.flatMap((row, at) => rowParts(row, facts, withNotes.length - at)), ...compactRows(silent)];
+  return [heading, ...withNotes.flatMap((row, at) => rowParts(row, data, withNotes.length - at)), ...compactRows(silent)];
 }
 
 /** Above this count, in-sync rows without notes are listed by name only, to save space. */
@@ -119,12 +121,12 @@ const compactRows = (rows: readonly Row[]): RowPart[] =>
   });
 
 /** Splits a row into its heading with checkboxes, which is never truncated, and its collapsible details. */
-function rowParts(row: Row, facts: DashboardData, left: number): RowPart[] {
+function rowParts(row: Row, data: DashboardData, left: number): RowPart[] {
   const state = rowState(row);
-  const head = `\n${headOf(row, facts.at)}\n${notesOf(row, facts.at)
+  const head = `\n${headOf(row, data.at)}\n${notesOf(row, data.at)
     .map((note) => `\n${note}\n`)
     .join('')}`;
-  const boxes = renderRowCheckboxes(row, facts);
+  const boxes = renderRowCheckboxes(row, data);
   const named: RowPart = { rows: [row], ...fixedPart(`${head}${boxes.length === 0 ? '' : `\n${boxes.join('')}`}`, rank.row[state]) };
   const { destructive, others } = pendingLines(row);
   const drifted = (row.drift?.resources ?? []).map(driftLine);
@@ -201,12 +203,12 @@ const approvalNote = (open: Row['open']): string => (open?.rests === 'asking' ? 
 const freezeLine = ({ environment, until, by, reason }: DashboardData['freezes'][number]): Part =>
   fixedPart(`\n🧊 ${code(environment)} is frozen until ${formatUtc(until)} by ${code(by)}: ${prose(sentence(reason), 300)}\n`, rank.freeze);
 
-function rescanLine(facts: DashboardData): string {
-  const { lookedFor, looking, rescan } = facts;
-  const names = [...new Set(looking.toSorted(byName).map(rowName))];
+function rescanLine(data: DashboardData): string {
+  const { lastRescan, scanning, rescan } = data;
+  const names = [...new Set(scanning.toSorted(byName).map(rowName))];
   const now = names.length === 0 ? '' : ` · scanning ${named(names)}`;
-  const last = lookedFor ? ` · last requested ${formatUtc(lookedFor.at)}${byText(lookedFor.by)}` : '';
-  return renderCheckbox({ box: 'rescan', plan: '', environment: '', ...rescan }, `Rescan all (read-only)${last}${now}`, facts);
+  const last = lastRescan ? ` · last requested ${formatUtc(lastRescan.at)}${byText(lastRescan.by)}` : '';
+  return renderCheckbox({ box: 'rescan', plan: '', environment: '', ...rescan }, `Rescan all (read-only)${last}${now}`, data);
 }
 
 /** A warning at the top about destructive changes and missing resources. Never omitted. */
@@ -247,3 +249,12 @@ function recent(rows: readonly Row[]): Part[] {
 
 const footer = ({ previews }: DashboardData): string =>
   `${previews === 0 ? 'No active pull request previews' : count(previews, 'active pull request preview')} · Lockkeeper updates this issue automatically and overwrites manual edits.`;
+
+/** Replaces a disabled dashboard's body, so that no stale data or dead checkboxes remain. @param at when the change was detected, ISO 8601. */
+export const renderDisabledDashboard = ({ at, branch }: { readonly at: string; readonly branch: string }): string =>
+  [
+    rootMarker,
+    `**This dashboard is disabled** as of ${formatUtc(at)} and is no longer updated. It is not enabled by ${code('lockkeeper.yaml')} on ${code(branch)}.`,
+    '',
+    `Set ${code('dashboard: {enabled: true}')} to enable it again in this issue. Run ${code('lockkeeper runs')} to list recent runs.`,
+  ].join('\n');

@@ -4,7 +4,7 @@ import type { ChatBlock } from '../../ports/chat.ts';
 export const limits = { sectionText: 3000, blocks: 50, confirmText: 300, fallback: 4000 } as const;
 
 const text = (mrkdwn: string) => ({ type: 'mrkdwn', text: mrkdwn, verbatim: true });
-const plainText = (words: string) => ({ type: 'plain_text', text: words, emoji: false });
+const plainText = (label: string) => ({ type: 'plain_text', text: label, emoji: false });
 
 export const section = (mrkdwn: string, id?: string): ChatBlock => ({ type: 'section', ...(id === undefined ? {} : { block_id: id }), text: text(mrkdwn) });
 
@@ -15,14 +15,14 @@ export const actions = (id: string, ...elements: object[]): ChatBlock => ({ type
 
 export interface Button {
   readonly id: string;
-  readonly words: string;
+  readonly label: string;
   readonly value: string;
   readonly style: 'primary' | 'danger';
   /** A confirmation dialog shown before the click is sent. */
   readonly confirm?: { readonly title: string; readonly text: string; readonly yes: string; readonly no: string };
 }
 
-export function button({ id, words, value, style, confirm }: Button): object {
+export function button({ id, label, value, style, confirm }: Button): object {
   const dialog = confirm && {
     title: plainText(confirm.title),
     text: plainText(confirm.text),
@@ -30,7 +30,7 @@ export function button({ id, words, value, style, confirm }: Button): object {
     deny: plainText(confirm.no),
     style: 'danger',
   };
-  return { type: 'button', action_id: id, text: plainText(words), value, style, ...(dialog ? { confirm: dialog } : {}) };
+  return { type: 'button', action_id: id, text: plainText(label), value, style, ...(dialog ? { confirm: dialog } : {}) };
 }
 
 /** The leading rows that fit in `room` characters, up to `most` rows. */

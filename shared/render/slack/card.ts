@@ -11,17 +11,42 @@ import {
   resourceLabelsOf,
   stopText,
 } from '../text/approval-text.ts';
+import { plain } from '../text/escape.ts';
+import { count } from '../text/labels.ts';
 import { removalOf } from '../text/outcome.ts';
-import { type PlannedChange, plannedChanges } from '../text/planned-changes.ts';
+import type { PlannedChange } from '../text/planned-changes.ts';
+import { isDestructive, plannedChanges } from '../text/planned-changes.ts';
 import { qualifyCommands } from '../text/qualify-commands.ts';
 import type { ShownReport } from '../text/shown-report.ts';
 import { valuesHintSentences } from '../text/values-hint.ts';
-import { actions, button, context, section, sections } from './block-kit.ts';
-import { confirmationDialog } from './confirm.ts';
+import type { Button } from './block-kit.ts';
+import { actions, button, context, limits, section, sections } from './block-kit.ts';
 import { fallback, footer, nameOf, sourceLine } from './frame.ts';
 import { code, link, mentionGroup, message, mrkdwn, slackDate } from './mrkdwn.ts';
 import { stalePlanText } from './replies.ts';
 import { countsOf, maxCardRows, rowsOf } from './rows.ts';
+
+const maxNameLength = 120;
+
+/** The dialog shown before approving destructive changes. Lists as many resources as fit. */
+export function confirmationDialog(planned: readonly PlannedChange[]): Button['confirm'] {
+  const destructive = planned.filter(({ type }) => isDestructive(type));
+  if (destructive.length === 0) return undefined;
+  const replaced = destructive.filter(({ type }) => type === 'replace').length;
+  const verb =
+    replaced === 0 ? 'Deletes' : replaced === destructive.length ? 'Deletes and recreates without data:' : `Deletes (and recreates ${replaced} without data):`;
+  const end = ' This cannot be undone.';
+  const named: string[] = [];
+  let text = '';
+  for (const { label } of destructive) {
+    named.push(plain(label, maxNameLength));
+    const left = destructive.length - named.length;
+    const next = `${verb} ${named.join(', ')}${left > 0 ? ` and ${left} more (see the check run)` : ''}.${end}`;
+    if (text !== '' && next.length >= limits.confirmText) break;
+    text = next;
+  }
+  return { title: `Delete ${count(destructive.length, 'resource')}?`, text, yes: 'Approve', no: 'Cancel' };
+}
 
 /** Binds a button to one approval request and plan digest. */
 export interface ButtonValue {
@@ -111,8 +136,8 @@ function buttons(planned: readonly PlannedChange[], { asked }: OpenCard): ChatBl
   const confirm = confirmationDialog(planned);
   return actions(
     `${asked.run}:${asked.q}`,
-    button({ id: buttonIds.approve, words: 'Approve', value, style: 'primary', ...(confirm ? { confirm } : {}) }),
-    button({ id: buttonIds.reject, words: 'Reject', value, style: 'danger' }),
+    button({ id: buttonIds.approve, label: 'Approve', value, style: 'primary', ...(confirm ? { confirm } : {}) }),
+    button({ id: buttonIds.reject, label: 'Reject', value, style: 'danger' }),
   );
 }
 

@@ -6,7 +6,7 @@ import type { Action, Effect, PathEffect } from '../../model/approval/effect.ts'
 import { effectsDigest, type PlannedLine } from '../../model/approval/plan-document.ts';
 import type { ShownChange, ShownField } from '../../model/op/op.ts';
 import type { PlanWithRequests } from '../../store/approvals/find-plan.ts';
-import { shortDigest } from '../text/approval-text.ts';
+import { resourceLabelsOf, shortDigest } from '../text/approval-text.ts';
 import { plain } from '../text/escape.ts';
 import { count, driftLabels, forcesText, formatUtc, type StatusStyle } from '../text/labels.ts';
 import { sideText } from '../text/side.ts';
@@ -62,13 +62,6 @@ function inPlanOrder({ document: { lines }, shown }: PlanWithRequests): readonly
   return lines.toSorted((one, other) => (order.get(one.id) ?? last) - (order.get(other.id) ?? last));
 }
 
-/** Looks up the resource labels that approvers saw, falling back to the key. */
-function labelIn({ shown }: PlanWithRequests): (key: string) => string {
-  const seen = (shown?.drift ?? []).map(({ resource: { key, label = key } }) => ({ key, label }));
-  const labels = new Map([...seen, ...(shown?.lines ?? []).flatMap(({ changes }) => changes)].map(({ key, label }) => [key, label]));
-  return (key) => labels.get(key) ?? key;
-}
-
 function lineTexts(
   { id, adapter, op, effects, accepted = [], drift = [], ignored = [], redeploys, warnings = [] }: PlannedLine,
   plan: PlanWithRequests,
@@ -76,7 +69,7 @@ function lineTexts(
   diffFollows: boolean,
 ): string[] {
   const changes = changesOf(plan, id).map((change) => (diffFollows && isToolLine({ adapter }) ? { ...change, fields: [] } : change));
-  const label = labelIn(plan);
+  const label = resourceLabelsOf(plan.shown).label;
   const notes = plan.shown?.lines.find((line) => line.id === id)?.notes ?? {};
   return [
     `${plain(id)}  ${plain(adapter)}.${plain(op)}${effects.length === 0 ? '  no changes' : ''}`,
@@ -149,7 +142,7 @@ export function comparisonText(earlier: PlanWithRequests, later: PlanWithRequest
 
 /** Formats an informational field of a plan or line, such as its warnings. */
 function annotationText(plan: PlanWithRequests, line: string | undefined, what: keyof typeof annotationLabels): string {
-  const label = labelIn(plan);
+  const label = resourceLabelsOf(plan.shown).label;
   const from = line === undefined ? { warnings: plan.document.warnings } : plan.document.lines.find(({ id }) => id === line);
   const annotation = (from as Partial<PlannedLine> | undefined)?.[what];
   if (annotation === undefined || annotation.length === 0) return 'none';

@@ -20,8 +20,8 @@ import { acceptsConfirmation, everyProblem, isProblemOf, outcomeOf } from '../te
 import { sideText } from '../text/side.ts';
 import { valuesHint } from '../text/values-hint.ts';
 import { wrap } from '../text/wrap.ts';
+import { type ApprovalDisplayOptions, approvalRequestRows } from './approval.ts';
 import { type Painter, painter } from './paint.ts';
-import { type ApprovalDisplayOptions, approvalRequestRows } from './terminal-approval.ts';
 import { problemRows, problemText } from './terminal-problem.ts';
 
 export interface TerminalOptions extends Partial<ApprovalDisplayOptions> {

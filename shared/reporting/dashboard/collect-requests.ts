@@ -1,11 +1,12 @@
-import { type CheckboxMarker, checkboxKey, rescanDigest, rescanRun } from '../../model/dashboard/checkbox.ts';
+import type { CheckboxMarker } from '../../model/dashboard/checkbox.ts';
+import { checkboxKey, rescanDigest, rescanRun } from '../../model/dashboard/checkbox.ts';
 import { formatCheckboxMarker, parseCheckboxes } from '../../model/dashboard/marker.ts';
 import type { HostIssues, Issue, IssueEdit, Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { currentCheckboxNumbers } from '../../store/dashboard/checkbox-numbers.ts';
 import type { DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
+import { currentCheckboxNumbers } from '../../store/dashboard/dashboard-request.ts';
 import type { IssueItem } from '../../store/dashboard/issue-item.ts';
-import { readDashboardRequests, recordDashboardRequest, withdrawDashboardRequest } from '../../store/dashboard/request-store.ts';
+import { readDashboardRequests, recordDashboardRequest, updateDashboardRequest, withdrawDashboardRequest } from '../../store/dashboard/request-store.ts';
 import { readRows } from '../../store/dashboard/row-store.ts';
 import { dashboardRequestPrefix } from '../../table/keys.ts';
 import { findCheckboxEdits } from './checkbox-edits.ts';
@@ -27,7 +28,7 @@ interface IssueContext {
 export async function collectDashboardRequests(
   ports: Ports,
   { issues, repository, issue, item }: IssueContext,
-): Promise<{ readonly ticks: readonly DashboardRequest[]; readonly looked?: string }> {
+): Promise<{ readonly requests: readonly DashboardRequest[]; readonly looked?: string }> {
   const edits = await issues.edits(repository, issue.number, item.looked === undefined ? undefined : withOverlap(item.looked));
   const isOurs = await loadMarkerValidator(ports, repository, edits);
   const news = findCheckboxEdits(edits)
@@ -42,7 +43,7 @@ export async function collectDashboardRequests(
   }
   await recordUnattributed(ports, { issues, repository, issue, item }, isOurs);
   const [newest] = edits;
-  return { ticks: await readDashboardRequests(ports.table, repository.id), ...(newest ? { looked: newest.at } : {}) };
+  return { requests: await readDashboardRequests(ports.table, repository.id), ...(newest ? { looked: newest.at } : {}) };
 }
 
 /**
@@ -74,4 +75,21 @@ async function recordUnattributed(ports: Ports, { repository, issue }: IssueCont
   const known = new Set((await readDashboardRequests(ports.table, repository.id)).map(formatCheckboxMarker));
   const unknown = parseCheckboxes(issue.body).filter(({ marker, ticked }) => ticked && isOurs(marker) && !known.has(formatCheckboxMarker(marker)));
   for (const { marker } of unknown.slice(0, maxRequestsPerUpdate)) await recordDashboardRequest(ports, repository.id, marker, { at: issue.updatedAt });
+}
+
+/** How long to wait for the edit history to show who checked a checkbox. */
+const attributionTimeoutMs = 15 * 60_000;
+
+/** Expires requests whose author is still unknown after the timeout, which clears their checkboxes. `waits` is true if any unattributed request remains. */
+export async function expireUnattributed(
+  ports: Ports,
+  requests: readonly DashboardRequest[],
+): Promise<{ readonly requests: readonly DashboardRequest[]; readonly waits: boolean }> {
+  const now = ports.clock.now();
+  const after: DashboardRequest[] = [];
+  for (const request of requests) {
+    const late = request.state === 'nameless' && now - Date.parse(request.at) > attributionTimeoutMs;
+    after.push((late && (await updateDashboardRequest(ports, request, { state: 'expired' }))) || request);
+  }
+  return { requests: after, waits: after.some(({ state }) => state === 'nameless') };
 }

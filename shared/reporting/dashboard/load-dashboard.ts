@@ -7,8 +7,7 @@ import type { Repository } from '../../ports/code-host.ts';
 import { equal } from '../../ports/condition.ts';
 import type { DashboardData } from '../../render/dashboard/dashboard-data.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { currentCheckboxNumbers } from '../../store/dashboard/checkbox-numbers.ts';
-import { type DashboardRequest, isActiveRequest } from '../../store/dashboard/dashboard-request.ts';
+import { currentCheckboxNumbers, type DashboardRequest, isActiveRequest } from '../../store/dashboard/dashboard-request.ts';
 import type { Row } from '../../store/dashboard/row.ts';
 import { readRows } from '../../store/dashboard/row-store.ts';
 import { readFreeze } from '../../store/freezes/freeze.ts';
@@ -18,18 +17,18 @@ import { rowKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 
 /** Loads everything needed to render the dashboard. */
-export async function loadDashboard(ports: Ports, repository: Repository, policy: Policy, ticks: readonly DashboardRequest[]): Promise<DashboardData> {
+export async function loadDashboard(ports: Ports, repository: Repository, policy: Policy, requests: readonly DashboardRequest[]): Promise<DashboardData> {
   const rows = await loadRows(ports, repository, policy);
-  const lookedFor = ticks.filter(({ box, state }) => box === 'rescan' && state === 'done').reduce<DashboardRequest | undefined>(newer, undefined);
+  const lastRescan = requests.filter(({ box, state }) => box === 'rescan' && state === 'done').reduce<DashboardRequest | undefined>(newer, undefined);
   return {
     rows,
-    ticked: new Map(ticks.filter(isActiveRequest).map((tick) => [formatCheckboxMarker(tick), tick.by ? { by: tick.by.login } : {}])),
-    answered: currentCheckboxNumbers(ticks),
+    ticked: new Map(requests.filter(isActiveRequest).map((request) => [formatCheckboxMarker(request), request.by ? { by: request.by.login } : {}])),
+    answered: currentCheckboxNumbers(requests),
     previews: await openPreviews(ports, repository),
-    looking: (await runningScans(ports, repository.id)).filter(({ board }) => board).map(({ plan, environment }) => ({ plan: plan.name, environment })),
+    scanning: (await runningScans(ports, repository.id)).filter(({ board }) => board).map(({ plan, environment }) => ({ plan: plan.name, environment })),
     freezes: await freezesOf(ports, repository, rows),
     rescan: { run: rescanRun, digest: rescanDigest(repository.id) },
-    ...(lookedFor ? { lookedFor: { at: lookedFor.at, ...(lookedFor.by ? { by: lookedFor.by.login } : {}) } } : {}),
+    ...(lastRescan ? { lastRescan: { at: lastRescan.at, ...(lastRescan.by ? { by: lastRescan.by.login } : {}) } } : {}),
     at: { branch: repository.defaultBranch, ...(ports.stackName === undefined ? {} : { stack: ports.stackName }) },
     ...(policy.dashboard.pictures === undefined ? {} : { pictures: policy.dashboard.pictures }),
   };

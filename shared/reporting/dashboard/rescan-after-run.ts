@@ -1,10 +1,11 @@
+import { LockkeeperError } from '../../errors/error.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { failedOnDrift, invalidatesRow, leftStateUnknown } from '../../store/dashboard/run-outcome.ts';
+import { startScan } from '../../store/scans/start-scan.ts';
 import { affectsDashboard } from './record-run.ts';
-import { rescanRow } from './rescan-row.ts';
 
 /**
  * Starts a scan if the run left the row's state unknown. Call after releasing the lease, or the scan's results are discarded. The scan id
@@ -24,4 +25,20 @@ export async function rescanFromStoredReport(ports: Ports, run: Run): Promise<vo
   if (run.report === undefined || (!run.board && !isRemoval(run.kind) && run.kind !== 'recover')) return;
   const stored = await ports.objects.get(run.report);
   if (stored) await rescanAfterRun(ports, run, JSON.parse(stored.body) as RunReport);
+}
+
+/** Starts at most one scan per run to refresh its row. Uses the default branch's tip, or the run's commit if GitHub is unavailable. */
+export async function rescanRow(ports: Ports, { id, repository, plan, environment, commit, options }: Run): Promise<void> {
+  const person = options.ticked?.by;
+  const scan = { by: 'person', slot: id, ...(person === undefined ? {} : { person }) } as const;
+  await startScan(ports, { repository, plan: { name: plan.name, path: plan.path }, environment, commit: (await tipOf(ports, repository)) ?? commit, scan });
+}
+
+async function tipOf(ports: Ports, repository: Run['repository']): Promise<string | undefined> {
+  try {
+    return await ports.codeHost.defaultTip(repository);
+  } catch (error) {
+    if (error instanceof LockkeeperError) return undefined;
+    throw error;
+  }
 }

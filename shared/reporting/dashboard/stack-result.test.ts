@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
-import { withoutUndefined } from '../../store/dashboard/row-patch.ts';
+import { withoutUndefined } from '../../store/dashboard/row-store.ts';
 import { stackResultPatch } from './stack-result.ts';
 
 const source = { run: 'r2', commit: 'c2', asOf: { fence: 2, at: '2026-01-02T00:00:00Z' } };

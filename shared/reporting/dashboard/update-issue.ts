@@ -5,8 +5,7 @@ import { markerVersion, parseDashboardVersion } from '../../model/dashboard/mark
 import { hasDashboard } from '../../policy/policy.ts';
 import type { HostIssues, Issue, Repository } from '../../ports/code-host.ts';
 import { all, equal, has, present } from '../../ports/condition.ts';
-import { renderDashboard } from '../../render/dashboard/dashboard.ts';
-import { renderDisabledDashboard } from '../../render/dashboard/disabled.ts';
+import { renderDashboard, renderDisabledDashboard } from '../../render/dashboard/dashboard.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { isActiveRequest } from '../../store/dashboard/dashboard-request.ts';
 import { type IssueItem, issueItemOf } from '../../store/dashboard/issue-item.ts';
@@ -16,8 +15,7 @@ import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { claimMargin } from '../../store/runs/run-store.ts';
 import { issueKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
-import { collectDashboardRequests } from './collect-requests.ts';
-import { expireUnattributed } from './expire-unattributed.ts';
+import { collectDashboardRequests, expireUnattributed } from './collect-requests.ts';
 import { createDashboardIssue, findIssue } from './find-issue.ts';
 import { loadDashboard } from './load-dashboard.ts';
 import { notifyRequesters } from './notify-requesters.ts';
@@ -57,7 +55,7 @@ const pollSeconds = 60;
 const maxRequestPollMs = 60 * 60_000;
 
 type UpdateResult = Partial<Pick<IssueItem, 'number' | 'looked' | 'problem' | 'wroteAt' | 'hour' | 'writes' | 'off'>> & {
-  readonly comeBack?: 'soon' | 'with the sweep';
+  readonly retry?: 'soon' | 'sweep';
 };
 
 async function claim(ports: Ports, item: IssueItem, now: number): Promise<IssueItem> {
@@ -86,28 +84,28 @@ async function publish(ports: Ports, item: IssueItem): Promise<UpdateResult> {
       ports.log.warn('skipping the dashboard update: a newer Lockkeeper version wrote the issue', { repository: repository.id, issue: issue.number });
       return { number: issue.number };
     }
-    const { ticks, looked } =
+    const { requests, looked } =
       isOn && issue
         ? await collectDashboardRequests(ports, { issues, repository, issue, item })
-        : { ticks: issue ? await readDashboardRequests(ports.table, repository.id) : [], looked: undefined };
-    const { ticks: standing, waits } = await expireUnattributed(ports, ticks);
+        : { requests: issue ? await readDashboardRequests(ports.table, repository.id) : [], looked: undefined };
+    const { requests: current, waits } = await expireUnattributed(ports, requests);
     // A disabled dashboard accepts no new requests but finishes the existing ones.
-    const isOver = !isOn && !standing.some(isActiveRequest);
+    const isOver = !isOn && !current.some(isActiveRequest);
     const body = isOver
       ? renderDisabledDashboard({ at: off, branch: repository.defaultBranch })
-      : renderDashboard(await loadDashboard(ports, repository, policy, standing));
+      : renderDashboard(await loadDashboard(ports, repository, policy, current));
     assertClaimValid(ports, item);
     const made = issue ? await rewrite(issues, repository, issue, { body, title: policy.dashboard.title }) : await createDashboardIssue(finding, body);
     const number = issue?.number ?? (made as Issue).number;
-    await notifyRequesters(ports, { repository, number }, standing);
-    await closeDashboardRequests(ports, standing);
-    const hasRecentTick = standing.some(({ at }) => ports.clock.now() - Date.parse(at) < maxRequestPollMs);
+    await notifyRequesters(ports, { repository, number }, current);
+    await closeDashboardRequests(ports, current);
+    const hasRecentTick = current.some(({ at }) => ports.clock.now() - Date.parse(at) < maxRequestPollMs);
     return {
       number,
       ...(looked === undefined ? {} : { looked }),
       ...(made ? countIssueWrite(item, ports.clock.now()) : {}),
       ...(isOver ? { off } : {}),
-      ...(waits || (!isOn && !isOver) ? { comeBack: waits || hasRecentTick ? 'soon' : 'with the sweep' } : {}),
+      ...(waits || (!isOn && !isOver) ? { retry: waits || hasRecentTick ? 'soon' : 'sweep' } : {}),
     };
   } catch (error) {
     return handleIssuesDisabled(ports, item, error);
@@ -157,11 +155,11 @@ function handleIssuesDisabled(ports: Ports, item: IssueItem, error: unknown): Up
  * Releases the claim and clears the dirty flag, or queues another update if more has changed. A writer that lost its claim may have
  * overwritten a newer body or created a duplicate issue, so it marks the dashboard dirty again.
  */
-async function finish(ports: Ports, claimed: IssueItem, mark: string, { comeBack, ...shown }: UpdateResult): Promise<void> {
+async function finish(ports: Ports, claimed: IssueItem, mark: string, { retry, ...shown }: UpdateResult): Promise<void> {
   const key = issueKey(claimed.repository.id);
   const over = [...(shown.problem ? [] : ['problem']), ...(shown.off === undefined && shown.number !== undefined ? ['off'] : [])];
   const ours = equal('version', claimed.version as string);
-  if (!comeBack) {
+  if (!retry) {
     const done = await write(
       ports,
       key,
@@ -173,8 +171,8 @@ async function finish(ports: Ports, claimed: IssueItem, mark: string, { comeBack
   }
   const freed = await write(ports, key, (version) => ({ set: { ...shown, version }, remove: ['writing', ...over] }), ours);
   if (!freed.won) return recoverFromLostClaim(ports, claimed);
-  if (comeBack === 'with the sweep') return;
-  await ports.queues.control({ format: 5, look: 'dashboard', group: claimed.repository.id }, comeBack ? pollSeconds : debounceSeconds);
+  if (retry === 'sweep') return;
+  await ports.queues.control({ format: 5, look: 'dashboard', group: claimed.repository.id }, retry ? pollSeconds : debounceSeconds);
 }
 
 async function releaseClaim(ports: Ports, claimed: IssueItem): Promise<void> {

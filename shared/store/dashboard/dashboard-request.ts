@@ -1,4 +1,5 @@
 import type { CheckboxMarker } from '../../model/dashboard/checkbox.ts';
+import { checkboxKey } from '../../model/dashboard/checkbox.ts';
 import type { Item } from '../../ports/table.ts';
 import { assertReadableItem, isRecord, isText } from '../../table/damaged.ts';
 
@@ -45,4 +46,17 @@ export function parseDashboardRequest(item: Item): DashboardRequest {
     ({ box, digest, state, version }) => isText(box) && isText(digest) && isText(state) && isText(version) && isRecord(item),
   );
   return item as unknown as DashboardRequest;
+}
+
+/** The current sequence number (`no`) of each checkbox, by {@link checkboxKey}. */
+export function currentCheckboxNumbers(requests: readonly DashboardRequest[]): ReadonlyMap<string, number> {
+  const answered = new Map<string, number>();
+  for (const request of requests) {
+    if (isActiveRequest(request) || request.state === 'withdrawn') continue;
+    const key = checkboxKey(request);
+    answered.set(key, Math.max(answered.get(key) ?? 0, request.no + 1));
+  }
+  // If two users checked the same checkbox, it keeps its number until both requests finish.
+  for (const request of requests.filter(isActiveRequest)) answered.set(checkboxKey(request), request.no);
+  return answered;
 }

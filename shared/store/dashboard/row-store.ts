@@ -3,8 +3,10 @@ import { absent, equal } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';
 import { dashboardPartition, rowKey, rowPrefix, stackRowPrefix } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
-import { type DashboardPorts, markDashboardDirty } from './mark-dirty.ts';
-import { parseRow, type Row } from './row.ts';
+import type { DashboardPorts } from './mark-dirty.ts';
+import { markDashboardDirty } from './mark-dirty.ts';
+import type { Row } from './row.ts';
+import { parseRow } from './row.ts';
 
 export interface RowAddress {
   readonly repository: Repository;
@@ -49,4 +51,24 @@ export async function readStackRows(table: Table, { repository, plan, environmen
 
 export async function readRows(table: Table, repository: string): Promise<Row[]> {
   return (await table.query(dashboardPartition(repository), rowPrefix)).map(parseRow);
+}
+
+/** A partial row. An explicit `undefined` removes the field. */
+export type RowPatch = { readonly [Field in keyof RowContent]?: RowContent[Field] | undefined };
+
+/** Clears a row after a destroy, undo or recovery has made its data unreliable. */
+export const resetRow: RowPatch = {
+  pending: undefined,
+  drift: undefined,
+  failed: undefined,
+  check: undefined,
+  lastFailed: undefined,
+  applied: undefined,
+  repaired: undefined,
+  orphans: undefined,
+  unsure: true,
+};
+
+export function withoutUndefined(content: RowPatch): RowContent {
+  return Object.fromEntries(Object.entries(content).filter(([, value]) => value !== undefined)) as RowContent;
 }
