@@ -6,7 +6,7 @@ import { type EmulatorHarness, handlers, openEmulatorHarness } from '../e2e/harn
 import { collection, resourcePlan, simulatedApis } from './resource-plan.ts';
 
 let sim: Sim;
-let stage: EmulatorHarness;
+let harness: EmulatorHarness;
 let beforeWorker = (): void => undefined;
 
 beforeAll(async () => {
@@ -18,16 +18,16 @@ beforeAll(async () => {
       return handler?.(event, context);
     };
   };
-  stage = await openEmulatorHarness({ ...simulatedApis(sim), handlers: { ...handlers, 'line-worker': watched } });
+  harness = await openEmulatorHarness({ ...simulatedApis(sim), handlers: { ...handlers, 'line-worker': watched } });
 });
 afterAll(async () => {
-  await stage.stop();
+  await harness.stop();
   await sim.stop();
 });
 
 test('a chain of 40 dependent lines completes', async () => {
   const { run } = await openAndRun(
-    stage,
+    harness,
     'chain',
     resourcePlan('chain', 40, (at) => ({ depends_on: at > 0 ? [`l${at - 1}`] : [] })),
   );
@@ -42,7 +42,7 @@ test('a resource that is ready at the 100th poll completes', async () => {
     if (++polls === 100) sim.control.edit('rest.set', { in: collection('slow', 0), name: 'main', body: { status: 'ready' } });
   };
   const { run } = await openAndRun(
-    stage,
+    harness,
     'slow',
     resourcePlan('slow', 1, () => ({ ready: { match: { status: 'ready' } } })),
   );

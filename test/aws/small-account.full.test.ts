@@ -7,15 +7,15 @@ import { resourcePlan, simulatedApis } from './resource-plan.ts';
 test('a 1,000-line run completes with an account concurrency of 10 and the default stack parameters', async () => {
   const sim = await startSim();
   onTestFinished(() => sim.stop());
-  const stage = await openEmulatorHarness({ ...simulatedApis(sim), accountConcurrency: 10 });
-  onTestFinished(() => stage.stop());
-  const pull = openPull(stage, 'large', resourcePlan('large', 1000));
+  const harness = await openEmulatorHarness({ ...simulatedApis(sim), accountConcurrency: 10 });
+  onTestFinished(() => harness.stop());
+  const pull = openPull(harness, 'large', resourcePlan('large', 1000));
 
-  await deliverPull(stage, pull, 'opened');
-  await stage.stack.idle({ withinMs: 590_000 });
+  await deliverPull(harness, pull, 'opened');
+  await harness.stack.idle({ withinMs: 590_000 });
 
-  const run = await stage.runOf(pull.sha);
+  const run = await harness.runOf(pull.sha);
   expect([run.outcome, run.problem]).toEqual(['complete', undefined]);
   expect(sim.state().rest.objects).toHaveLength(1000);
-  expect(stage.logs.lines.some((line) => line.includes('TooManyRequestsException'))).toBe(true);
+  expect(harness.logs.lines.some((line) => line.includes('TooManyRequestsException'))).toBe(true);
 });

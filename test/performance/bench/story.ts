@@ -8,7 +8,7 @@ export async function storyRequests(): Promise<Row[]> {
   const { ok, total } = await storyAsJson();
   const kinds = Object.entries(total.aws.byKind);
   return [
-    told('the story: AWS requests', {
+    told('demo: AWS requests', {
       value: kinds.reduce((sum, [, count]) => sum + count, 0),
       sound: ok,
       details: [kinds.map(([kind, count]) => `${kind} ${count}`).join(', '), operations(total.aws.byOperation)],

@@ -66,12 +66,12 @@ function watched(seen: Seen): typeof handlers {
 }
 
 export const webhooks: Part = {
-  about: `${pulls} pull requests’ webhooks of ${repositories.length} repositories in a minute on the embedded stack; then a provider that says 429`,
+  about: `${pulls} pull requests’ webhooks of ${repositories.length} repositories in a minute on the local emulator; then a provider that says 429`,
   async measure(tell) {
     const seen: Seen = { most: { 'run-controller': 0, 'line-worker': 0 }, groups: new Map(), last: new Map(), messages: 0, oldest: 0 };
     const maxima: Record<string, number> = {};
     const sim = await startSim({ state: cloudOfAll() });
-    const house = await openEmulatorHarness({
+    const harness = await openEmulatorHarness({
       sim,
       allows: repositories.map(fullName).join(','),
       timing: localTiming,
@@ -85,9 +85,9 @@ export const webhooks: Part = {
       },
     });
     try {
-      const flood = await flooded(house, tell, seen);
+      const flood = await flooded(harness, tell, seen);
       // The next measurement is meaningless while a backlog remains.
-      const throttled = flood.every(({ ok }) => ok) ? await throttle(house, tell) : [];
+      const throttled = flood.every(({ ok }) => ok) ? await throttle(harness, tell) : [];
       return [
         ...flood,
         atMost('lines worked on at once', maxima['line-worker'] ?? 0, { value: seen.most['line-worker'] }),
@@ -96,14 +96,14 @@ export const webhooks: Part = {
         ...throttled,
       ];
     } finally {
-      await house.stop();
+      await harness.stop();
       await sim.stop();
     }
   },
 };
 
-async function flooded(house: EmulatorHarness, tell: (line: string) => void, seen: Seen): Promise<Row[]> {
-  const { sim } = house;
+async function flooded(harness: EmulatorHarness, tell: (line: string) => void, seen: Seen): Promise<Row[]> {
+  const { sim } = harness;
   const statuses = new Map<number, number>();
   const begun = Date.now();
   let deepest = 0;
@@ -112,7 +112,7 @@ async function flooded(house: EmulatorHarness, tell: (line: string) => void, see
   const sentAt = new Map<string, number>();
   const sending: Promise<unknown>[] = [];
   const look = async (): Promise<number> => {
-    const depth = await depthOf(house);
+    const depth = await depthOf(harness);
     deepest = Math.max(deepest, depth);
     memory = Math.max(memory, process.memoryUsage().rss / 2 ** 20);
     tell(
@@ -127,7 +127,7 @@ async function flooded(house: EmulatorHarness, tell: (line: string) => void, see
     const { number } = sim.control.edit('github.open', { repository, branch });
     const hook = sim.control.webhook('pull_request.opened', { repository, number });
     sentAt.set(sha, Date.now());
-    sending.push(deliver(house.webhookUrl, hook, house.webhookSecret).then(({ status }) => statuses.set(status, (statuses.get(status) ?? 0) + 1)));
+    sending.push(deliver(harness.webhookUrl, hook, harness.webhookSecret).then(({ status }) => statuses.set(status, (statuses.get(status) ?? 0) + 1)));
     if (at % 50 === 49) await look();
     await setTimeout(Math.max(0, begun + ((at + 1) * minute) / pulls - Date.now()));
   }
@@ -137,7 +137,7 @@ async function flooded(house: EmulatorHarness, tell: (line: string) => void, see
   while ((runs.length < pulls || !runs.every(isPausedOrDone)) && Date.now() - begun < minute + patience) {
     await setTimeout(5_000);
     // Listing 500 runs adds load, so wait until the queues are empty.
-    if ((await look()) === 0) runs = await allRuns(house);
+    if ((await look()) === 0) runs = await allRuns(harness);
   }
   const complete = runs.filter(({ outcome }) => outcome === 'complete').length;
   const branches = sim.writes({ provider: 'neon' }).filter(({ path, performed }) => path.endsWith('/branches') && performed).length;
@@ -156,7 +156,7 @@ async function flooded(house: EmulatorHarness, tell: (line: string) => void, see
       details: [`${runs.length} runs, at rest ${((Date.now() - begun) / 1000).toFixed(0)} s after the first webhook`],
     }),
     atMost('databases more or fewer than pull requests', 0, { value: Math.abs(pulls - branches) }),
-    atMost('dead letters', 0, { value: await deadLetters(house) }),
+    atMost('dead letters', 0, { value: await deadLetters(harness) }),
     atLeast('repositories with runs', repositories.length, { value: new Set(runs.map(({ repository }) => repository.id)).size }),
     atMost('runs with a message whose group is not their repository', 0, { value: strangers.length, details: [`${seen.messages} messages`] }),
     told(`from webhook to end, ${fullName(flooding)} with six tenths of them, median`, { value: took([flooding]), digits: 1, unit: ' s' }),
@@ -167,15 +167,15 @@ async function flooded(house: EmulatorHarness, tell: (line: string) => void, see
 }
 
 /** Covers all repositories. */
-async function allRuns(house: EmulatorHarness): Promise<Run[]> {
+async function allRuns(harness: EmulatorHarness): Promise<Run[]> {
   const runs: Run[] = [];
-  for (const { id } of repositories) runs.push(...(await house.runs({ repository: id })));
+  for (const { id } of repositories) runs.push(...(await harness.runs({ repository: id })));
   return runs;
 }
 
 /** A long retry delay from one provider must not delay other providers' lines. */
-async function throttle(house: EmulatorHarness, tell: (line: string) => void): Promise<Row[]> {
-  const { sim } = house;
+async function throttle(harness: EmulatorHarness, tell: (line: string) => void): Promise<Row[]> {
+  const { sim } = harness;
   const seconds = 900;
   sim.control.rule({ provider: 'neon', on: '* /**', times: 1, fail: { status: 429, retryAfter: seconds } });
   const open = async (branch: string, line: string): Promise<string> => {
@@ -183,30 +183,30 @@ async function throttle(house: EmulatorHarness, tell: (line: string) => void): P
     const repository = `${demo.owner}/${demo.repository}`;
     sim.control.edit('github.push', { repository, branch, files });
     const { number, sha } = sim.control.edit('github.open', { repository, branch });
-    await deliver(house.webhookUrl, sim.control.webhook('pull_request.opened', { repository, number }), house.webhookSecret);
+    await deliver(harness.webhookUrl, sim.control.webhook('pull_request.opened', { repository, number }), harness.webhookSecret);
     return sha;
   };
   const held = await open('held', '{ id: db, adapter: neon, op: branch, name: held }');
-  await house.runOf(held, ({ phase }) => phase === 'waiting');
+  await harness.runOf(held, ({ phase }) => phase === 'waiting');
   const requestsBefore = sim.requests({ provider: 'neon' }).length;
   const free = await Promise.all(
     Array.from({ length: 5 }, (_, at) => open(`free-${at}`, `{ id: cb, adapter: clerk, op: redirect_allow, url: 'https://free-${at}.acme.example/cb' }`)),
   );
-  const freed = await Promise.all(free.map((sha) => house.runOf(sha)));
+  const freed = await Promise.all(free.map((sha) => harness.runOf(sha)));
   const early = sim.requests({ provider: 'neon' }).length - requestsBefore;
   tell(`runs of another provider have ended; skipping the pause of ${seconds} s`);
-  await house.stack.idle({ ignoreDelayed: true });
+  await harness.stack.idle({ ignoreDelayed: true });
   advanceClock((seconds + 1) * 1000);
-  await house.stack.invoke('schedule', {});
-  const waited = await house.runOf(held, ({ phase }) => phase === 'done');
+  await harness.stack.invoke('schedule', {});
+  const waited = await harness.runOf(held, ({ phase }) => phase === 'done');
   return [
     atMost('429: runs that did not end complete', 0, { value: [...freed, waited].filter(({ outcome }) => outcome !== 'complete').length }),
     atMost('429: requests to the paused provider before other providers’ runs ended', 0, { value: early }),
   ];
 }
 
-async function attributesOf(house: EmulatorHarness, url: string): Promise<number> {
-  const client = sqs(house.stack.environment);
+async function attributesOf(harness: EmulatorHarness, url: string): Promise<number> {
+  const client = sqs(harness.stack.environment);
   const { Attributes } = await client.send(
     new GetQueueAttributesCommand({ QueueUrl: url, AttributeNames: ['ApproximateNumberOfMessages', 'ApproximateNumberOfMessagesNotVisible'] }),
   );
@@ -214,10 +214,10 @@ async function attributesOf(house: EmulatorHarness, url: string): Promise<number
   return Number(Attributes?.['ApproximateNumberOfMessages'] ?? 0) + Number(Attributes?.['ApproximateNumberOfMessagesNotVisible'] ?? 0);
 }
 
-async function depthOf(house: EmulatorHarness): Promise<number> {
-  const { CONTROL_QUEUE_URL: control = '', LINES_QUEUE_URL: lines = '' } = house.stack.functionEnvironment('run-controller');
-  return (await attributesOf(house, control)) + (await attributesOf(house, lines));
+async function depthOf(harness: EmulatorHarness): Promise<number> {
+  const { CONTROL_QUEUE_URL: control = '', LINES_QUEUE_URL: lines = '' } = harness.stack.functionEnvironment('run-controller');
+  return (await attributesOf(harness, control)) + (await attributesOf(harness, lines));
 }
 
 /** Counts the runs stopped by a dead letter. */
-const deadLetters = async (house: EmulatorHarness): Promise<number> => (await allRuns(house)).filter(({ stopping }) => stopping?.cause === 'died').length;
+const deadLetters = async (harness: EmulatorHarness): Promise<number> => (await allRuns(harness)).filter(({ stopping }) => stopping?.cause === 'died').length;

@@ -17,7 +17,7 @@ export async function measureCosts(all: readonly number[] = sizes): Promise<Cost
 }
 
 /** Label suffix of the rows that are compared with the record. */
-export const againstRecord = 'requests a line against the record';
+export const againstRecord = 'requests per line against the record';
 
 /** Measures requests per line against the record, and their cost at list prices. */
 export async function costPerLine(): Promise<Row[]> {
@@ -29,7 +29,7 @@ export async function costPerLine(): Promise<Row[]> {
     const growth = known && (100 * requestsOf(cost)) / requestsOf(known) - 100;
     return [
       growth === undefined && !recorded.some(({ kind }) => kind === cost.kind)
-        ? told(`${what}: requests a line, of a kind that is not recorded yet`, { value: requestsOf(cost), digits: 2, details: [textOf(cost)] })
+        ? told(`${what}: requests per line, of a kind that is not recorded yet`, { value: requestsOf(cost), digits: 2, details: [textOf(cost)] })
         : atMost(`${what}: ${againstRecord}`, unnoticed, { value: growth ?? Number.NaN, digits: 1, unit: ' %', details: [textOf(cost)] }),
       ...(cost.lines === 1_000 ? [told(`cost, ${cost.kind}: dollars per 1,000 lines`, { value: cost.dollars * 1_000, digits: 4, unit: ' $' })] : []),
     ];

@@ -42,7 +42,7 @@ function costsOf(record: BenchRecord): string {
 }
 
 const asked = (record: BenchRecord): string =>
-  recordedOf(record).includes('gated') ? '*gated* is a create in a protected environment: planned, asked about, approved and applied.\n' : '';
+  recordedOf(record).includes('gated') ? '*gated* is a create in a protected environment: planned, approved and applied.\n' : '';
 
 function budgetsOf({ rows }: BenchRecord): string {
   const judged = rows.map(({ what, measured, budget, ok }) =>
@@ -67,24 +67,24 @@ export function pagesOf(record: BenchRecord): Readonly<Record<string, string>> {
       })),
     });
   const percent = (what: string): number => Number.parseFloat(record.rows.find((row) => row.what === what)?.measured ?? '0');
-  const bound = record.rows.filter(({ what }) => what.startsWith('time of the bound'));
+  const bound = record.rows.filter(({ what }) => what.startsWith('scheduling efficiency'));
   const imports = record.rows.filter(({ what }) => what.startsWith('import '));
   return {
     'writes.svg': picture(
       ({ writes }) => writes,
-      'DynamoDB writes of a line',
-      'writes a line',
+      'DynamoDB writes per line',
+      'writes per line',
       (value) => value.toFixed(1),
     ),
     'dollars.svg': picture(
       (cost) => cost.dollars * 1_000,
-      'What 1,000 lines cost',
+      'Cost of 1,000 lines',
       'US dollars, list prices',
       (value) => `$${value.toFixed(3)}`,
     ),
     'bound.svg': barsOf({
-      title: 'Time against the bound, in the simulated clock',
-      unit: 'percent of what no scheduler can beat; the budget is 85',
+      title: 'Scheduling efficiency in simulated time',
+      unit: 'percent of optimal; the budget is 85',
       below: 'above: N lines, L ms a provider call; below: C at once, chains of K',
       text: (value) => value.toFixed(0),
       series: [
@@ -92,7 +92,7 @@ export function pagesOf(record: BenchRecord): Readonly<Record<string, string>> {
           name: 'slowest of five',
           points: bound.map(
             ({ what }) =>
-              [what.replace('time of the bound, ', '').replace(/N (\d+), L (\d+) ms, C (\d+), K (\d+).*/, '$1 · $2\n$3 · $4'), percent(what)] as const,
+              [what.replace('scheduling efficiency, ', '').replace(/N (\d+), L (\d+) ms, C (\d+), K (\d+).*/, '$1 · $2\n$3 · $4'), percent(what)] as const,
           ),
         },
       ],
@@ -106,37 +106,36 @@ export function pagesOf(record: BenchRecord): Readonly<Record<string, string>> {
         { name: 'import', points: imports.map(({ what }) => [what.replace(/^import functions\/([\w-]+).*/, '$1').replace('-', '\n'), percent(what)] as const) },
       ],
     }),
-    'README.md': `# What a line costs, and how long it takes
+    'README.md': `# Benchmarks
 
 Measured by \`npm run bench -- --write\` on ${record.date}: ${record.machine}, Node.js ${record.node}, ${record.seed}. Counts are exact and the same on every machine;
-processor time is this machine's. \`npm run bench -- --check\` holds a fresh measurement against the budgets and against these counts.
+processor time depends on the hardware. \`npm run bench -- --check\` compares a new measurement with the budgets and these counts.
 
-![writes a line](writes.svg)
+![writes per line](writes.svg)
 
 ![dollars](dollars.svg)
 
-![time against the bound](bound.svg)
+![scheduling efficiency](bound.svg)
 
-The bound is what no scheduler can beat: N lines with k provider calls each, of L ms, C of them at a time, in chains of K lines, take at least
-max(⌈N/C⌉·k·L, K·k·L). So 200 lines of two calls of 100 ms, 50 at a time, take 0.8 s, and 100 % says that they took that and no more. Only what a provider takes
-counts there: our own code and the stores take no time. How much of a run is left to them is the row with 5 ms a table request, at the end of this page.
+Scheduling efficiency is the optimal time divided by the measured time. For N lines with k provider calls of L ms each, concurrency C and chains of K lines,
+the optimum is max(⌈N/C⌉·k·L, K·k·L). Code and storage take no simulated time, except in the row with 5 ms per table request.
 
 ![import times](imports.svg)
 
-## Cost of a line
+## Cost per line
 
-One resource a line, each run's own share included. A write unit is a DynamoDB write of 1 KB, a read unit one of 4 KB; SQS counts sends, receives and deletes.
-${asked(record)}No state machine runs where nobody is asked; one that asks makes at most ten transitions a question, whatever the number of lines. *Waits* are what functions stand
-still for, at ${latency.table} ms a table request, ${latency.queue} ms a message, ${latency.object} ms an object and ${latency.provider} ms a provider call; dollars bill them, and the processor's time, at ${memory} GB.
+Each line has one resource. Figures include the fixed cost of the run. A write unit is a DynamoDB write of 1 KB, a read unit one of 4 KB; SQS counts sends, receives and deletes.
+${asked(record)}Only runs that need approval use the state machine, with at most ten transitions per approval request. *Waits* is I/O time, assuming
+${latency.table} ms per table request, ${latency.queue} ms per message, ${latency.object} ms per object and ${latency.provider} ms per provider call. I/O and processor time are billed at ${memory} GB.
 
 ${costsOf(record)}
 ## Prices
 
-us-east-1, on demand, without free tier, as of November 2026 (\`test/performance/bench/cost/prices.ts\`): DynamoDB ${dollars(prices.write * 1e6)} a million write units and ${dollars(prices.read * 1e6)} a million read units,
-SQS ${dollars(prices.queue * 1e6)} a million requests, S3 ${dollars(prices.put * 1e3)} per 1,000 PUT and ${dollars(prices.get * 1e3)} per 1,000 GET, Step Functions ${dollars(prices.transition * 1e3)} per 1,000 transitions, Lambda ${dollars(prices.invocation * 1e6)} a million requests
-and ${dollars(prices.gigabyteSecond)} a GB-second. Left out: storage, CloudWatch, KMS, EventBridge, CodeBuild, data transfer.
+us-east-1, on demand, without free tier, as of November 2026 (\`test/performance/bench/cost/prices.ts\`): DynamoDB ${dollars(prices.write * 1e6)} per million write units and ${dollars(prices.read * 1e6)} per million read units,
+SQS ${dollars(prices.queue * 1e6)} per million requests, S3 ${dollars(prices.put * 1e3)} per 1,000 PUT and ${dollars(prices.get * 1e3)} per 1,000 GET, Step Functions ${dollars(prices.transition * 1e3)} per 1,000 transitions, Lambda ${dollars(prices.invocation * 1e6)} per million requests
+and ${dollars(prices.gigabyteSecond)} per GB-second. Excluded: storage, CloudWatch, KMS, EventBridge, CodeBuild, data transfer.
 
-## Everything that was measured
+## All measurements
 
 ${budgetsOf(record)}
 `,

@@ -11,7 +11,7 @@ export async function writeRecord(rows: readonly Row[]): Promise<void> {
     date: new Date().toISOString().slice(0, 10),
     machine: `${cpus()[0]?.model.trim() ?? 'unknown'}, ${availableParallelism()} processors, ${Math.round(totalmem() / 2 ** 30)} GiB`,
     node: process.versions.node,
-    seed: 'ids and clock counted from 0, nothing by chance',
+    seed: 'deterministic ids and clock',
     costs: await measureCosts(),
     rows: rows.map((row) => ({ ...row, details: [...row.details] })),
   };

@@ -47,7 +47,7 @@ async function withSlowStores(): Promise<Row> {
   const runs: Timed[] = [];
   for (const kind of kinds) runs.push(timed(kind, setting, await played(bench, kind, setting)));
   const value = Math.min(...runs.map((run) => run.percent));
-  return told('time of the bound, N 200, L 100 ms, C 50, K 1, 5 ms a table request', { value, unit: ' %', details: runs.map((run) => run.text) });
+  return told('scheduling efficiency, N 200, L 100 ms, C 50, K 1, 5 ms per table request', { value, unit: ' %', details: runs.map((run) => run.text) });
 }
 
 function played(bench: DomainBench, kind: Kind, { lines, depth }: Setting): Promise<Counted> {
@@ -69,7 +69,7 @@ function timed(kind: Kind, { lines, latency, concurrency, depth }: Setting, { ru
 }
 
 function row({ lines, latency, concurrency, depth }: Setting, runs: readonly Timed[]): Row {
-  return atLeast(`time of the bound, N ${lines}, L ${latency} ms, C ${concurrency}, K ${depth}`, least, {
+  return atLeast(`scheduling efficiency, N ${lines}, L ${latency} ms, C ${concurrency}, K ${depth}`, least, {
     value: Math.min(...runs.map((run) => run.percent)),
     unit: ' %',
     sound: runs.every((run) => run.sound),

@@ -18,14 +18,14 @@ export async function transitions(): Promise<Row[]> {
 async function ungated(): Promise<Row> {
   const { bench, entered } = openAsking();
   const { run } = await bench.run(linesOf('u', 3), { intent: 'apply', name: 'u' });
-  return atMost('transitions: ungated run', 0, { value: entered().length, sound: run.outcome === 'complete' });
+  return atMost('transitions: run without approval', 0, { value: entered().length, sound: run.outcome === 'complete' });
 }
 
 async function asked(lines: number): Promise<Row> {
   const { bench, entered } = openAsking();
   const run = await parked(bench, lines, 'once');
   const done = await bench.approve(run.run);
-  return atMost(`transitions per question: gated run of ${lines} lines`, perQuestion, {
+  return atMost(`transitions per approval request: ${lines} lines`, perQuestion, {
     value: entered().length,
     sound: done.run.outcome === 'complete',
     details: [entered().join(' → ')],
@@ -43,7 +43,7 @@ async function askedTwice(lines: number): Promise<Row> {
   if (line) await table.write({ pk: line.pk, sk: line.sk }, { set: { version: 'moved', lastRun: 'another' } }, { is: 'always' });
   const again = await bench.approve(second.run);
   const done = await bench.approve(again.run);
-  return atMost(`transitions per question: gated run of ${lines} lines, asked twice`, perQuestion, {
+  return atMost(`transitions per approval request: ${lines} lines, replanned once`, perQuestion, {
     value: (entered().length - before) / 2,
     digits: 1,
     sound: line !== undefined && again.run.phase === 'awaiting' && done.run.outcome === 'complete',

@@ -21,9 +21,9 @@ export async function writesPerLine(): Promise<Row[]> {
     atMost('writes per line: create', 9, figureOf(create)),
     atMost('writes per line: update', 9, figureOf(update)),
     told('writes per line: destroy', figureOf(destroy)),
-    atMost('writes per further identity', 1, { value: (three.writes - create.writes) / 2, digits: 2 }),
+    atMost('writes per additional resource', 1, { value: (three.writes - create.writes) / 2, digits: 2 }),
     atMost('writes per dependency edge', 1, { value: chained.writes - create.writes, digits: 2 }),
-    atMost('writes per line: what a gate adds to a create (one plan)', 4, {
+    atMost('writes per line: approval overhead on a create', 4, {
       value: gated.writes - create.writes,
       digits: 2,
       details: [`before approval ${gated.asking.toFixed(2)}, after ${(gated.writes - gated.asking).toFixed(2)}`],

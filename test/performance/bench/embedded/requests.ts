@@ -52,12 +52,12 @@ function writesRow(kind: Kind, { requests, sound }: PerLine): Row {
   const value = writeKinds.reduce((sum, name) => sum + (requests[name] ?? 0), 0);
   const figure = { value, sound, details: [asText(requests)] };
   const limit = limits[kind];
-  return limit === undefined ? told(`embedded stack, writes per line: ${kind}`, figure) : atMost(`embedded stack, writes per line: ${kind}`, limit, figure);
+  return limit === undefined ? told(`local emulator, writes per line: ${kind}`, figure) : atMost(`local emulator, writes per line: ${kind}`, limit, figure);
 }
 
 function callsRow(op: string, found: Record<Kind, PerLine>): Row {
   const details = [kinds.map((kind) => `${kind} ${found[kind].providerCalls.toFixed(1)}`).join(', ')];
-  return told(`provider calls a line (k) to create: ${op}`, {
+  return told(`provider calls per line (k) to create: ${op}`, {
     value: found.create.providerCalls,
     digits: 1,
     details,

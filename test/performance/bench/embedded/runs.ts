@@ -25,7 +25,7 @@ export interface Measured {
 export interface Bench {
   /** Runs a plan of `lines` lines to its end. */
   run(intent: 'plan' | 'apply' | 'destroy', lines: number, scope: string, provider?: Line): Promise<Measured>;
-  readonly house: EmulatorHarness;
+  readonly harness: EmulatorHarness;
   stop(): Promise<void>;
 }
 
@@ -42,11 +42,11 @@ const providers = `providers: { neon: { project: ${demo.neonProject} }, vercel: 
 
 /** Starts an emulator with the given line concurrency and provider latency. */
 export async function openBench({ concurrency, latencyMs }: { concurrency: number; latencyMs: number }): Promise<Bench> {
-  const house = await openEmulatorHarness({ captureStdout: false, timing: localTiming, template: (template) => withConcurrency(template, concurrency) });
-  if (latencyMs > 0) house.sim.control.rule({ on: '* /**', latencyMs });
-  const { stack } = house;
+  const harness = await openEmulatorHarness({ captureStdout: false, timing: localTiming, template: (template) => withConcurrency(template, concurrency) });
+  if (latencyMs > 0) harness.sim.control.rule({ on: '* /**', latencyMs });
+  const { stack } = harness;
   const variables = stack.functionEnvironment('run-controller');
-  const { table } = house;
+  const { table } = harness;
   const queues = sqsQueues({
     client: sqs(stack.environment),
     control: variables['CONTROL_QUEUE_URL'] as string,
@@ -56,9 +56,9 @@ export async function openBench({ concurrency, latencyMs }: { concurrency: numbe
   const world = { table, queues, clock: systemClock, ids: ulids() };
 
   const run = async (intent: 'plan' | 'apply' | 'destroy', lines: number, scope: string, provider: Line = 'neon.branch'): Promise<Measured> => {
-    const object = await putPlan(house, planOf(lines, scope, provider));
+    const object = await putPlan(harness, planOf(lines, scope, provider));
     await stack.resetCounts();
-    const earlier = house.sim.requests().length;
+    const earlier = harness.sim.requests().length;
     const started = performance.now();
     const id = await createRun(world, ulids().fresh(), {
       intent,
@@ -70,27 +70,27 @@ export async function openBench({ concurrency, latencyMs }: { concurrency: numbe
       branch: scope,
       options: { busy: 'fail' },
     });
-    const ended = await settled(house, id);
+    const ended = await settled(harness, id);
     const seconds = (performance.now() - started) / 1000;
     await stack.idle({ withinMs: 300_000 });
     const counts = await stack.counts();
-    const providerCalls = house.sim.requests().length - earlier;
+    const providerCalls = harness.sim.requests().length - earlier;
     return { seconds, status: ended.outcome ?? 'none', requests: counts['functions'] ?? {}, providerCalls };
   };
-  return { run, house, stop: () => house.stop() };
+  return { run, harness, stop: () => harness.stop() };
 }
 
-async function settled(house: EmulatorHarness, id: string): Promise<Run> {
+async function settled(harness: EmulatorHarness, id: string): Promise<Run> {
   for (;;) {
-    const run = await readRun(house.table, id);
+    const run = await readRun(harness.table, id);
     if (run && (run.phase === 'done' || run.phase === 'waiting')) return run;
     await systemClock.sleep(20);
   }
 }
 
-async function putPlan(house: EmulatorHarness, plan: string): Promise<string> {
+async function putPlan(harness: EmulatorHarness, plan: string): Promise<string> {
   const key = `plans/${createHash('sha256').update(plan).digest('hex')}.yaml`;
-  await house.objects.put(key, plan, { ifAbsent: true });
+  await harness.objects.put(key, plan, { ifAbsent: true });
   return key;
 }
 

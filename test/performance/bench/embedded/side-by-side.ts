@@ -28,7 +28,7 @@ export async function sideBySide(): Promise<Row[]> {
   const one = (sequential.seconds / alone) * lines;
   const perLine = Object.fromEntries(Object.entries(parallel.requests).map(([kind, count]) => [kind, count / lines]));
   return [
-    atLeast(`embedded stack, ${lines} lines at ${latencyMs} ms: 50 at a time against 1`, leastGain, {
+    atLeast(`local emulator, ${lines} lines at ${latencyMs} ms: 50 at a time against 1`, leastGain, {
       value: one / parallel.seconds,
       digits: 1,
       unit: ' ×',
@@ -36,7 +36,7 @@ export async function sideBySide(): Promise<Row[]> {
       // Background load affects the concurrent run much more than the serial one.
       details: [
         `other processes had ${(100 * others).toFixed(0)} % of the machine while fifty at a time ran`,
-        `${attempts.map(({ seconds }) => seconds.toFixed(1)).join(', ')} s against ${one.toFixed(1)} s, as told by ${alone} lines in ${sequential.seconds.toFixed(1)} s`,
+        `${attempts.map(({ seconds }) => seconds.toFixed(1)).join(', ')} s against ${one.toFixed(1)} s, extrapolated from ${alone} lines in ${sequential.seconds.toFixed(1)} s`,
         `requests per line: ${asText(perLine)}`,
       ],
     }),

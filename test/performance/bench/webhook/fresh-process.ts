@@ -52,7 +52,7 @@ async function callsRow(name: string, program: readonly string[], taken: string,
   const { lines } = await firstLineOf([...program, String(deliveries)], aws.url);
   const operations = aws.requests.map((request) => request.operation);
   const secrets = operations.filter((operation) => operation === 'GetSecretValue').length;
-  return atMost(`${name}: AWS calls before it answers`, mostCalls, {
+  return atMost(`${name}: AWS calls before responding`, mostCalls, {
     value: (operations.length - secrets) / deliveries,
     digits: 2,
     sound: secrets === 1 && lines.length === deliveries && lines.every((line) => line === taken),

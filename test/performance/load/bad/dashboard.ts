@@ -13,8 +13,8 @@ import type { Door } from './door.ts';
 
 /** A dashboard with drift in both environments. */
 async function drifted(): Promise<House> {
-  const house = await buildHouse('both', 'exact');
-  const { bench } = house;
+  const harness = await buildHouse('both', 'exact');
+  const { bench } = harness;
   bench.provider.edit('x', 'by hand');
   bench.provider.edit('y', 'by hand');
   bench.clock.advance(2 * 3_600_000 - (bench.clock.now() % 900_000));
@@ -22,16 +22,16 @@ async function drifted(): Promise<House> {
   await bench.quiet();
   await bench.sweep();
   if (boxesNow(bench).length < 2) throw new Error(`the dashboard has too few checkboxes:\n${bodyNow(bench)}`);
-  return house;
+  return harness;
 }
 
 /** The issue keeps its edit history, so only a fresh harness resets it. */
-let kept: Promise<{ readonly house: House; readonly back: () => void }> | undefined;
+let kept: Promise<{ readonly harness: House; readonly back: () => void }> | undefined;
 async function scene(): Promise<House> {
-  kept ??= drifted().then((house) => ({ house, back: keepAll(house) }));
-  const { house, back } = await kept;
+  kept ??= drifted().then((harness) => ({ harness, back: keepAll(harness) }));
+  const { harness, back } = await kept;
   back();
-  return house;
+  return harness;
 }
 
 function keepAll({ bench }: House): () => void {
