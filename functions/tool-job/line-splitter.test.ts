@@ -9,14 +9,14 @@ function taken(chunks: readonly string[]): string[] {
   return lines;
 }
 
-describe('lines that come in pieces', () => {
-  it('are whole, wherever they were cut, and the last one needs no end', () => {
+describe('createLineSplitter', () => {
+  it('joins lines across chunks and emits an unterminated last line', () => {
     expect(taken(['on', 'e\ntwo\nth', 'ree'])).toEqual(['one', 'two', 'three']);
     const umlaut = Buffer.from('ä').toString('latin1');
     expect(taken([`a${umlaut.slice(0, 1)}`, `${umlaut.slice(1)}b\n`])).toEqual(['aäb']);
   });
 
-  it('are left out where they are empty or longer than 1 MiB, and the next one is whole again', () => {
+  it('drops empty lines and lines over 1 MiB, then continues', () => {
     const chunk = 'x'.repeat(64 * 1024);
     expect(taken(['a\n\n', ...Array.from({ length: 20 }, () => chunk), '\nb\n'])).toEqual(['a', 'b']);
   });

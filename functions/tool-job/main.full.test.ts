@@ -34,12 +34,12 @@ const objectsOf = () => {
 
 interface Job {
   readonly process: ChildProcess;
-  /** All that it wrote to either output. */
+  /** Its stdout and stderr. */
   said(): string;
   readonly ended: Promise<number | null>;
 }
 
-/** The program as a runner starts it: a process with an environment of its own, told nothing but its token. */
+/** Starts the program as a runner would, with only a token as input. */
 function start(box: Mailbox, folder: string, bin: string, node: readonly string[] = []): Job {
   const own = { BUCKET_NAME: bucket.name, LOCKKEEPER_TOOL_PURPOSE: box.purpose, LOCKKEEPER_TOOL_TOKEN: box.token, CODEBUILD_BUILD_ID: `build:${box.token}` };
   const env = { PATH: `${bin}:/usr/bin:/bin`, TMPDIR: folder, EMBEDDED_STACK: 'yes', AWS_ENDPOINT_URL_S3: bucket.url, ...credentials, ...own };
@@ -91,8 +91,8 @@ const isAlive = (pid: number): boolean => {
   }
 };
 
-describe('the program of a tool job', () => {
-  it('works for one process of its token alone, says nothing on its outputs, and seals all that it puts (I1, P9) [SEC-44]', async () => {
+describe('the tool job process', () => {
+  it('runs once per token, prints nothing and encrypts what it stores (I1, P9) [SEC-44]', async () => {
     const { jobs, tool, objects, work, box, end, job, hello } = await started(mixed, {
       variables: { db_password: 'CANARY-variable' },
       secretVariables: ['db_password'],
@@ -118,7 +118,7 @@ describe('the program of a tool job', () => {
     expect(readdirSync(jobs)).toEqual([]);
   });
 
-  it('told to end by its runner, interrupts the tool and answers what was done', async () => {
+  it('interrupts the tool and reports progress when the runner stops it', async () => {
     const { jobs, tool, work, box, end, job, hello } = await started({ ...mixed, apply: { hangs: true } }, { do: 'plan-and-apply' });
     await sendInput(end, box, hello, work);
     await until(() => tool.calls().some(({ call }) => call === 'apply'));
@@ -128,7 +128,7 @@ describe('the program of a tool job', () => {
     expect(readdirSync(jobs)).toEqual([]);
   });
 
-  it('killed half way, takes its tool and its folder with it before it counts as ended (P9) [SEC-48]', async () => {
+  it('stops its tool and removes its folder when killed, before it counts as ended (P9) [SEC-48]', async () => {
     const { jobs, tool, work, box, end, job, hello } = await started({ ...mixed, plan: { hangs: true, hears: 1 } });
     await sendInput(end, box, hello, work);
     const pid = await until(() => tool.calls().find(({ call }) => call === 'plan')?.pid);
@@ -141,7 +141,7 @@ describe('the program of a tool job', () => {
     expect(await readResult(end, box)).toBeUndefined();
   });
 
-  it('takes 50 MB of output in a heap of 64 MB: nothing of it is kept but beginning and end', async () => {
+  it('handles 50 MB of output in a 64 MB heap by keeping only the start and end', async () => {
     const { work, box, end, job, hello } = await started({ ...mixed, plan: { floods: 50, plan: 'the saved plan' } }, {}, ['--max-old-space-size=64']);
     await sendInput(end, box, hello, work);
     expect(await job.ended).toBe(0);

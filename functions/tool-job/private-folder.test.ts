@@ -6,8 +6,8 @@ import { createPrivateFolder } from './private-folder.ts';
 
 const nobody = 65_534;
 
-/** As somebody whom permissions hold for. */
-function asAnybody<T>(does: () => T): T {
+/** Runs as an unprivileged user, because root ignores permissions. */
+function asUnprivileged<T>(does: () => T): T {
   if (process.geteuid?.() !== 0) return does();
   process.seteuid?.(nobody);
   try {
@@ -17,10 +17,10 @@ function asAnybody<T>(does: () => T): T {
   }
 }
 
-it('a folder of a job is its own, has the same name where it can, and goes away with what nobody may write into', () => {
-  const tmp = asAnybody(() => mkdtempSync(join(tmpdir(), 'lockkeeper-private-')));
+it('a job folder is private, has a fixed name when free, and is removed despite read-only contents', () => {
+  const tmp = asUnprivileged(() => mkdtempSync(join(tmpdir(), 'lockkeeper-private-')));
   onTestFinished(() => rmSync(tmp, { recursive: true, force: true }));
-  asAnybody(() => {
+  asUnprivileged(() => {
     const [one, other] = [createPrivateFolder(tmp), createPrivateFolder(tmp)];
     expect(one.path.endsWith('/lockkeeper-tool')).toBe(true);
     expect(other.path).not.toBe(one.path);

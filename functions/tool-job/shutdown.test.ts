@@ -21,16 +21,16 @@ function scratch(): string {
   return folder;
 }
 
-/** Kills a job while its tool runs, and waits for its guard. Returns the folder around the job's own. */
+/** Kills a job while its tool runs and waits for the watchdog. Returns the job folder's parent. */
 async function killJob(script: string, graceMs: number): Promise<string> {
   const folder = scratch();
   const cwd = join(folder, 'job');
   mkdirSync(cwd);
   const program = `
-    import { guardJob } from ${JSON.stringify(join(import.meta.dirname, 'watchdog.ts'))};
-    import { toolRuns } from ${JSON.stringify(join(import.meta.dirname, 'run-tool.ts'))};
+    import { startWatchdog } from ${JSON.stringify(join(import.meta.dirname, 'watchdog.ts'))};
+    import { createProcessRunner } from ${JSON.stringify(join(import.meta.dirname, 'run-tool.ts'))};
     const options = ${JSON.stringify({ cwd, environment, graceMs })};
-    const run = toolRuns({ ...options, ending: new AbortController().signal, guard: guardJob(options.cwd, options.graceMs) });
+    const run = createProcessRunner({ ...options, ending: new AbortController().signal, guard: startWatchdog(options.cwd, options.graceMs) });
     await run({ program: 'sh', args: ['-c', ${JSON.stringify(script)}], lines: () => process.kill(process.pid, 'SIGKILL') });`;
   const job = spawn(process.execPath, ['--input-type=module', '-e', program], { stdio: ['ignore', 'ignore', 'pipe'] });
   job.stderr.resume();
@@ -45,7 +45,7 @@ test('the tool of a killed job is interrupted, can still print, and keeps a stat
   expect(readFileSync(join(folder, ...left, 'errored.tfstate'), 'utf8')).toBe('state\n');
 });
 
-test('a tool that ignores the guard’s interrupt is killed after its grace', async () => {
+test('a tool that ignores the watchdog’s interrupt is killed after the grace period', async () => {
   expect(readdirSync(await killJob(tool(''), 100))).toEqual([]);
 });
 

@@ -29,7 +29,7 @@ function refused(unpack: () => unknown): string {
   return expect.fail('it was taken');
 }
 
-/** The packed files with some bytes changed, and their checksums made right again. */
+/** Edits the archive's headers and recomputes their checksums. */
 function forged(packed: Uint8Array, change: (header: Buffer) => void): Buffer {
   const tar = gunzipSync(packed);
   const header = tar.subarray(0, 512);
@@ -46,8 +46,8 @@ function forged(packed: Uint8Array, change: (header: Buffer) => void): Buffer {
   return gzipSync(tar);
 }
 
-describe("a commit's files", () => {
-  it('come to lie in the folder without the one that they are packed in, with the modes of a checkout', () => {
+describe('unpackSource', () => {
+  it('strips the top folder and sets checkout modes', () => {
     unpackSource(packedFiles([file('a.tf', 'one'), file('modules/net/main.tf', 'two'), file('run.sh', '#!', { executable: true })]), folder);
     expect(readFileSync(join(folder, 'a.tf'), 'utf8')).toBe('one');
     expect(readFileSync(join(folder, 'modules/net/main.tf'), 'utf8')).toBe('two');
@@ -55,7 +55,7 @@ describe("a commit's files", () => {
     expect([statSync(join(folder, 'a.tf')), statSync(join(folder, 'run.sh'))].map(({ mode }) => mode & 0o777)).toEqual([0o644, 0o755]);
   });
 
-  it('may have long names and links to one another', () => {
+  it('supports long names and internal links', () => {
     const deep = `${'folder/'.repeat(40)}main.tf`;
     unpackSource(packedFiles([file(deep, 'deep'), link('short', deep), link('dir', 'folder/folder'), link(`${'l'.repeat(120)}`, deep)]), folder);
     expect(readFileSync(join(folder, 'short'), 'utf8')).toBe('deep');
@@ -63,7 +63,7 @@ describe("a commit's files", () => {
     expect(readFileSync(join(folder, 'l'.repeat(120)), 'utf8')).toBe('deep');
   });
 
-  it('keep a dangling link, as a checkout does', () => {
+  it('keeps a dangling link, as a checkout does', () => {
     unpackSource(packedFiles([file('a'), link('gone', 'sub/module')]), folder);
     expect(readlinkSync(join(folder, 'gone'))).toBe('sub/module');
   });
@@ -73,18 +73,18 @@ describe("a commit's files", () => {
     ['to an absolute path', [link('a', '/etc/passwd')]],
     ['out of it through another', [file('s/x'), link('p/q/d', '../../s'), link('p/q/e', 'd/../../..')]],
     ['out of it by the depth of another', [file('s/x'), file('y'), link('p/q/d', '../../s'), link('p/q/e', 'd/../..')]],
-  ])('have a gap in place of a link that leads %s [SEC-47]', (_, files) => {
+  ])('records a gap for a link that leads %s [SEC-47]', (_, files) => {
     const path = files.at(-1)?.path ?? '';
     expect(unpackSource(packedFiles(files), folder).gaps.get(path)?.reason).toContain('leads out');
     expect(existsSync(join(folder, path))).toBe(false);
   });
 
-  it.each(['../evil', 'a/../../evil', '.git/config'])('are refused for a file that would lie elsewhere: %s', (path) => {
+  it.each(['../evil', 'a/../../evil', '.git/config'])('rejects a path outside the working tree: %s', (path) => {
     expect(refused(() => unpackSource(packedFiles([file(path)]), folder))).toContain('outside');
     expect(statSync(join(outside, 'evil'), { throwIfNoEntry: false })).toBeUndefined();
   });
 
-  it('are refused for an absolute name', () => {
+  it('rejects an absolute path', () => {
     expect(
       refused(() =>
         unpackSource(
@@ -95,26 +95,26 @@ describe("a commit's files", () => {
     ).toContain('outside');
   });
 
-  it('are refused for one name twice, whichever of the two a tool would read', () => {
+  it('rejects a duplicate path', () => {
     expect(refused(() => unpackSource(packedFiles([file('a', 'one'), file('a', 'two')]), folder))).toContain('cannot be unpacked');
-    expect(refused(() => unpackSource(packedFiles([file('a'), link('a', 'b'), file('b')]), folder))).toContain('twice');
+    expect(refused(() => unpackSource(packedFiles([file('a'), link('a', 'b'), file('b')]), folder))).toContain('duplicate path');
   });
 
-  it('never go through a link that was packed before them', () => {
+  it('never writes through a link', () => {
     unpackSource(packedFiles([file('real/x', 'real'), link('dir', 'real'), file('other', 'o')]), folder);
-    expect(refused(() => unpackSource(packedFiles([link('dir', 'real'), file('dir/x', 'through')]), join(outside, 'second')))).toContain('twice');
+    expect(refused(() => unpackSource(packedFiles([link('dir', 'real'), file('dir/x', 'through')]), join(outside, 'second')))).toContain('duplicate path');
   });
 
   it.each([
     ['a device', (header: Buffer) => header.write('3', 156, 'latin1')],
     ['a hard link', (header: Buffer) => header.write('1', 156, 'latin1')],
-    ['a size that is no number', (header: Buffer) => header.write('zz', 124, 'latin1')],
+    ['a non-numeric size', (header: Buffer) => header.write('zz', 124, 'latin1')],
     ['a size beyond the end', (header: Buffer) => header.write('00000777777\0', 124, 'latin1')],
-  ])('are refused for %s', (_, change) => {
+  ])('rejects %s', (_, change) => {
     refused(() => unpackSource(forged(packedFiles([file('a')]), change), folder));
   });
 
-  it('are refused when they are damaged, cut off or no tar, and no name of them is told', () => {
+  it('rejects a damaged or truncated archive without quoting its names', () => {
     const packed = packedFiles([file('CANARY.tf', 'x'.repeat(2000))]);
     const tar = gunzipSync(packed);
     const broken = Buffer.from(tar);
@@ -126,8 +126,8 @@ describe("a commit's files", () => {
   });
 });
 
-describe('what a line names in them', () => {
-  it('is found where it is, through links that stay inside', () => {
+describe('pathInSource', () => {
+  it('follows links within the checkout', () => {
     unpackSource(packedFiles([file('infra/main.tf'), file('vars/eu.tfvars'), link('live', 'infra')]), folder);
     const root = pathInSource(folder, folder, 'live', 'folder');
     expect(root.endsWith('/source/infra')).toBe(true);
@@ -135,7 +135,7 @@ describe('what a line names in them', () => {
     expect(pathInSource(folder, folder, '.', 'folder').endsWith('/source')).toBe(true);
   });
 
-  it('is refused when it is not there, is the other kind, or lies outside', () => {
+  it('rejects a path that is missing, of the wrong type or outside the checkout', () => {
     unpackSource(packedFiles([file('infra/main.tf')]), folder);
     symlinkSync('/etc', join(folder, 'etc'));
     for (const [path, is] of [

@@ -13,8 +13,8 @@ import { encryptionKey } from '../../shared/secrets/keys.ts';
 import { memoryObjects } from '../../test/support/ports/memory-objects.ts';
 import { type JobTimings, runJob } from './run-job.ts';
 
-/** A bucket, a folder for states that outlive a job, and the worker's side of every job. */
-export interface Stage {
+/** Acts as the worker for real tool jobs, with a bucket and a folder for state. */
+export interface JobFixture {
   /** Outlives the jobs: local backends keep their states in it. */
   readonly folder: string;
   readonly objects: Objects;
@@ -22,25 +22,25 @@ export interface Stage {
   source(files: Readonly<Record<string, string>>): Promise<EncryptedObjectRef>;
   /** Puts a saved plan into the bucket. */
   saved(plan: StackPlan): Promise<EncryptedObjectRef>;
-  /** One job from hello to answer; `meanwhile` is called when it has its work. */
-  job(work: ToolWork, meanwhile?: (ends: { cancel(): Promise<void> }) => void | Promise<void>, looks?: Looks): Promise<ToolOutcome>;
-  /** What is left in the folder in which jobs make theirs. */
+  /** Runs one job to its outcome. `meanwhile` is called once the job has its input. */
+  job(work: ToolWork, meanwhile?: (ends: { cancel(): Promise<void> }) => void | Promise<void>, pathOptions?: PathOptions): Promise<ToolOutcome>;
+  /** Job folders that were not removed. */
   leftBehind(): string[];
 }
 
 const key = encryptionKey('k'.repeat(40), randomBytes);
 
-/** Where programs are looked for: in folders before those of this machine, or in others alone. */
-export interface Looks {
+/** Extends or replaces the job's `PATH`. */
+export interface PathOptions {
   readonly programs?: readonly string[];
   readonly path?: string;
 }
 
-export interface StageOptions {
+export interface JobFixtureOptions {
   readonly times?: Partial<JobTimings>;
 }
 
-export function openStage({ times = {} }: StageOptions = {}): Stage {
+export function openJobFixture({ times = {} }: JobFixtureOptions = {}): JobFixture {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-stage-'));
   const tmp = join(folder, 'jobs');
   mkdirSync(tmp);
@@ -92,7 +92,7 @@ export function openStage({ times = {} }: StageOptions = {}): Stage {
   };
 }
 
-/** Work on the stack at `stack`, with what is the same for every test. */
+/** Default work for the root module in `stack`. */
 export const workOn = (source: EncryptedObjectRef, more: Partial<ToolWork> = {}): ToolWork => ({
   format: 1,
   do: 'plan',

@@ -3,8 +3,8 @@ import { createToolLog } from './tool-log.ts';
 
 const words = () => createToolLog({ mask: ['CANARY-masked'], variables: { key: 'CANARY-variable', plain: 'eu-central-1' }, secretVariables: ['key'] });
 
-describe('the words of a tool', () => {
-  it('are told without what was to be hidden from the start, or turned out to be secret later (I1)', () => {
+describe('the tool log', () => {
+  it('masks secrets registered before or after the text (I1)', () => {
     const said = words();
     said.append('CANARY-masked and CANARY-variable and CANARY-later in eu-central-1');
     said.addSecret({ deep: ['CANARY-later'] });
@@ -12,7 +12,7 @@ describe('the words of a tool', () => {
     expect(said.mask('CANARY-later')).not.toContain('CANARY');
   });
 
-  it('keep their beginning and their end, in order, however long they are', () => {
+  it('keeps the start and end of long output', () => {
     const said = words();
     for (let count = 0; count < 100_000; count += 1) said.append(`line ${count}`);
     const told = said.text().split('\n');
@@ -23,7 +23,7 @@ describe('the words of a tool', () => {
     expect(told.filter((line) => line.startsWith('…'))).toEqual([`… ${100_000 - numbers.length} more …`]);
   });
 
-  it('take one line of any length', () => {
+  it('accepts a single very long line', () => {
     const said = words();
     said.append('x'.repeat(50 * 1024 * 1024));
     said.append('the end');

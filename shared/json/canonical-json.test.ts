@@ -53,11 +53,11 @@ describe('canonical JSON (RFC 8785)', () => {
     ['"\\/', String.raw`"\"\\/"`],
     ['\u007f\u2028\u2029\ufeff<>&', '"\u007f\u2028\u2029\ufeff<>&"'],
     ['\u00e9 and e\u0301', '"\u00e9 and e\u0301"'],
-  ])('escapes in %j what has to be, as shortly as it can, and nothing else (section 3.2.2.2)', (text, written) => {
+  ])('escapes %j minimally (section 3.2.2.2)', (text, written) => {
     expect(canonicalJson(text)).toBe(written);
   });
 
-  test('writes the same data alike whatever order it was told in, and loses nothing of it', () => {
+  test('is lossless and independent of key order', () => {
     const shuffled = (value: unknown): unknown => {
       if (Array.isArray(value)) return value.map(shuffled);
       if (typeof value !== 'object' || value === null) return value;
@@ -88,7 +88,7 @@ describe('canonical JSON (RFC 8785)', () => {
     ['a function', () => 1],
   ])('refuses %s', (_what, value) => expect(() => canonicalJson(value)).toThrow(RangeError));
 
-  test('nests, keeps the order of lists, and leaves out members that are not there', () => {
+  test('handles nesting, keeps list order and omits undefined members', () => {
     expect(canonicalJson({ b: [{ z: 1, a: [] }, 'x'], a: { d: undefined, c: {} } })).toBe('{"a":{"c":{}},"b":[{"a":[],"z":1},"x"]}');
   });
 });

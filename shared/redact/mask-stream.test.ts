@@ -17,11 +17,11 @@ test('a value split over two writes is masked', () => {
   expect(streamed(['s3cret-value'], ['it is s3cr', 'et-value.']).join('')).toBe('it is [REDACTED].');
 });
 
-test('text that begins no value leaves at once', () => {
+test('text that cannot start a secret is emitted at once', () => {
   expect(streamed(['s3cret-value'], ['planning…\n', 'done\n'])).toEqual(['planning…\n', 'done\n']);
 });
 
-test('what was held back and turned out to be harmless is written', () => {
+test('buffered text is emitted once it proves harmless', () => {
   expect(streamed(['s3cret-value'], ['s3cr', 'apes']).join('')).toBe('s3crapes');
   expect(streamed(['s3cret-value'], ['s3cr']).join('')).toBe('s3cr');
 });
@@ -31,7 +31,7 @@ test('a character split over two writes arrives whole', () => {
   expect(streamed([], [bytes.subarray(0, 3), bytes.subarray(3, 8), bytes.subarray(8)]).join('')).toBe('naïve ✓');
 });
 
-test('however a text with values in it is cut, the stream masks as if it came whole', () => {
+test('the result does not depend on chunk boundaries', () => {
   const value = fc.stringMatching(/^[a-c]{4,15}$/);
   fc.assert(
     fc.property(
@@ -48,7 +48,7 @@ test('however a text with values in it is cut, the stream masks as if it came wh
   );
 });
 
-test('a value whose escapes, or whose line, are cut apart is masked as if it came whole', () => {
+test('a secret is masked when a chunk splits an escape or a line break', () => {
   const value = 'aA%&"zé-key_0123';
   const written = [
     JSON.stringify(value).slice(1, -1),
@@ -71,6 +71,6 @@ test('a value whose escapes, or whose line, are cut apart is masked as if it cam
   );
 });
 
-test('a line that only might begin a value over its end leaves at once', () => {
+test('a line ending in a very short secret prefix is emitted at once', () => {
   expect(streamed(['s3cret-value', 'planned-thing'], ['it has s\n', 'done pl\n'])).toEqual(['it has s\n', 'done pl\n']);
 });

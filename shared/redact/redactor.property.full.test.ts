@@ -44,7 +44,7 @@ function inHtml(char: string, index: number): string {
   return ways[index % ways.length] as string;
 }
 
-/** Characters beyond the first plane are two units there. */
+/** Characters outside the BMP take two escapes. */
 function inJson(char: string, index: number): string {
   const units = char
     .split('')
@@ -62,7 +62,7 @@ function whole(encode: (value: string) => string) {
   return (value: string) => ({ text: encode(value), secretPart: encode(value) });
 }
 
-/** Six bits a character: those that are made of the value's bits alone are the secret part. */
+/** The secret part consists of the characters that depend only on the value's bits. */
 function within(encoding: 'base64' | 'base64url') {
   return (value: string, before: string, after: string) => {
     const text = Buffer.from(before + value + after).toString(encoding);

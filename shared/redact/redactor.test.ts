@@ -9,11 +9,11 @@ const withValues = (...values: string[]): Redactor => {
 };
 
 describe('text', () => {
-  test('a registered value is masked wherever it stands', () => {
+  test('a registered value is masked at any position', () => {
     expect(withValues('hunter2').mask('hunter2, and again: xhunter2x')).toBe('[REDACTED], and again: x[REDACTED]x');
   });
 
-  test('of two values that overlap nothing of either survives', () => {
+  test('overlapping values are both masked', () => {
     expect(withValues('abcdef', 'defghi').mask('<abcdefghi>')).toBe('<[REDACTED]>');
   });
 
@@ -38,7 +38,7 @@ describe('text', () => {
     expect(redactor.mask('sk_live_0123')).toBe('sk_live_0123');
   });
 
-  test('lines of a multi-line value are masked alone, whatever ends them', () => {
+  test('each line of a multi-line value is masked, with any line ending', () => {
     const redactor = withValues('first-line\r\nshort\nlast-line-here\n');
     expect(redactor.mask('<last-line-here> <first-line> <short>')).toBe('<[REDACTED]> <[REDACTED]> <short>');
   });
@@ -82,14 +82,14 @@ describe('the environment', () => {
   });
 });
 
-test('a program that is started sees no credential but those it needs (I1)', () => {
+test('a child process gets only the credentials it needs (I1)', () => {
   const environment = { PATH: '/bin', VERCEL_TOKEN: 'v', GH_TOKEN: 'g', DATABASE_URL: 'postgres://me:pw-in-url@db/app', HOME: '/home/me' };
   expect(withoutCredentials(environment)).toEqual({ PATH: '/bin', HOME: '/home/me' });
   expect(withoutCredentials(environment, /^GH_/)).toEqual({ PATH: '/bin', GH_TOKEN: 'g', HOME: '/home/me' });
 });
 
 describe('JSON', () => {
-  test('strings and keys are masked, closed fields are not (R1.104, R1.105)', () => {
+  test('strings and keys are masked, except exempt fields (R1.104, R1.105)', () => {
     const redactor = withValues('complete', 'tok-1234');
     expect(redactor.maskJson({ status: 'complete', note: 'complete', 'x tok-1234': [{ a: 'tok-1234' }], codes: [1, null, true] })).toEqual({
       status: 'complete',
@@ -99,23 +99,23 @@ describe('JSON', () => {
     });
   });
 
-  test('times and ids that Lockkeeper made stay readable whatever was registered', () => {
+  test('generated times and ids are never masked', () => {
     const redactor = withValues('2026', '01JAAAAA');
     const made = { startedAt: '2026-01-01T00:00:00Z', version: '01JAAAAABBBB', commit: '20260000' };
     expect(redactor.maskJson({ ...made, note: 'in 2026' })).toEqual({ ...made, note: 'in [REDACTED]' });
   });
 
-  test('a closed field that holds more than a string is walked', () => {
+  test('nested values in an exempt field are masked', () => {
     expect(withValues('tok-1234').maskJson({ state: { text: 'tok-1234' } })).toEqual({ state: { text: redacted } });
   });
 
-  test('the list of closed fields can be another one', () => {
+  test('the exempt fields are configurable', () => {
     const redactor = createRedactor(new Set(['verdict']));
     redactor.register('fine-value');
     expect(redactor.maskJson({ verdict: 'fine-value', status: 'fine-value' })).toEqual({ verdict: 'fine-value', status: redacted });
   });
 
-  test('two keys that both carry the value stay two keys', () => {
+  test('masked keys stay distinct', () => {
     expect(withValues('tok-1234', 'tok-5678').maskJson({ 'tok-1234': 1, 'tok-5678': 2 })).toEqual({ [redacted]: 1, '[REDACTED] (2)': 2 });
   });
 
@@ -131,28 +131,28 @@ describe('JSON', () => {
     expect(redactor.maskJson({ pin: 845213, at: 1767225600000, year: 1767 })).toEqual({ pin: redacted, at: 1767225600000, year: 1767 });
   });
 
-  test('a number that lost its zeros, its sign or its last digits on the way is masked as well', () => {
+  test('a number is masked after losing leading zeros, its sign or precision', () => {
     const redactor = withValues('007123', '-482913', '90071992547409931234');
     expect(redactor.maskJson([7123, 482913, -7123, 90071992547409931234n, Number('90071992547409931234'), 7124])).toEqual([...Array(5).fill(redacted), 7124]);
   });
 
-  test('what was handed in is left as it was', () => {
+  test('the input is not mutated', () => {
     const given = { note: 'tok-1234' };
     withValues('tok-1234').maskJson(given);
     expect(given).toEqual({ note: 'tok-1234' });
   });
 });
 
-test('short words are not looked for over a line end, nor is anything that only sounds like an escape', () => {
+test('short matches across lines and invalid escapes are ignored', () => {
   const redactor = withValues('create', 'tok-1234');
   expect(redactor.mask('recre\nate it & tok-; %zz \\q')).toBe('recre\nate it & tok-; %zz \\q');
 });
 
-test('what stands around a value that was found in an escaped text stays as it is', () => {
+test('text around an escaped secret is unchanged', () => {
   expect(withValues('p&ss<w>rd').mask('a &amp; p&amp;ss&lt;w&#62;rd &amp; b')).toBe('a &amp; [REDACTED] &amp; b');
 });
 
-test('contains sees every spelling and every fragment that mask would mask', () => {
+test('contains agrees with mask on encodings and fragments', () => {
   const redactor = withValues('sk_live_0123456789abcdefghijklmnop');
   expect(redactor.contains(`x${Buffer.from('sk_live_0123456789abcdefghijklmnop').toString('hex')}`)).toBe(true);
   expect(redactor.contains('sk_live_01234567')).toBe(true);

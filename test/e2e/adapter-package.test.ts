@@ -1,4 +1,4 @@
-/** An adapter from elsewhere: what it imports from the package, and what a checkout that names it is built to. */
+/** Builds a third-party adapter against the package. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -35,8 +35,8 @@ const run = (file: string, ...args: string[]): string =>
     env: { ...process.env, NO_COLOR: '1' },
   });
 
-describe('the package, to who writes an adapter', () => {
-  it('has types for the example of the documentation', () => {
+describe('the adapter package', () => {
+  it('type-checks the documented example', () => {
     const options = { strict: true, noEmit: true, module: 'nodenext', target: 'es2024', types: ['node'], allowImportingTsExtensions: true, skipLibCheck: true };
     writeFileSync(join(place, 'author', 'tsconfig.json'), JSON.stringify({ compilerOptions: options, files: ['note.ts', 'note.test.ts'] }));
     expect(run('typescript/bin/tsc', '-p', '.')).toBe('');
@@ -45,13 +45,13 @@ describe('the package, to who writes an adapter', () => {
     expect(() => run('typescript/bin/tsc', '-p', '.')).toThrow(/Command failed/);
   });
 
-  it('has the suite of the contract, and a provider in memory to play it against (R1.6, R1.115)', () => {
+  it('provides the contract suite and an in-memory provider (R1.6, R1.115)', () => {
     expect(run('vitest/vitest.mjs', 'run', '--root', '.')).toMatch(/Tests\s+\d{2} passed/);
   });
 });
 
-describe('a checkout whose adapters.ts names it', () => {
-  it('is built to a command line that knows its op, and has one class of errors (R1.7)', async () => {
+describe('a checkout that lists the adapter in adapters.ts', () => {
+  it('builds a CLI with the new op and a single error class (R1.7)', async () => {
     const checkout = join(place, 'checkout');
     for (const folder of ['functions', 'shared', 'events', 'infra', 'infra/simulator']) {
       cpSync(join(root, folder), join(checkout, folder), { recursive: true, filter: (source) => !source.endsWith('.test.ts') });

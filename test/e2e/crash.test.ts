@@ -51,7 +51,7 @@ const everything = (name: string) => ({
 });
 const nothing = { branches: [], variables: [], redirects: [], entries: [], lease: { released: true } };
 
-describe('a worker that is killed after its write was performed and before it was answered', () => {
+describe('a worker killed between a provider write and its response', () => {
   const creates = [
     ['neon-create', { provider: 'neon', on: 'POST /projects/*/branches' }],
     ['vercel-create', { provider: 'vercel', on: 'POST /v10/projects/*/env' }],
@@ -62,7 +62,7 @@ describe('a worker that is killed after its write was performed and before it wa
   const pullOf = (name: string) => pulls.get(name) as Pull;
 
   describe('while it creates', () => {
-    // All crash first and come back together: each waits for its message's visibility to end.
+    // Crash all workers first, so that their visibility timeouts elapse together.
     beforeAll(async () => {
       for (const [name, at] of creates) {
         const pull = openPull(harness, name, chain(name));
@@ -71,7 +71,7 @@ describe('a worker that is killed after its write was performed and before it wa
       }
     });
 
-    it.each(creates)('is followed by one that finishes: one of each resource, all in the ledger (%s)', async (name) => {
+    it.each(creates)('is retried, leaving one recorded copy of each resource (%s)', async (name) => {
       const pull = pullOf(name);
       expect((await atRest(pull, 'apply')).outcome).toBe('complete');
       const after = await standing(harness, pull);
@@ -82,21 +82,21 @@ describe('a worker that is killed after its write was performed and before it wa
       expect((await expectChain(harness, pull)).at(-1)?.ledger.flatMap((line) => line.entries)).toHaveLength(4);
     });
 
-    it.each(['neon-create', 'vercel-redeploy', 'clerk-create'])('has the commit that was built before built once more, not twice (%s)', async (name) => {
+    it.each(['neon-create', 'vercel-redeploy', 'clerk-create'])('redeploys exactly once (%s)', async (name) => {
       const { sha } = pullOf(name);
       await atRest(pullOf(name), 'apply');
       const builds = harness.sim.state().vercel.projects[0]?.deployments.filter((one) => one.sha === sha);
       expect(builds?.map((one) => one.source)).toEqual(['git', 'api-trigger-git-deploy']);
     });
 
-    it('has its creates sent once', () => {
+    it('sends each create once', () => {
       expect(writesAt('POST', /branches$/)).toHaveLength(creates.length);
       expect(writesAt('POST', /\/env$/)).toHaveLength(creates.length);
       expect(writesAt('POST', /redirect_urls$/)).toHaveLength(creates.length);
     });
   });
 
-  describe('while it updates, removes, or undoes', () => {
+  describe('while it updates, destroys or rolls back', () => {
     const undone = 'undone';
     let updated: Pull;
 
@@ -113,21 +113,21 @@ describe('a worker that is killed after its write was performed and before it wa
       await killedAt(harness, { provider: 'neon', on: 'DELETE /projects/*/branches/*' }, () => deliverPull(harness, failing, 'opened'));
     });
 
-    it.each(['neon-create', 'vercel-create', 'clerk-create'])('is followed by one that finishes the removal: nothing is left (%s)', async (name) => {
+    it.each(['neon-create', 'vercel-create', 'clerk-create'])('is retried until everything is destroyed (%s)', async (name) => {
       const pull = pullOf(name);
       expect((await atRest(pull, 'destroy')).outcome).toBe('complete');
       expect(await standing(harness, pull)).toMatchObject({ ...nothing, head: { tombstone: {} } });
       expect((await expectChain(harness, pull)).at(-1)).toMatchObject({ kind: 'destroy', status: 'complete' });
     });
 
-    it('is followed by one that takes the half-done update for its own, not for drift', async () => {
+    it('does not cause its partial update to be reported as drift', async () => {
       const run = await atRest(updated, 'apply');
       expect(run.outcome).toBe('complete');
       expect(await standing(harness, updated)).toMatchObject({ ...everything('vercel-redeploy'), runs: [{ outcome: 'complete' }, { outcome: 'complete' }] });
       expect((await expectChain(harness, updated)).at(-1)?.drift.filter(isManaged)).toEqual([]);
     });
 
-    it('is followed by one that finishes the rollback: nothing of the failed run is left', async () => {
+    it('is retried until the rollback is complete', async () => {
       const pull = pullOf(undone);
       expect((await atRest(pull, 'apply')).outcome).toBe('failed');
       const after = await standing(harness, pull);

@@ -52,12 +52,12 @@ afterAll(() => harness?.stop());
 
 const errorsSince = (from: number): string => logged({ ...harness.logs, lines: harness.logs.lines.slice(from) }, 'error').join('\n');
 
-describe('a message that dies', () => {
-  it('of a line: the line is INTERRUPTED, the run fails, says so and leaves nothing, also of the write nobody saw the answer of', async () => {
+describe('a dead-lettered message', () => {
+  it('interrupts its line and rolls back the run, including an unconfirmed write', async () => {
     const from = harness.logs.lines.length;
     const pull = openPull(harness, 'dying', planOf(db('dying'), callback('dying', '[db]')));
     await killedAt(harness, { provider: 'clerk', on: 'POST /redirect_urls' }, () => deliverPull(harness, pull, 'opened'));
-    // The second attempt dies at its first look: it would find the redirect and finish.
+    // Kill the second attempt at its first read, or it would find the redirect and finish.
     await killedAt(harness, { provider: 'clerk', on: 'GET /redirect_urls' });
     expect((await standing(harness, pull)).redirects).toHaveLength(1);
 
@@ -68,14 +68,14 @@ describe('a message that dies', () => {
     expect(after).toMatchObject({ branches: [], redirects: [], entries: [] });
     expect(after.comments[0]?.body).toContain('**INTERRUPTED**');
     expect(after.checks).toMatchObject([{ conclusion: 'failure' }]);
-    expect(errorsSince(from)).toMatch(/"a line died".*"line":"callback"/);
+    expect(errorsSince(from)).toMatch(/"line job was dead-lettered".*"line":"callback"/);
     await expectChain(harness, pull);
   });
 
-  it('of a control step: the run ends failed, says so and gives its lease back', async () => {
+  it('for a control step fails the run and releases its lease', async () => {
     const from = harness.logs.lines.length;
     const pull = openPull(harness, 'steps', chain('steps'));
-    // The intake asks once, and is answered: the run it starts is not.
+    // Only the inbound event's request succeeds; the run's requests fail.
     harness.sim.control.rule({ provider: 'github', on: 'GET /repos/*/*/pulls/*', fail: { status: 500 }, skip: 1, times: 50 });
 
     await deliverPull(harness, pull, 'opened');
@@ -86,16 +86,16 @@ describe('a message that dies', () => {
     const after = await standing(harness, pull);
     expect(after.comments[0]?.body).toContain('**INTERRUPTED**');
     expect(after).toMatchObject({ branches: [], entries: [] });
-    expect(errorsSince(from)).toContain('a control step died');
+    expect(errorsSince(from)).toContain('control step was dead-lettered');
   });
 
-  it('of a settling step: the run ends failed, what it made stays known, and the next commit takes over its lease and finishes', async () => {
+  it('for a final step fails the run, and the next commit takes over its lease and resources', async () => {
     const from = harness.logs.lines.length;
     const pull = openPull(harness, 'unsettled', planOf(db('unsettled')));
     harness.sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', hold: true });
     await deliverPull(harness, pull, 'opened');
     await harness.sim.control.untilHeld();
-    // A receipt nobody can read comes to stand where the chain goes on, while the run is at work: no settle can link to it.
+    // Corrupt the latest receipt during the run, so that the new receipt cannot link to it.
     const latest = latestKey(`${demo.repositoryId}/main/preview/pr-${pull.number}`);
     await harness.objects.put(latest, 'no receipt', { ifAbsent: true });
     harness.sim.control.release();
@@ -103,7 +103,7 @@ describe('a message that dies', () => {
 
     expect(run).toMatchObject({ outcome: 'failed', problem: { code: 'INTERRUPTED' } });
     expect(await standing(harness, pull)).toMatchObject({ branches: ['unsettled'], entries: [{ createdBy: 'lockkeeper' }], lease: { holder: run.id } });
-    expect(errorsSince(from)).toContain('a control step died');
+    expect(errorsSince(from)).toContain('control step was dead-lettered');
 
     const top = await harness.objects.get(latest);
     await harness.objects.put(latest, JSON.stringify({ format: 1, run: 'none', round: 1, fence: 0, ledger: [], history: [], previous: null }), {
@@ -129,7 +129,7 @@ describe('the sweep', () => {
     await harness.stack.idle({ ignoreDelayed: true });
     await sqs(harness.stack.environment).send(new PurgeQueueCommand({ QueueUrl: harness.stack.functionEnvironment('line-worker')['LINES_QUEUE_URL'] }));
 
-    // The sweep has a minute's patience, counted from what the run item says: the test says it for the run.
+    // Backdate the run, because the sweep ignores runs younger than a minute.
     await harness.table.write(runKey(run.id), { set: { since: old() } }, present);
     harness.stack.fire(scheduleOf(harness));
 
@@ -138,7 +138,7 @@ describe('the sweep', () => {
     await expectChain(harness, pull);
   });
 
-  it('finds a run that was recorded and never queued, once it has stood for a minute', async () => {
+  it('queues a run that was recorded but not queued, after a minute', async () => {
     const { pull, run } = await openAndRun(harness, 'lost-run', planOf(db('lost-run')));
     const { intent, repository, plan, environment, scope, commit, branch, options } = run;
     const asked = { intent, repository, plan: { name: plan.name, path: plan.path }, environment, scope, commit, branch, options, pullRequest: pull.number };
@@ -159,7 +159,7 @@ describe('the sweep', () => {
     expect((await standing(harness, pull)).runs).toMatchObject([{ outcome: 'complete' }, { outcome: 'complete' }]);
   });
 
-  it('tries a destroy again that failed, when its time has come', async () => {
+  it('retries a failed destroy when it is due', async () => {
     const { pull } = await openAndRun(harness, 'stuck', chain('stuck'));
     harness.sim.control.rule({ provider: 'neon', on: 'DELETE /projects/*/branches/*', fail: { status: 500 } });
     const failed = await closeAndRun(harness, pull);

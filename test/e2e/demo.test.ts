@@ -26,28 +26,28 @@ import { canaries } from './harness/harness.ts';
 
 const program = new URL('start.ts', import.meta.url).pathname;
 
-let story: DemoProcess;
+let demo: DemoProcess;
 let items: TableItem[];
 let versions: StoredVersion[];
 let cloud: World;
 let requests: LoggedRequest[];
 beforeAll(async () => {
-  story = await startDemo();
-  const { kept } = story.document;
+  demo = await startDemo();
+  const { kept } = demo.document;
   [items, versions, cloud, requests] = await Promise.all([tableOf(kept), bucketOf(kept), cloudOf(kept), requestsOf(kept)]);
 });
-afterAll(() => story?.process.kill('SIGKILL'));
+afterAll(() => demo?.process.kill('SIGKILL'));
 
 const of = (prefix: string): TableItem[] => items.filter((item) => item.sk.startsWith(prefix));
 const runs = (): TableItem[] => of('META').filter((item) => item['item'] === 'run');
-const playground = (): number => story.document.kept.pullRequest;
-/** Whether there is a tool here that the last chapter could be told with. */
-const hasStack = (): boolean => story.document.untold.length === 0;
+const playground = (): number => demo.document.kept.pullRequest;
+/** Whether Terraform or OpenTofu was available for the last chapter. */
+const hasStack = (): boolean => demo.document.untold.length === 0;
 const isWrite = ({ provider, method }: LoggedRequest): boolean => provider !== 'github' && method !== 'GET';
 
-describe('the closing table of the story', () => {
-  it('is about thirteen chapters that all ended as they should (R1.113)', () => {
-    const { ok, chapters, untold } = story.document;
+describe('the demo summary', () => {
+  it('lists thirteen passing chapters (R1.113)', () => {
+    const { ok, chapters, untold } = demo.document;
     expect({ ok, chapters: [...chapters.map(({ name, ok }) => [name, ok]), ...untold.map(({ name }) => [name, true])] }).toEqual({
       ok: true,
       chapters: [
@@ -70,27 +70,27 @@ describe('the closing table of the story', () => {
   });
 
   it('counts the provider writes that the fakes have in their log', () => {
-    const { chapters, total } = story.document;
+    const { chapters, total } = demo.document;
     const counted = chapters.map(({ name, log: [after, last] }) => [name, requests.filter((one) => isWrite(one) && one.at > after && one.at <= last).length]);
     expect(counted).toEqual(chapters.map(({ name, providerWrites }) => [name, providerWrites]));
     expect(total.providerWrites).toBe(counted.reduce((sum, [, writes]) => sum + Number(writes), 0));
   });
 
-  it('says of every run how it ended, as its log in the table does', () => {
+  it('matches each run’s outcome in the table', () => {
     const ends = (id: string) =>
       of('LOG#')
         .filter((item) => item.pk === `RUN#${id}` && item['event'] === 'settled')
         .map((item) => item['detail']);
-    for (const run of story.document.chapters.flatMap((chapter) => chapter.runs)) expect(ends(run.id), run.id).toContain(run.status);
+    for (const run of demo.document.chapters.flatMap((chapter) => chapter.runs)) expect(ends(run.id), run.id).toContain(run.status);
   });
 
   it('writes nothing at a provider for a second delivery, a commit without a change, or an edited console', () => {
-    const writes = Object.fromEntries(story.document.chapters.map((chapter) => [chapter.name, chapter.providerWrites]));
+    const writes = Object.fromEntries(demo.document.chapters.map((chapter) => [chapter.name, chapter.providerWrites]));
     expect([writes['again'], writes['unchanged'], writes['console']]).toEqual([0, 0, 0]);
   });
 
   it('adds up its AWS requests, and prices them from the list', () => {
-    const { chapters, total, cost } = story.document;
+    const { chapters, total, cost } = demo.document;
     const together: Record<string, number> = {};
     for (const { aws } of chapters) for (const [operation, n] of Object.entries(aws.byOperation)) together[operation] = (together[operation] ?? 0) + n;
     expect(total.aws.byOperation).toEqual(together);
@@ -110,20 +110,20 @@ describe('the closing table of the story', () => {
     expect(cost.dollars).toBeCloseTo(dollars, 12);
   });
 
-  it('counts no less than what is left to be seen of it: objects, messages, webhooks', () => {
-    const { byOperation } = story.document.total.aws;
-    const own = new Set(story.document.chapters.flatMap(({ runs }) => runs.map((run) => run.id)));
+  it('counts at least the objects and webhooks that can be observed', () => {
+    const { byOperation } = demo.document.total.aws;
+    const own = new Set(demo.document.chapters.flatMap(({ runs }) => runs.map((run) => run.id)));
     const readable = versions.filter(({ body }) => body.startsWith('{'));
     const stored = readable.filter(({ body }) => own.has((JSON.parse(body) as { run?: string }).run ?? ''));
     expect(byOperation['s3.PutObject']).toBeGreaterThanOrEqual(stored.length);
     expect(stored.length).toBeGreaterThan(12);
     const heard = requests.filter((one) => one.provider === 'github').length;
     expect(heard).toBeGreaterThan(0);
-    expect(byOperation['apigateway.Request']).toBe(webhooksOf(story.document.chapters));
+    expect(byOperation['apigateway.Request']).toBe(webhooksOf(demo.document.chapters));
   });
 });
 
-/** One webhook a push, and what else each chapter delivers. */
+/** The number of webhooks that these chapters deliver. */
 const webhooksOf = (chapters: readonly ChapterResult[]): number => {
   const delivered: Record<string, number> = {
     opening: 1,
@@ -143,20 +143,20 @@ const webhooksOf = (chapters: readonly ChapterResult[]): number => {
   return chapters.reduce((sum, { name }) => sum + (delivered[name] ?? 0), 0);
 };
 
-describe('what the story leaves', () => {
-  it('is no lease that anybody holds', () => {
+describe('after the demo', () => {
+  it('all leases are released', () => {
     const leases = of('LEASE').filter((item) => item.pk.startsWith('SCOPE#'));
     expect(leases).toHaveLength(5);
     expect(leases.filter((item) => item['released'] !== true || item['sealedAt'] !== item['fence'])).toEqual([]);
   });
 
-  it('is no run that stands still: every one is done, but for the open pull request’s, which waits', () => {
+  it('every run is done, except the playground’s waiting run', () => {
     expect(runs().map((run) => [run['scope'], run['phase']])).toEqual(
       runs().map((run) => [run['scope'], run['scope'] === `pr-${playground()}` ? 'waiting' : 'done']),
     );
   });
 
-  it('is a chain of receipts without a gap in every scope', () => {
+  it('every scope has an unbroken receipt chain', () => {
     const keys = [...new Set(versions.map(({ key }) => key).filter((key) => key.endsWith('/latest.json')))];
     expect(keys).toHaveLength(5);
     for (const key of keys) {
@@ -166,12 +166,12 @@ describe('what the story leaves', () => {
     }
   });
 
-  it('is nothing in the dead-letter queues', async () => {
-    const dead = Object.entries(await depthsOf(story.document.kept)).filter(([name]) => name.includes('Dead'));
+  it('the dead-letter queues are empty', async () => {
+    const dead = Object.entries(await depthsOf(demo.document.kept)).filter(([name]) => name.includes('Dead'));
     expect(dead.map(([, depth]) => depth)).toEqual([0, 0]);
   });
 
-  it('is a ledger that holds what production and the open pull request have, and nothing of the closed ones', () => {
+  it('the ledger holds only production and the open pull request', () => {
     const held = of('LEDGER#').flatMap((item) =>
       (item['entries'] as { key: string; createdBy: string }[]).map((entry) => ({ scope: item.pk.split('%23').at(-1)?.split('#').at(-1), ...entry })),
     );
@@ -188,7 +188,7 @@ describe('what the story leaves', () => {
     expect(of('CLAIM')).toHaveLength(held.length);
   });
 
-  it('is a cloud with what was there before, what was approved for production, and what the open pull request has', () => {
+  it('the providers hold only seeded, production and playground resources', () => {
     const [vercel] = cloud.vercel.projects;
     expect(cloud.neon.projects[0]?.branches.map((branch) => branch.name)).toEqual(['main', `lockkeeper/preview/pr-${playground()}`]);
     expect(vercel?.variables.map((variable) => [variable.key, variable.gitBranch]).sort()).toEqual([
@@ -203,7 +203,7 @@ describe('what the story leaves', () => {
     expect(cloud.clerk.redirects.map((redirect) => redirect.url)).toEqual(['https://storefront.acme.example/sso-callback', ...approvedRedirects]);
   });
 
-  it('is one comment a pull request, one more where production was asked about, one on the dashboard, and one check run a commit, one more for a tick', () => {
+  it('GitHub has no duplicate comments or check runs', () => {
     const [repository] = cloud.github.repositories;
     const [dashboard, ...others] = repository?.issues ?? [];
     expect(others).toEqual([]);
@@ -222,14 +222,14 @@ describe('what the story leaves', () => {
     expect(repository?.checks.filter((check) => check.status !== 'completed').map((check) => check.externalId)).toEqual(waiting.map((run) => run['id']));
   });
 
-  it('is no secret value anywhere, in any encoding', () => {
-    const { out, err } = story.printed();
+  it('no secret appears anywhere, in any encoding', () => {
+    const { out, err } = demo.printed();
     const sinks: Record<string, readonly string[]> = {
       table: items.map((item) => JSON.stringify(item, (_key, value: unknown) => (value instanceof Set ? [...value] : value))),
       bucket: versions.map(({ body }) => body),
       github: requests.filter((one) => one.provider === 'github').map((one) => `${one.path} ${one.query} ${one.body}`),
-      messages: messagesOf(story.document.kept),
-      'functions’ log': [readFileSync(story.document.kept.functionsLog, 'utf8')],
+      messages: messagesOf(demo.document.kept),
+      'functions’ log': [readFileSync(demo.document.kept.functionsLog, 'utf8')],
       'standard output': [out],
       'standard error': [err],
     };
@@ -255,7 +255,7 @@ function connectionStrings(): string[] {
   return [...new Set(sent)].flatMap((url) => [url, new URL(url).password]);
 }
 
-/** As it is, in a URL, in hex, and in base64 wherever its first byte may fall. */
+/** Plain, URL-encoded, hex, and base64 at each alignment. */
 function spellings(secret: string): string[] {
   const base64 = [0, 1, 2].map((before) => {
     const whole = Buffer.from('\0'.repeat(before) + secret)
@@ -284,15 +284,15 @@ fetch(url, { method: after('-X')[0] ?? 'GET', headers, body }).then((answer) => 
   return folder;
 }
 
-describe('a story that is kept', () => {
+describe('--keep', () => {
   const run = promisify(execFile);
   const PATH = [process.env['PATH'], curlStandIn(), dirname(process.execPath)].join(':');
   const paste = async (what: RegExp): Promise<string> => {
-    const command = story.document.kept.tries.find((one) => what.test(one.what))?.command ?? 'false';
+    const command = demo.document.kept.tries.find((one) => what.test(one.what))?.command ?? 'false';
     return (await run('sh', ['-c', command], { env: { ...process.env, PATH } })).stdout;
   };
 
-  it('takes its own commands: a redelivery, an edit in a console, a signed webhook, a look at the comment', async () => {
+  it('prints example commands that work', async () => {
     expect(JSON.parse(await paste(/redeliver/))).toMatchObject({ status: 202 });
     expect(JSON.parse(await paste(/edit a value/))).toHaveProperty('id');
     expect(await paste(/read its comment/)).not.toContain('DRIFT_CHANGED');
@@ -301,18 +301,18 @@ describe('a story that is kept', () => {
   });
 
   it('printed one JSON document and nothing else, and ends cleanly at Ctrl-C', async () => {
-    const code = await story.interrupt();
+    const code = await demo.interrupt();
     expect(code).toBe(0);
-    expect(JSON.parse(story.printed().out)).toEqual(story.document);
-    expect(story.printed().err).toBe('');
-    await expect(fetch(story.document.kept.control)).rejects.toThrow();
+    expect(JSON.parse(demo.printed().out)).toEqual(demo.document);
+    expect(demo.printed().err).toBe('');
+    await expect(fetch(demo.document.kept.control)).rejects.toThrow();
   });
 });
 
-describe('the command that tells it', () => {
+describe('npm start', () => {
   const start = (...flags: string[]) => spawnSync(process.execPath, [program, ...flags], { encoding: 'utf8' });
 
-  it('tells steps and a table in plain lines where nobody watches', () => {
+  it('prints plain text if stdout is not a terminal', () => {
     const { status, stdout, stderr } = start('--chapter', 'again');
     expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
     expect(stdout).toMatch(/1\/2 {2}A pull request opens\n {4}• .+\n {4}→ .+/);
@@ -321,13 +321,13 @@ describe('the command that tells it', () => {
     expect(stdout).not.toContain('"level"');
   });
 
-  it.each([['--jsn'], ['extra'], ['--chapter', 'nowhere'], ['--bundles', 'nowhere']])('refuses %s with exit code 2, and says how it is used', (...flags) => {
+  it.each([['--jsn'], ['extra'], ['--chapter', 'nowhere'], ['--bundles', 'nowhere']])('rejects %s with exit code 2 and usage', (...flags) => {
     const { status, stdout, stderr } = start(...flags);
     expect({ status, stdout }).toEqual({ status: 2, stdout: '' });
     expect(stderr).toMatch(/^USAGE: .+\n\nnpm start -- \[options\]/);
   });
 
-  it('explains itself', () => {
+  it('prints help', () => {
     const { status, stdout } = start('--help');
     expect(status).toBe(0);
     expect(stdout).toContain('--keep');

@@ -36,8 +36,8 @@ const writes = (since?: number) => providerWrites(harness, since);
 const now = () => harness.sim.requests().at(-1)?.at ?? 0;
 const statuses = async (run: Run) => Object.fromEntries((await linesOf(harness, run)).map((line) => [line.spec.id, line.result?.status]));
 
-describe('what somebody edited', () => {
-  it('is refused, named in comment and check, and left as it is; what earlier runs made stays [SEC-49]', async () => {
+describe('a resource changed outside Lockkeeper', () => {
+  it('fails the line, is reported and is not overwritten [SEC-49]', async () => {
     const { pull } = await openAndRun(harness, 'edited', chain('edited'));
     harness.sim.control.edit('vercel.set', { key: 'APP_MODE', branch: 'edited', value: 'by-hand' });
     const since = now();
@@ -60,7 +60,7 @@ describe('what somebody edited', () => {
     await expectChain(harness, next);
   });
 
-  it('is no drift when the plan asks for the same value now: nothing is written and nothing said', async () => {
+  it('is not drift if the plan now has the same value', async () => {
     const { pull } = await openAndRun(harness, 'agreed', chain('agreed'));
     harness.sim.control.edit('vercel.set', { key: 'APP_MODE', branch: 'agreed', value: 'staging' });
     const since = now();
@@ -75,7 +75,7 @@ describe('what somebody edited', () => {
     expect(third.run.outcome).toBe('complete');
   });
 
-  it('is created again when it was deleted, and the comment says that it was gone', async () => {
+  it('is recreated and reported if it was deleted', async () => {
     const { pull } = await openAndRun(harness, 'gone', chain('gone'));
     harness.sim.control.edit('clerk.delete', { url: 'https://gone.acme.example/cb' });
     const since = now();
@@ -87,11 +87,11 @@ describe('what somebody edited', () => {
     expect((await reportOf(harness, run)).drift.filter(isManaged)).toMatchObject([{ kind: 'missing', line: 'callback' }]);
     const after = await standing(harness, next);
     expect(after.redirects).toHaveLength(1);
-    expect(after.comments[0]?.body).toContain('is gone; it is created again');
+    expect(after.comments[0]?.body).toContain('was deleted outside Lockkeeper. Applying creates it again');
     expect(after.entries).toHaveLength(4);
   });
 
-  it('is left at the destroy when it was deleted and made again outside [SEC-50]', async () => {
+  it('survives a destroy if it was deleted and recreated [SEC-50]', async () => {
     const { pull } = await openAndRun(harness, 'remade', chain('remade'));
     harness.sim.control.edit('clerk.recreate', { url: 'https://remade.acme.example/cb' });
 
@@ -103,7 +103,7 @@ describe('what somebody edited', () => {
   });
 });
 
-describe('what is somebody else’s', () => {
+describe('a resource that the line does not own', () => {
   it('is ADOPT_REQUIRED when the line would change it; what the run had made is rolled back', async () => {
     harness.sim.control.edit('vercel.add', { key: 'APP_MODE', branch: 'unknown', value: 'theirs' });
 
@@ -128,7 +128,7 @@ describe('what is somebody else’s', () => {
 
     const after = await standing(harness, pull);
     expect(after).toMatchObject({ redirects: ['https://found.acme.example/cb'], entries: [] });
-    expect(after.comments[0]?.body).toContain('it was there before');
+    expect(after.comments[0]?.body).toContain('existed before Lockkeeper managed it');
   });
 
   it('is OWNED_BY_OTHER_SCOPE when another pull request manages it, which is named [SEC-23]', async () => {
@@ -177,11 +177,11 @@ describe('a line that fails', () => {
     expect((await reportOf(harness, run)).notUndone).toEqual(['Vercel variable APP_MODE (preview, branch kept)']);
     const after = await standing(harness, next);
     expect(after).toMatchObject({ branches: ['kept'], variables: ['APP_MODE', 'DATABASE_URL'], redirects: ['https://kept.acme.example/cb'] });
-    expect(after.comments[0]?.body).toContain('**Not undone**');
+    expect(after.comments[0]?.body).toContain('**Not undone.**');
   });
 
   it.each(['html', 'truncated', 'empty', 'shape', 'null'] as const)(
-    'is PROVIDER_RESPONSE and rolled back when a create is answered with nonsense (%s) [SEC-55]',
+    'rolls back with PROVIDER_RESPONSE after a malformed create response (%s) [SEC-55]',
     async (nonsense) => {
       harness.sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', nonsense });
 
@@ -216,8 +216,8 @@ describe('a line that fails', () => {
   });
 });
 
-describe('a provider that asks for patience', () => {
-  it('is waited for in place when it asks for a second', async () => {
+describe('a rate-limited request', () => {
+  it('is retried in place after a short delay', async () => {
     harness.sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', fail: { status: 429, retryAfter: 1 } });
 
     const { pull, run } = await openAndRun(harness, 'second', planOf(db('second')));
@@ -227,7 +227,7 @@ describe('a provider that asks for patience', () => {
     expect((await linesOf(harness, run))[0]?.attempt).toBe(1);
   });
 
-  it('puts the line off when it asks for longer, and the line finishes by itself', async () => {
+  it('is requeued after a long delay', async () => {
     harness.sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', fail: { status: 429, retryAfter: 4 } });
 
     const { pull, run } = await openAndRun(harness, 'longer', chain('longer'));
@@ -239,7 +239,7 @@ describe('a provider that asks for patience', () => {
 });
 
 describe('a run that may not start', () => {
-  it('is asked about when a line writes production: action required, and nothing is written', async () => {
+  it('requires approval if a line writes to production', async () => {
     const since = now();
     const live = `  - { id: live, adapter: vercel, op: env, target: production, values: { APP_MODE: live } }\n`;
     const pull = openPull(harness, 'live', planOf(db('live'), live));
@@ -262,7 +262,7 @@ describe('a run that may not start', () => {
     );
   });
 
-  it('gets every mistake of a bad plan file in its comment, with line and column', async () => {
+  it('reports every plan file error with line and column', async () => {
     const since = now();
     const bad =
       'version: 1\nchanges:\n  - { id: db, adapter: neom, op: branch }\n  - { id: Wrong, adapter: clerk, op: redirect_allow, url: x }\n  - { id: env, adapter: vercel, op: env, values: { A: { from: nobody.url } } }\n';
@@ -280,21 +280,21 @@ describe('a run that may not start', () => {
   });
 });
 
-describe('a plan file with more mistakes than one item of the table holds', () => {
-  it('ends its run all the same, and the comment says how many were left out', async () => {
+describe('a plan file with more errors than fit in a table item', () => {
+  it('still ends its run and reports how many were omitted', async () => {
     const wrong = Array.from({ length: 3000 }, (_, at) => `  - { id: line-${at}, adapter: nowhere, op: branch, name: x${at} }\n`);
 
     const { pull, run } = await openAndRun(harness, 'crowd', planOf(...wrong));
 
     expect(run.outcome).toBe('failed');
     const after = await standing(harness, pull);
-    expect(after.comments[0]?.body).toContain('Left out for length:');
+    expect(after.comments[0]?.body).toContain('Omitted for length:');
     expect(after.checks).toMatchObject([{ conclusion: 'failure' }]);
   });
 });
 
 describe('a plan', () => {
-  it('writes nothing to a provider and nothing to the ledger (I4), and leaves no sealed value behind', async () => {
+  it('writes nothing to providers or the ledger, and leaves no encrypted values (I4)', async () => {
     const { pull, run } = await openAndRun(harness, 'asked', chain('asked'));
     const before = await standing(harness, pull);
     const since = now();
@@ -313,8 +313,8 @@ describe('a plan', () => {
   });
 });
 
-describe('GitHub that does not answer', () => {
-  it('costs the comment and the check at the end of a run, never the run or its receipt', async () => {
+describe('a GitHub outage', () => {
+  it('loses the final comment and check, but not the run or receipt', async () => {
     const pull = openPull(harness, 'unseen', chain('unseen'));
     for (const on of ['POST /repos/*/*/issues/*/comments', 'POST /repos/*/*/check-runs', 'PATCH /repos/*/*/check-runs/*'])
       harness.sim.control.rule({ provider: 'github', on, fail: { status: 500 }, times: 50 });
@@ -327,7 +327,7 @@ describe('GitHub that does not answer', () => {
     const after = await standing(harness, pull);
     expect(after).toMatchObject({ branches: ['unseen'], comments: [], checks: [] });
     expect((await expectChain(harness, pull)).at(-1)).toMatchObject({ run: run.id, status: 'complete' });
-    expect(harness.logs.lines.slice(from).join('\n')).toContain('a surface could not be written');
+    expect(harness.logs.lines.slice(from).join('\n')).toContain('could not publish to GitHub or Slack');
 
     harness.sim.control.clear();
     const next = await pushAndRun(harness, pull, chain('unseen'), { 'notes.md': 'seen' });
@@ -335,7 +335,7 @@ describe('GitHub that does not answer', () => {
   });
 });
 
-describe('a stack in which nobody has stored a credential', () => {
+describe('an installation without provider credentials', () => {
   let bare: EmulatorHarness;
   beforeAll(async () => {
     bare = await openEmulatorHarness({ environment: { SECRETS_PREFIX: 'nothing-is-stored-here/' } });

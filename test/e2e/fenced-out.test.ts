@@ -33,14 +33,14 @@ afterAll(async () => {
   await harness?.stop();
 });
 
-describe('a worker that stood still until another run had taken its lease', () => {
+describe('a worker that stalls until another run takes its lease', () => {
   const stood: Record<'create' | 'update' | 'delete', { frozen: Frozen; pull: Pull; first: Run }> = {} as never;
 
   /** Half the visibility time-out: the lease expires before the frozen worker's message is redelivered. */
   const brief = (template: Template): Template =>
     ['run-controller', 'line-worker', 'dead-letter'].reduce((made, entry) => withVariables(made, entry, { LEASE_TTL_SECONDS: '300' }), template);
 
-  // All three stand still together, all three leases run out and are taken, and then all three go on.
+  // Stall all three workers together, and let their leases expire and be taken over.
   beforeAll(async () => {
     harness = await openEmulatorHarness({ template: brief, handlers: freezable });
     const updated = await openAndRun(harness, 'fenced-update', chain('fenced-update'));
@@ -79,7 +79,7 @@ describe('a worker that stood still until another run had taken its lease', () =
       delete: { frozen: remove, pull: takesDelete, first: firsts[2] },
     });
   });
-  /** Lets the worker go on and waits for the end of its run, which comes when its message is delivered again. */
+  /** Resumes the worker and waits for its run to end on redelivery. */
   async function goOn({ frozen, first }: { frozen: Frozen; first: Run }, then: () => void = () => undefined): Promise<{ status: number; run: Run }> {
     const status = await frozen.thaw();
     then();
@@ -106,7 +106,7 @@ describe('a worker that stood still until another run had taken its lease', () =
     expect((await expectChain(harness, pull)).map((receipt) => receipt.run)).not.toContain(first.id);
   });
 
-  it('before an update: the old value lands where nobody can fence, is recorded nowhere, and the next run calls it drift [SEC-56]', async () => {
+  it('before an update: its late write is not recorded, and the next run reports drift [SEC-56]', async () => {
     const { pull } = stood.update;
     const before = await standing(harness, pull);
 
@@ -123,7 +123,7 @@ describe('a worker that stood still until another run had taken its lease', () =
     expect((await standing(harness, next.pull)).comments[0]?.body).toContain('**DRIFT_CHANGED**');
   });
 
-  it('before a delete: the resource is gone, its entry stays, and the next run calls it missing and makes it again', async () => {
+  it('before a delete: the next run finds the resource missing and recreates it', async () => {
     const { pull } = stood.delete;
     const before = await standing(harness, pull);
     expect(before).toMatchObject(whole('fenced-delete'));
@@ -144,7 +144,7 @@ describe('a worker that stood still until another run had taken its lease', () =
     expect(await standing(harness, next.pull)).toMatchObject({ branches: [], variables: [], redirects: [], entries: [] });
   });
 
-  it('before a create, going on while the new holder has only begun: its record is refused, and the new holder takes the resource for its own', async () => {
+  it('before a create, resuming mid-takeover: its ledger write fails and the new holder records the resource', async () => {
     const frozen = freezeNext((method, path) => method === 'POST' && path.endsWith('/branches'));
     const pull = openPull(harness, 'fenced-early', planOf(db('fenced-early')));
     await deliverPull(harness, pull, 'opened');
@@ -154,7 +154,7 @@ describe('a worker that stood still until another run had taken its lease', () =
     const next = pushTo(harness, pull, planOf(db('fenced-early')), { 'notes.md': 'next' });
     await deliverPush(harness, next, pull.sha);
 
-    // The new holder has sealed the scope and not yet written: the ledger line has the version the old holder read.
+    // The new holder has fenced the scope but not yet written, so the ledger line still has the version that the old holder read.
     await advanceUntil(harness.stack, 'the takeover', () => harness.sim.control.held() || undefined);
     const { status, run } = await goOn({ frozen, first }, () => harness.sim.control.release());
 

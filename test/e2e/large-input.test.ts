@@ -1,4 +1,4 @@
-/** What a large document costs the process that reads it, from its start to its end: the command line itself, the input and all that is made of it. */
+/** Measures the CLI's peak memory when it reads a large document. */
 import { spawnSync } from 'node:child_process';
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, statSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,7 +9,7 @@ import { packCli } from './cli-package.ts';
 
 type Row = Readonly<Record<string, unknown>>;
 
-/** Bytes of the input, and KiB that the process may take at any time. */
+/** Input size in bytes, and the memory limit in KiB. */
 const size = 50 * 1000 * 1000;
 const most = 512 * 1024;
 
@@ -33,7 +33,7 @@ it.each([
   expect(peak).toBeLessThan(most);
 });
 
-/** The rows of a recording’s drift, over and over, each with an instance key of its own and texts of one script in its values. */
+/** Repeats a recording's drift rows with unique instance keys and the given text. */
 function writePlan(path: string, text: string): number {
   const recording = new URL('../recordings/terraform-drift/plan-drift.json', import.meta.url);
   const rows = (JSON.parse(readFileSync(recording, 'utf8')) as { readonly resource_drift: readonly Row[] }).resource_drift;
@@ -53,7 +53,7 @@ function writePlan(path: string, text: string): number {
   return drifted;
 }
 
-/** The command as npm installs it, in a process of its own that says at its end what it took, in KiB. */
+/** Runs the packaged CLI in a process that reports its peak memory in KiB. */
 function ingested(flags: readonly string[]): { peak: number; stderr: string; printed: string } {
   const says = `import{writeFileSync}from'node:fs';process.on('exit',()=>writeFileSync('peak',String(process.resourceUsage().maxRSS)))`;
   const env = { ...process.env, NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(says)}`, NODE_COMPILE_CACHE: '' };

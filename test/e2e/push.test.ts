@@ -11,7 +11,7 @@ import { type EmulatorHarness, isPausedOrDone, openEmulatorHarness } from './har
 import { expectCleanState } from './harness/invariants.ts';
 import { advanceUntil } from './harness/until.ts';
 
-/** What the default branch, "Re-run" and a comment start, on the whole stack. */
+/** Runs started by pushes, "Re-run" and comments. */
 let harness: EmulatorHarness;
 beforeAll(async () => {
   harness = await openEmulatorHarness();
@@ -22,12 +22,12 @@ afterAll(() => harness?.stop());
 
 const now = () => harness.sim.requests().at(-1)?.at ?? 0;
 const live = (mode: string) => planOf(`  - { id: live, adapter: vercel, op: env, target: production, values: { LIVE_MODE: ${mode} } }\n`);
-const tell = <Kind extends WebhookKind>(kind: Kind, input: WebhookInput[Kind]) =>
+const sendWebhook = <Kind extends WebhookKind>(kind: Kind, input: WebhookInput[Kind]) =>
   harness.sim.control.deliver(harness.webhookUrl, harness.sim.control.webhook(kind, input), harness.webhookSecret);
 const github = () => harness.sim.state().github.repositories[0];
 const checksOf = (sha: string): CheckRun[] => latestChecks(github()?.checks).filter((check) => check.sha === sha && !isAfterMerge(check));
 const commentsOn = (number: number): string[] => (github()?.comments ?? []).filter((comment) => comment.issue === number).map(({ body }) => body);
-const asks = (run: Run) => run.phase === 'awaiting';
+const awaitsApproval = (run: Run) => run.phase === 'awaiting';
 
 /** A pull request with this plan, merged: its number and the commit it was merged as. */
 function merged(branch: string, plan: string | null): { number: number; sha: string; before: string | undefined } {
@@ -36,7 +36,7 @@ function merged(branch: string, plan: string | null): { number: number; sha: str
   return { number, ...harness.sim.control.edit('github.merge', { number }) };
 }
 
-async function answer(run: Run, verdict: 'approve' | 'reject'): Promise<Run> {
+async function decide(run: Run, verdict: 'approve' | 'reject'): Promise<Run> {
   const timing = { leaseTtl: 900_000, skew: 0, functionTimeout: 100_000, storeTimeout: 5_000, httpTimeout: 30_000 };
   const quiet = { info: () => undefined, warn: () => undefined, error: () => undefined };
   const world = { table: harness.table, queues: queuesOf(harness), clock: systemClock, ids: ulids(), log: quiet, timing };
@@ -45,82 +45,82 @@ async function answer(run: Run, verdict: 'approve' | 'reject'): Promise<Run> {
 }
 
 describe('a merge to the default branch', () => {
-  it('asks before production, on the commit and on the merged pull request, and applies what was approved (I7)', async () => {
+  it('requests approval on the commit and the pull request, then applies the approved plan (I7)', async () => {
     const since = now();
     const { number, sha, before = '' } = merged('first', live('first'));
-    expect((await tell('push', { before })).status).toBe(202);
+    expect((await sendWebhook('push', { before })).status).toBe(202);
 
-    const asked = await harness.runOf(sha, asks);
+    const asked = await harness.runOf(sha, awaitsApproval);
     expect(asked).toMatchObject({ environment: 'production', scope: 'main', triggeredBy: 'kim' });
     expect(providerWrites(harness, since)).toEqual([]);
     await advanceUntil(harness.stack, 'the question on the commit', () => checksOf(sha).find(({ conclusion }) => conclusion !== null));
-    expect(commentsOn(number)).toEqual([expect.stringContaining('Waits for approval')]);
+    expect(commentsOn(number)).toEqual([expect.stringContaining('Waiting for approval')]);
     expect(checksOf(sha)).toMatchObject([{ name: 'lockkeeper / production', conclusion: 'action_required', externalId: asked.id }]);
 
-    expect((await answer(asked, 'approve')).outcome).toBe('complete');
+    expect((await decide(asked, 'approve')).outcome).toBe('complete');
     const written = providerWrites(harness, since).length;
     expect(written).toBeGreaterThan(0);
     expect(commentsOn(number)).toEqual([expect.stringContaining('1 line applied')]);
     expect(checksOf(sha)).toMatchObject([{ conclusion: 'success' }]);
 
-    // Told again, and the pull request's closing, late: production stays as it is.
+    // A redelivery and a late close event must not change production.
     expect((await harness.sim.control.redeliver())?.status).toBe(202);
-    await tell('pull_request.closed', { number });
+    await sendWebhook('pull_request.closed', { number });
     await harness.stack.idle({ ignoreDelayed: true });
     expect(providerWrites(harness, since)).toHaveLength(written);
     expect(checksOf(sha)).toHaveLength(1);
   });
 
-  it('that takes the plan file away says on the commit what is still managed', async () => {
+  it('lists the still-managed resources if it deletes the plan file', async () => {
     const since = now();
     const { sha, before = '' } = merged('planless', null);
-    await tell('push', { before });
+    await sendWebhook('push', { before });
     const [check] = await advanceUntil(harness.stack, 'a check', () => (checksOf(sha).length > 0 ? checksOf(sha) : undefined));
     expect(check).toMatchObject({ conclusion: 'neutral', title: 'No plan file; 1 resource still managed' });
     expect(providerWrites(harness, since)).toEqual([]);
   });
 
-  it('rejected, can be asked for again by "Re-run" on its check, and is then another question', async () => {
+  it('gets a new approval request from "Re-run" after a rejection', async () => {
     const { sha, before = '' } = merged('again', live('again'));
-    await tell('push', { before });
-    const first = await answer(await harness.runOf(sha, asks), 'reject');
+    await sendWebhook('push', { before });
+    const first = await decide(await harness.runOf(sha, awaitsApproval), 'reject');
     expect(first.outcome).toBe('rejected');
     const [check] = checksOf(sha);
     expect(check).toMatchObject({ conclusion: 'failure' });
 
-    expect((await tell('check_run.rerequested', { id: check?.id ?? 0, sender: 'lou' })).status).toBe(202);
-    const second = await harness.runOf(sha, (run) => run.id !== first.id && asks(run));
+    expect((await sendWebhook('check_run.rerequested', { id: check?.id ?? 0, sender: 'lou' })).status).toBe(202);
+    const second = await harness.runOf(sha, (run) => run.id !== first.id && awaitsApproval(run));
     expect(second).toMatchObject({ retryOf: first.id, triggeredBy: 'lou' });
-    expect((await answer(second, 'approve')).outcome).toBe('complete');
+    expect((await decide(second, 'approve')).outcome).toBe('complete');
     expect(checksOf(sha)).toMatchObject([{ conclusion: 'success', externalId: second.id }]);
   });
 });
 
 describe('a failed run of a pull request', () => {
-  it('is run again by "Re-run all checks", by a comment of somebody who may push, and by nobody else', async () => {
+  it('is retried only by "Re-run all checks" or a comment from a user with write access', async () => {
     harness.sim.control.rule({ provider: 'clerk', on: 'POST /redirect_urls', fail: { status: 422 }, times: 20 });
     const { pull, run } = await openAndRun(harness, 'flaky', chain('flaky'));
     expect(run.outcome).toBe('failed');
-    expect((await tell('check_suite.rerequested', { sha: pull.sha })).status).toBe(202);
+    expect((await sendWebhook('check_suite.rerequested', { sha: pull.sha })).status).toBe(202);
     expect((await untilRunsIdle(harness, pull, 2)).map(({ outcome }) => outcome)).toEqual(['failed', 'failed']);
     harness.sim.control.clear();
 
-    expect((await tell('issue_comment.created', { number: pull.number, body: '/lockkeeper retry', sender: 'stranger' })).status).toBe(202);
-    expect((await tell('issue_comment.created', { number: pull.number, body: 'try /lockkeeper retry', sender: 'robin' })).status).toBe(204);
+    expect((await sendWebhook('issue_comment.created', { number: pull.number, body: '/lockkeeper retry', sender: 'stranger' })).status).toBe(202);
+    expect((await sendWebhook('issue_comment.created', { number: pull.number, body: 'try /lockkeeper retry', sender: 'robin' })).status).toBe(204);
     await harness.stack.idle({ ignoreDelayed: true });
     expect((await standing(harness, pull)).runs).toHaveLength(2);
 
-    expect((await tell('issue_comment.created', { number: pull.number, body: '/lockkeeper retry\r\n', sender: 'robin' })).status).toBe(202);
+    expect((await sendWebhook('issue_comment.created', { number: pull.number, body: '/lockkeeper retry\r\n', sender: 'robin' })).status).toBe(202);
     const [newest] = await untilRunsIdle(harness, pull, 3);
     expect(newest).toMatchObject({ outcome: 'complete', triggeredBy: 'robin' });
     expect(await standing(harness, pull)).toMatchObject({ branches: ['flaky'], checks: [{ conclusion: 'success' }] });
   });
 });
 
-describe('what never arrived', () => {
+describe('a missed webhook', () => {
   const fire = () => harness.stack.fire(scheduleOf(harness));
 
-  it('is asked of GitHub once more by the schedule, and done then: a delivery that failed', async () => {
+  it('is redelivered at the schedule’s request if its delivery failed', async () => {
     const pull = openPull(harness, 'undelivered', chain('undelivered'));
     const guid = harness.sim.control.lose(
       harness.webhookUrl,
@@ -142,7 +142,7 @@ describe('what never arrived', () => {
     expect(await harness.sim.control.tellAgain()).toEqual([]);
   });
 
-  it('is found by the schedule where GitHub has nothing to deliver: an open pull request whose head has no run', async () => {
+  it('is detected from an open pull request whose head has no run', async () => {
     const pull = openPull(harness, 'untold', chain('untold'));
     fire();
     await harness.stack.idle({ ignoreDelayed: true });
@@ -156,10 +156,10 @@ describe('what never arrived', () => {
     expect(await standing(harness, pull)).toMatchObject({ branches: ['untold'], runs: [{ outcome: 'complete' }] });
   });
 
-  it('waits while GitHub is down: the sweep does its work, and nothing becomes a dead letter', async () => {
+  it('does not block the sweep or cause dead letters while GitHub is down', async () => {
     harness.sim.control.rule({ provider: 'github', on: 'GET /**', fail: { status: 503 }, times: 100 });
     fire();
-    await advanceUntil(harness.stack, 'the look to give up', () => harness.logs.lines.find((line) => line.includes('could not look for')));
+    await advanceUntil(harness.stack, 'the poll to give up', () => harness.logs.lines.find((line) => line.includes('could not check')));
     await harness.stack.idle({ ignoreDelayed: true });
     expect(harness.logs.lines.some((line) => line.includes('"swept"'))).toBe(true);
   });

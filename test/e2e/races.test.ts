@@ -41,7 +41,7 @@ const send = (hook: ReturnType<EmulatorHarness['sim']['control']['webhook']>) =>
 const held = (count = 1) => harness.sim.control.untilHeld(count);
 
 describe('two events of one pull request', () => {
-  it.each([1, 2, 3, 4])('at the same instant, with the same head: one run writes, the other finds it done (%i)', async (time) => {
+  it.each([1, 2, 3, 4])('concurrently, with the same head: only one run writes (%i)', async (time) => {
     const name = `same-${time}`;
     const pull = openPull(harness, name, chain(name));
     const since = now();
@@ -67,7 +67,7 @@ describe('two events of one pull request', () => {
     expect(await expectChain(harness, pull)).toHaveLength(2);
   });
 
-  it.each([1, 2, 3])('at the same instant, with the head and an older one: the older run is superseded, and only the head is applied (%i)', async (time) => {
+  it.each([1, 2, 3])('concurrently, with different commits: only the head is applied (%i)', async (time) => {
     const name = `ages-${time}`;
     const pull = openPull(harness, name, planOf(db(name), env(name, 'older'), callback(name, '[env]')));
     const older = harness.sim.control.webhook('pull_request.opened', { number: pull.number });
@@ -86,7 +86,7 @@ describe('two events of one pull request', () => {
     expect(await expectChain(harness, pull)).toHaveLength(1);
   });
 
-  it('of which the second comes while the first is written: it waits, is woken by the release, and applies its own commit', async () => {
+  it('a push during an apply waits for the lease, then applies its commit', async () => {
     harness.sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', hold: true });
     const pull = openPull(harness, 'waits', chain('waits'));
     await deliverPull(harness, pull, 'opened');
@@ -106,7 +106,7 @@ describe('two events of one pull request', () => {
     expect((await expectChain(harness, pull)).map((receipt) => receipt.commit)).toEqual([pull.sha, next.sha]);
   });
 
-  it('of which the second is its end, while the first is written: what the first made is gone afterwards', async () => {
+  it('a close during an apply destroys what the apply created', async () => {
     harness.sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', hold: true });
     const pull = openPull(harness, 'ends', chain('ends'));
     await deliverPull(harness, pull, 'opened');
@@ -124,7 +124,7 @@ describe('two events of one pull request', () => {
     expect(after.runs).toMatchObject([{ kind: 'destroy', outcome: 'complete' }, { kind: 'apply' }]);
   });
 
-  it('that are a deployment’s end, while the run that needs it still works: nothing is lost, the waiting line follows by itself', async () => {
+  it('a deployment event during a run still resumes the waiting line', async () => {
     const url =
       '  - { id: env, adapter: vercel, op: env, branch: early, values: { APP_MODE: preview } }\n  - { id: callback, adapter: clerk, op: redirect_allow, url: { from: env.preview_url } }\n';
     harness.sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', hold: true });
@@ -148,7 +148,7 @@ describe('two events of one pull request', () => {
     expect((await expectChain(harness, pull)).map((receipt) => receipt.status)).toEqual(['partial', 'complete']);
   });
 
-  it('and the message of a line that is at work five times over: the copies come back, find it done, and it is worked on once', async () => {
+  it('five copies of a running line’s message cause no extra work', async () => {
     harness.sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', hold: true });
     const pull = openPull(harness, 'copies', chain('copies'));
     const since = now();
@@ -166,14 +166,14 @@ describe('two events of one pull request', () => {
 
     expect(done.outcome).toBe('complete');
     expect(writes(since)).toHaveLength(5);
-    // A copy that met the live claim comes back when the claim would have ended.
+    // A copy that finds the job claimed is redelivered when the claim expires.
     await harness.stack.idle({ ignoreDelayed: true });
     expect(writes(since)).toHaveLength(5);
     expect((await linesOf(harness, run)).find((line) => line.spec.id === 'db')?.attempt).toBe(1);
     expect(await standing(harness, pull)).toMatchObject(whole('copies'));
   });
 
-  it('lets an attempt that stood still for longer than its claim record nothing: what the next attempt made stays, once', async () => {
+  it('an attempt that outlives its claim records nothing', async () => {
     const frozen = freezeNext((method, path) => method === 'POST' && path.endsWith('/branches'));
     const pull = openPull(harness, 'thawed', chain('thawed'));
     await deliverPull(harness, pull, 'opened');
@@ -193,7 +193,7 @@ describe('two events of one pull request', () => {
 });
 
 describe('two pull requests at the same instant', () => {
-  it.each([1, 2, 3, 4])('that want one resource: one makes it, the other is told whose it is or relies on it (%i)', async (time) => {
+  it.each([1, 2, 3, 4])('for one resource: only one creates it (%i)', async (time) => {
     const name = `both-${time}`;
     const pulls = [openPull(harness, `${name}-a`, planOf(callback(name))), openPull(harness, `${name}-b`, planOf(callback(name)))];
 
@@ -211,7 +211,7 @@ describe('two pull requests at the same instant', () => {
     }
   });
 
-  it('each with its own: both are applied side by side', async () => {
+  it('for different resources: both are applied', async () => {
     const pulls = Array.from({ length: 6 }, (_, at) => openPull(harness, `own-${at}`, chain(`own-${at}`)));
     await Promise.all(pulls.map((pull) => deliverPull(harness, pull, 'opened')));
     for (const pull of pulls) await untilRunsIdle(harness, pull, 1);

@@ -9,7 +9,7 @@ import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts'
 import { expectNoSecretAnywhere } from './harness/invariants.ts';
 import { advanceUntil } from './harness/until.ts';
 
-/** What SECURITY.md says somebody cannot do, tried. */
+/** Tests the guarantees in SECURITY.md. */
 let harness: EmulatorHarness;
 beforeAll(async () => {
   harness = await openEmulatorHarness();
@@ -19,7 +19,7 @@ afterAll(() => harness?.stop());
 
 const writes = (since: number) => harness.sim.writes({ since }).filter((write) => write.provider !== 'github');
 const now = () => harness.sim.requests().at(-1)?.at ?? 0;
-/** Delivered by whoever has the webhook's secret. */
+/** Delivers a forged webhook with a valid signature. */
 const forge = (hook: Webhook) => harness.sim.control.deliver(harness.webhookUrl, hook, harness.webhookSecret);
 const onMain = (files: Record<string, string | null>) => harness.sim.control.edit('github.push', { branch: 'main', files });
 const live = (name: string) => planOf(`  - { id: live, adapter: vercel, op: env, target: production, values: { ${name}: live } }\n`);
@@ -31,8 +31,8 @@ function forkPull(branch: string): Pull {
   return { number, branch, sha };
 }
 
-describe('whoever opens a pull request', () => {
-  it('cannot write in production without being asked about it: the run parks and has written nothing [SEC-6]', async () => {
+describe('a pull request author', () => {
+  it('cannot write to production without approval [SEC-6]', async () => {
     const pull = openPull(harness, 'to-live', live('LIVE_MODE'));
     const since = now();
     await deliverPull(harness, pull, 'opened');
@@ -41,7 +41,7 @@ describe('whoever opens a pull request', () => {
     expect(writes(since)).toEqual([]);
   });
 
-  it('cannot be judged by a policy of their own: the one of the default branch holds [SEC-19]', async () => {
+  it('cannot override the default branch’s policy [SEC-19]', async () => {
     onMain({ 'lockkeeper.yaml': 'version: 1\nenvironments:\n  preview: { providers: { clerk: [{}] } }\n' });
     const since = now();
     const { sha } = harness.sim.control.edit('github.push', {
@@ -58,7 +58,7 @@ describe('whoever opens a pull request', () => {
     expect(writes(since)).toEqual([]);
   });
 
-  it('cannot reach a secret of another environment than their run’s: a reference is one name, and no path [SEC-20]', async () => {
+  it('cannot reference another environment’s secret [SEC-20]', async () => {
     const since = now();
     const reaching = `  - { id: env, adapter: vercel, op: env, values: { KEY: { secret: 'env://../production/STRIPE_KEY' } } }\n`;
     const { run } = await openAndRun(harness, 'reaching', planOf(reaching));
@@ -67,7 +67,7 @@ describe('whoever opens a pull request', () => {
   });
 });
 
-describe('whoever has the webhook’s secret', () => {
+describe('a holder of the webhook secret', () => {
   it('cannot pass a fork’s pull request off as a member’s [SEC-74]', async () => {
     const pull = forkPull('passed-off');
     const hook = harness.sim.control.webhook('pull_request.opened', { number: pull.number });
@@ -134,34 +134,34 @@ describe('whoever has the webhook’s secret', () => {
     await forge(harness.sim.control.webhook('pull_request.opened', { number, sender: 'alex' }));
     const run = await harness.runOf(sha, (one) => one.phase === 'awaiting');
     const since = now();
-    expect(await answered(harness, run, throughAws('robin'))).toMatch(/robin wrote the commit or started the run/);
+    expect(await refusalOf(harness, run, throughAws('robin'))).toMatch(/robin wrote the commit or started the run/);
     expect(writes(since)).toEqual([]);
     expect((await harness.runOf(sha, () => true)).phase).toBe('awaiting');
   });
 });
 
-describe('whoever may answer in a person’s name', () => {
-  it('cannot approve with write access alone, through a principal of nobody’s, or of somebody else’s', async () => {
+describe('a caller who can record decisions', () => {
+  it('cannot approve with only write access, an unmapped principal or another user’s principal', async () => {
     knowPeople();
     const pull = openPull(harness, 'asked', live('ASKED'));
     await deliverPull(harness, pull, 'opened');
     const run = await harness.runOf(pull.sha, (one) => one.phase === 'awaiting');
     const since = now();
     harness.sim.control.edit('github.role', { login: 'alex', role: 'write' });
-    expect(await answered(harness, run, throughAws('alex'))).toMatch(/alex may not maintain the repository/);
-    expect(await answered(harness, run, { ...throughAws('robin'), principal: 'arn:aws:iam::123456789012:user/stranger' })).toMatch(/to nobody/);
-    expect(await answered(harness, run, { ...throughAws('Robin'), principal: throughAws('alex').principal as string })).toMatch(/to alex, not to Robin/);
+    expect(await refusalOf(harness, run, throughAws('alex'))).toMatch(/alex needs the maintain or admin role/);
+    expect(await refusalOf(harness, run, { ...throughAws('robin'), principal: 'arn:aws:iam::123456789012:user/stranger' })).toMatch(/does not map \S+stranger to a GitHub user/);
+    expect(await refusalOf(harness, run, { ...throughAws('Robin'), principal: throughAws('alex').principal as string })).toMatch(/to alex, not to Robin/);
     expect(writes(since)).toEqual([]);
     expect((await harness.runOf(pull.sha, () => true)).phase).toBe('awaiting');
   });
 
-  it('cannot pass for somebody at a machine on a stack that is not embedded', async () => {
+  it('cannot pose as a local user on a deployed installation', async () => {
     const deployed = await openEmulatorHarness({ environment: { EMBEDDED_STACK: 'no' } });
     try {
       const pull = openPull(deployed, 'asked', live('ASKED'));
       await deliverPull(deployed, pull, 'opened');
       const run = await deployed.runOf(pull.sha, (one) => one.phase === 'awaiting');
-      expect(await answered(deployed, run, { name: 'alex', through: 'machine' })).toMatch(/nobody verified/);
+      expect(await refusalOf(deployed, run, { name: 'alex', through: 'machine' })).toMatch(/nobody verified/);
       expect((await deployed.runOf(pull.sha, () => true)).phase).toBe('awaiting');
     } finally {
       await deployed.stop();
@@ -171,14 +171,14 @@ describe('whoever may answer in a person’s name', () => {
 
 const throughAws = (name: string): Person => ({ name, through: 'aws', principal: `arn:aws:iam::123456789012:user/${name}` });
 
-/** A policy that knows robin and alex, and lists nobody for production: whoever may maintain decides there. */
+/** Maps robin and alex to principals. Production lists no approvers, so maintainers may approve. */
 function knowPeople(): void {
   const people = ['robin', 'alex'].map((name) => ({ github: name, aws: throughAws(name).principal }));
   onMain({ 'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { staging: { approvers: people } } }) });
 }
 
-/** Writes an approval, as whoever may write one, and wakes the run. Returns why it does not count. */
-async function answered(at: EmulatorHarness, run: Run, person: Person): Promise<string> {
+/** Records an approval directly and resumes the run. Returns the reason why it was refused. */
+async function refusalOf(at: EmulatorHarness, run: Run, person: Person): Promise<string> {
   const question = { ...(run.question as NonNullable<Run['question']>), run: run.id };
   await recordDecision({ table: at.table, ids: ulids() }, question, { verdict: 'approve', person, at: new Date().toISOString() });
   await queuesOf(at).control({ format: 1, run: run.id, group: run.repository.id });

@@ -8,7 +8,7 @@ import { askInSlack, cardsIn, deliverTo, newestCard, press } from './harness/sla
 import { everyItem, everyVersion } from './harness/stored.ts';
 import { advanceUntil } from './harness/until.ts';
 
-/** Slack over the wire, and the function that takes its clicks, on the whole stack. */
+/** Slack approvals through the real HTTP handler. */
 let harness: EmulatorHarness;
 beforeAll(async () => {
   harness = await openEmulatorHarness();
@@ -17,22 +17,22 @@ beforeAll(async () => {
 });
 afterAll(() => harness?.stop());
 
-const asks = (run: Run): boolean => run.phase === 'awaiting';
+const awaitsApproval = (run: Run): boolean => run.phase === 'awaiting';
 const secret = (name: string) =>
   planOf(`  - { id: live, adapter: vercel, op: env, target: production, values: { ${name}: { secret: 'env://STRIPE_KEY' }, ${name}_MODE: live } }\n`);
 
-/** A merge that asks before production. */
+/** Merges a change that requires production approval. */
 async function asked(branch: string): Promise<Run> {
   const { control } = harness.sim;
   control.edit('github.push', { branch, files: { 'release.plan.yaml': secret(branch.toUpperCase()) } });
   const { number } = control.edit('github.open', { branch });
   const { sha, before = '' } = control.edit('github.merge', { number });
   await control.deliver(harness.webhookUrl, control.webhook('push', { before }), harness.webhookSecret);
-  return harness.runOf(sha, asks);
+  return harness.runOf(sha, awaitsApproval);
 }
 
-describe('a question in Slack', () => {
-  it('is a card that whoever may decides by one click, and its end is shown there (I7)', async () => {
+describe('a Slack approval request', () => {
+  it('is approved with one click and then shows the result (I7)', async () => {
     const run = await asked('first');
     const card = await newestCard(harness, 1);
     expect(textOf(card.blocks)).toContain(`FIRST_MODE`);
@@ -45,7 +45,7 @@ describe('a question in Slack', () => {
     expect(cardsIn(harness)).toHaveLength(1);
   });
 
-  it('is decided by nobody whom policy does not map, and by no forged request', async () => {
+  it('rejects unmapped users and forged requests', async () => {
     const run = await asked('second');
     await newestCard(harness, 2);
     expect(await press(harness, { user: 'U0STRANGER', button: 'Approve' })).toBe(200);
@@ -61,7 +61,7 @@ describe('a question in Slack', () => {
     expect((await harness.runOf(run.commit, (one) => one.phase === 'done')).outcome).toBe('rejected');
   });
 
-  it('shows no secret, and leaves none of Slack’s own anywhere (I1) [SEC-66]', async () => {
+  it('leaks neither plan secrets nor Slack credentials (I1) [SEC-66]', async () => {
     await harness.stack.idle({ ignoreDelayed: true });
     const seen = JSON.stringify(
       [harness.sim.state().slack, await everyItem(harness), await everyVersion(harness), harness.logs.lines],

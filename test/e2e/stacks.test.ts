@@ -56,7 +56,7 @@ async function showFull(digest: string): Promise<unknown> {
 }
 
 describe('a stack of a pull request', () => {
-  it('is asked about and applied by builds of the two projects, each with its own role and nothing of Lockkeeper’s', async () => {
+  it('is planned and applied by separate projects, each with only its own role', async () => {
     allowStacks(harness, { protected: true });
     const pull = openStackPull(harness, 'net');
     await deliverPull(harness, pull, 'opened');
@@ -79,7 +79,7 @@ describe('a stack of a pull request', () => {
     }
   });
 
-  it('that is cancelled while its tool is at work, and deaf, ends with every process of it', async () => {
+  it('stops all processes on cancellation, even if the tool ignores interrupts', async () => {
     const pull = openStackPull(harness, 'deaf');
     await deliverPull(harness, pull, 'opened');
     await approve(harness, await harness.runOf(pull.sha, ({ phase }) => phase === 'awaiting'));
@@ -93,7 +93,7 @@ describe('a stack of a pull request', () => {
     expect(harness.stack.buildPids()).toEqual([]);
   });
 
-  it('leaves the credentials of its roles, and what the tool saved, nowhere in clear', async () => {
+  it('never stores role credentials or saved plans in plain text', async () => {
     const seen = [...harness.logs.lines, JSON.stringify(await everyItem(harness)), ...(await everyVersion(harness)).map(({ body }) => body)].join('\n');
     for (const canary of [`secret-of-${roleOf('plan')}`, `secret-of-${roleOf('apply')}`, 'the saved plan', Buffer.from('the saved plan').toString('base64')])
       expect(seen.includes(canary), canary).toBe(false);

@@ -37,14 +37,14 @@ const writes = (since: number) => providerWrites(harness, since);
 const now = () => harness.sim.requests().at(-1)?.at ?? 0;
 
 /** Everything that is stored or shown, for a comparison of before and after. */
-async function world(): Promise<unknown> {
+async function snapshot(): Promise<unknown> {
   await harness.stack.idle({ ignoreDelayed: true });
   const { neon, vercel, clerk, github } = harness.sim.state();
   const { comments = [], checks = [] } = github.repositories[0] ?? {};
   return { items: await everyItem(harness), objects: await everyVersion(harness), comments, checks, neon, vercel, clerk };
 }
 
-describe('the webhook’s answers', () => {
+describe('webhook responses', () => {
   const payload = (change: object = {}) => {
     const hook = harness.sim.control.webhook('pull_request.opened', { number: 1 });
     return JSON.stringify({ ...hook.payload, ...change });
@@ -58,11 +58,11 @@ describe('the webhook’s answers', () => {
   const forged = { 'x-hub-signature-256': `sha256=${'0'.repeat(64)}` };
 
   it.each([
-    ['413 for a body too large to look at, signed or not', 413, () => post('x'.repeat(MAX_BODY_BYTES + 1), forged)],
+    ['413 for an oversized body, signed or not', 413, () => post('x'.repeat(MAX_BODY_BYTES + 1), forged)],
     ['401 for a forged signature, before the body is parsed', 401, () => post('no json', forged)],
     ['401 for a forged signature, whatever repository it names', 401, () => post(elsewhere(), forged)],
-    ['400 for a signed body that is no JSON', 400, () => post('no json')],
-    ['400 for a signed body that is no object', 400, () => post('[]')],
+    ['400 for a signed body with invalid JSON', 400, () => post('no json')],
+    ['400 for a signed body that is not an object', 400, () => post('[]')],
     ['200 for a ping', 200, () => post(payload(), {}, 'ping')],
     ['204 for an event that starts nothing', 204, () => post(payload(), {}, 'watch')],
     ['204 for an action that starts nothing, before its shape is looked at', 204, () => post(JSON.stringify({ action: 'labeled' }))],
@@ -87,7 +87,7 @@ describe('the webhook’s answers', () => {
     const pull = openPull(harness, 'accepted', null);
     expect((await deliverPull(harness, pull, 'opened')).status).toBe(202);
     await harness.stack.idle({ ignoreDelayed: true });
-    // What else is counted is the intake step's: it reads the item and marks it done.
+    // The other requests come from processing the inbound event.
     expect((await harness.stack.counts()).functions).toEqual({
       'dynamodb.PutItem': 1,
       'sqs.SendMessage': 1,
@@ -98,10 +98,10 @@ describe('the webhook’s answers', () => {
   });
 });
 
-describe('what was seen before (I10)', () => {
+describe('a duplicate event (I10)', () => {
   it('changes nothing when GitHub delivers it again, when its queue messages come again, and when the schedule fires [SEC-78]', async () => {
     const { pull, run } = await openAndRun(harness, 'again', chain('again'));
-    const before = await world();
+    const before = await snapshot();
 
     expect((await harness.sim.control.redeliver())?.status).toBe(202);
     const { control, lines } = queuesOf(harness);
@@ -110,7 +110,7 @@ describe('what was seen before (I10)', () => {
     await lines(['db', 'env', 'callback'].map((line) => ({ format: 1, run: run.id, round: 1, phase: 'applying', line, group })));
     harness.stack.fire(scheduleOf(harness));
 
-    expect(await world()).toEqual(before);
+    expect(await snapshot()).toEqual(before);
     await expectChain(harness, pull);
   });
 
@@ -125,13 +125,13 @@ describe('what was seen before (I10)', () => {
     expect(await expectChain(harness, pull)).toHaveLength(2);
   });
 
-  it('is found by the sweep when the webhook died between recording and queueing', async () => {
+  it('is found by the sweep if the handler crashed before queueing it', async () => {
     const pull = openPull(harness, 'unqueued', chain('unqueued'));
     const hook = harness.sim.control.webhook('pull_request.opened', { number: pull.number });
     const dies = async () => {
       throw new Error('died before it queued');
     };
-    // The sweep leaves alone what is younger than a minute: this delivery came two minutes ago.
+    // Backdate the delivery, because the sweep ignores events younger than a minute.
     const ports = { table: harness.table, queues: { control: dies }, clock: { now: () => Date.now() - 120_000 }, ids: ulids() };
     await expect(recordAndQueue(ports, randomUUID(), parseEvent(hook.event, hook.payload) as ParsedEvent)).rejects.toThrow('died');
     expect(await harness.runs()).not.toContainEqual(expect.objectContaining({ commit: pull.sha }));
@@ -155,7 +155,7 @@ describe('a pull request', () => {
     expect(await standing(harness, pull)).toMatchObject({ runs: [], comments: [], checks: [] });
   });
 
-  it('that takes its plan file away keeps what is managed and is told so by a check; closing removes it', async () => {
+  it('that deletes its plan file keeps its resources, with a check, until it closes', async () => {
     const { pull } = await openAndRun(harness, 'removed', chain('removed'));
     const since = now();
 
@@ -199,7 +199,7 @@ describe('a pull request', () => {
     expect(await standing(harness, pull)).toMatchObject({ runs: [], comments: [], branches: [], variables: [], redirects: [] });
   });
 
-  it('that is closed before its opening is looked at gets nothing made', async () => {
+  it('that closes before its opened event is processed creates nothing', async () => {
     const pull = openPull(harness, 'hasty', chain('hasty'));
     const opened = harness.sim.control.webhook('pull_request.opened', { number: pull.number });
     harness.sim.control.edit('github.close', { number: pull.number });
@@ -214,7 +214,7 @@ describe('a pull request', () => {
     expect(await standing(harness, pull)).toMatchObject({ branches: [], entries: [], comments: [] });
   });
 
-  it('that is closed stays empty when its opening comes once more, and is built again when it is reopened', async () => {
+  it('that is closed ignores a repeated opened event, and is recreated on reopening', async () => {
     const { pull } = await openAndRun(harness, 'back', chain('back'));
     const opened = harness.sim.control.webhook('pull_request.opened', { number: pull.number });
     await closeAndRun(harness, pull);
@@ -235,7 +235,7 @@ describe('a pull request', () => {
     await expectChain(harness, pull);
   });
 
-  it('is not moved back by the late webhook of an older commit: that run is superseded and says nothing', async () => {
+  it('is not reverted by a late webhook for an older commit', async () => {
     const { pull } = await openAndRun(harness, 'older', chain('older'));
     const late = harness.sim.control.webhook('pull_request.opened', { number: pull.number });
     const next = await pushAndRun(harness, pull, chain('older').replace('preview', 'newer'), { 'notes.md': 'newer' });

@@ -10,7 +10,7 @@ afterEach(() => {
   for (const stop of stops.splice(0)) stop();
 });
 
-/** A server that answers these documents by path, and 404 anywhere else. */
+/** Serves these documents by path, and 404 otherwise. */
 async function answering(answers: Readonly<Record<string, unknown>>): Promise<string> {
   const server = createServer(({ url = '' }, response) => {
     response.writeHead(url in answers ? 200 : 404, { 'content-type': 'application/json' }).end(JSON.stringify(answers[url] ?? {}));
@@ -23,14 +23,14 @@ async function answering(answers: Readonly<Record<string, unknown>>): Promise<st
 describe('an endpoint', () => {
   const health = { services: { s3: 'available' }, version: '4.2.0' };
 
-  it('is known by its health, and by its name', async () => {
+  it('is detected and named by its health check', async () => {
     const localstack = await answering({ '/_localstack/health': health });
     expect(await findEndpoint({ AWS_ENDPOINT_URL: `${localstack}/` })).toEqual({ url: localstack, version: 'LocalStack 4.2.0' });
     const ministack = await answering({ '/_localstack/health': health, '/_ministack/health': health });
     expect(await findEndpoint({ AWS_ENDPOINT_URL: ministack })).toEqual({ url: ministack, version: 'MiniStack 4.2.0' });
   });
 
-  it('is not whatever else answers there, so that nothing is deployed to AWS or to a stranger', async () => {
+  it('is not confused with another server, such as AWS', async () => {
     expect(await findEndpoint({ AWS_ENDPOINT_URL: await answering({}) })).toBeUndefined();
     expect(await findEndpoint({ AWS_ENDPOINT_URL: await answering({ '/_localstack/health': { status: 'ok' } }) })).toBeUndefined();
     expect(await findEndpoint({ AWS_ENDPOINT_URL: 'http://127.0.0.1:1' })).toBeUndefined();
@@ -44,7 +44,7 @@ describe('npm run test:localstack without an endpoint', () => {
       env: { PATH: process.env['PATH'], AWS_ENDPOINT_URL: 'http://127.0.0.1:1', ...more },
     });
 
-  it('skips, and says which commands give it one', () => {
+  it('skips and explains how to start one', () => {
     const { status, stderr } = run({});
     expect(status).toBe(0);
     expect(stderr).toContain('Skipped. No LocalStack-compatible endpoint answers at http://127.0.0.1:1 (');

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Runs a command beside a MiniStack of its own:  test/localstack/ministack.sh npm run test:localstack
-# MiniStack is installed once into the user's cache, listens on 127.0.0.1 alone, on a port nobody has, with nothing of this shell's
-# environment, and is stopped when the command is over. The exit code is the command's.
+# Runs a command with a temporary MiniStack:  test/localstack/ministack.sh npm run test:localstack
+# MiniStack is installed once in the user's cache and listens on a free loopback port with a clean environment.
+# Exits with the command's exit code.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
@@ -24,7 +24,7 @@ port=$(python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0));
 url=http://127.0.0.1:$port
 folder=$(mktemp -d)
 
-# In a process group of its own: its function workers are its children, and go with it.
+# A separate process group, so that stopping MiniStack also stops its function workers.
 set -m
 env -i HOME="$folder" TMPDIR="$folder" PATH="$root/node_modules/.bin:$PATH" \
   BIND_HOST=127.0.0.1 MINISTACK_HOST=127.0.0.1 GATEWAY_PORT="$port" LAMBDA_EXECUTOR=local \

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { packCheckout, submoduleGap } from '../../../shared/platform/checkout/checkout.ts';
 import { git, scratchFolder, writeFiles } from '../../../test/support/tools/git/repository.ts';
-import { openStage, workOn } from '../stage.fixture.ts';
+import { openJobFixture, workOn } from '../stage.fixture.ts';
 import { ToolFailed } from '../tool-failed.ts';
 import { checkFetchedModules, checkOut, withGapNamed } from './check-out.ts';
 import type { SourceTree } from './tree.ts';
@@ -65,9 +65,9 @@ describe('a stack that uses a gap is refused', () => {
   it.each([{ do: 'plan' }, { do: 'plan', lock: false }, { do: 'plan-and-apply' }, { do: 'plan-and-apply', destroys: true }] as const)(
     'before the tool starts: %o',
     async (asked) => {
-      const stage = openStage();
-      const source = await stage.source({ 'stack/main.tf': 'filename = "code.zip"', 'stack/code.zip': pointer });
-      const outcome = await stage.job(workOn(source, asked), undefined, { path: stage.folder });
+      const fixture = openJobFixture();
+      const source = await fixture.source({ 'stack/main.tf': 'filename = "code.zip"', 'stack/code.zip': pointer });
+      const outcome = await fixture.job(workOn(source, asked), undefined, { path: fixture.folder });
       expect(outcome).toMatchObject({ cause: 'source-unusable', message: expect.stringContaining('stack/code.zip, which is a Git LFS pointer') });
     },
   );
@@ -79,7 +79,7 @@ describe('a stack that uses a gap is refused', () => {
     expect(() => checkFetchedModules(tree, join(folder, 'r'), usual)).toThrow('The stack uses vendor');
   });
 
-  it('by the read failing, where its text does not show the path', () => {
+  it('at read time, if the path is computed', () => {
     const folder = scratchFolder();
     const tree = checkedOut({}, {}, folder);
     for (const path of ['vendor/a', 'assets/logo.png', 'tools/python']) expect(() => readFileSync(join(folder, path))).toThrow('ELOOP');

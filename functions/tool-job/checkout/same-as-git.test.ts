@@ -102,7 +102,7 @@ describe("a job's files equal `git clone --recurse-submodules`", () => {
   });
 });
 
-describe('what cannot be included is recorded as a gap', () => {
+describe('unavailable paths are recorded as gaps', () => {
   it('a submodule that was never cloned, or is at another commit', async () => {
     const clone = scratchFolder();
     git(origin, 'clone', origin, clone);

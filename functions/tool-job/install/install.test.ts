@@ -12,7 +12,7 @@ import { installTool } from './install.ts';
 import { defaultVersions, releaseSites } from './releases.ts';
 import { fileInZip } from './zip.ts';
 
-/** A zip of files, deflated; each behind a header with an extra field, as Go's writer makes them. */
+/** Builds a deflated zip whose headers have an extra field, as Go writes them. */
 function zipOf(files: Readonly<Record<string, string>>): Buffer {
   const [locals, directory]: [Buffer[], Buffer[]] = [[], []];
   for (const [name, text] of Object.entries(files)) {
@@ -45,7 +45,7 @@ const sha256 = (bytes: Buffer): string => createHash('sha256').update(bytes).dig
 let folder: string;
 let server: Server;
 let origin: string;
-/** What the site has, by path; a function is asked each time. */
+/** The release site's content by path. A function returns a status for each request. */
 let site: Record<string, Buffer | string | (() => number)>;
 let asked: string[];
 beforeEach(async () => {
@@ -75,15 +75,15 @@ function release(archive: Buffer, checksum = sha256(archive)): void {
   site['/terraform/1.9.8/terraform_1.9.8_SHA256SUMS'] = `${'0'.repeat(64)}  terraform_1.9.8_darwin_arm64.zip\n${checksum}  ${name}\n`;
 }
 
-describe('a tool that a job fetches', () => {
-  it('is of the version that its line pins, from the site of whoever makes it, and can be run', async () => {
+describe('installTool', () => {
+  it('downloads the pinned version from the official site as an executable', async () => {
     release(zipOf({ 'LICENSE.txt': 'a licence', terraform: '#!/bin/sh\n' }));
     expect(await install('terraform', '1.9.8')).toBe(folder);
     expect(readFileSync(join(folder, 'terraform'), 'utf8')).toBe('#!/bin/sh\n');
     expect(statSync(join(folder, 'terraform')).mode & 0o777).toBe(0o700);
   });
 
-  it('is another with each tool: OpenTofu and Pulumi have their own sites, names and lists', async () => {
+  it('uses the release layouts of OpenTofu and Pulumi', async () => {
     const [tofu, pulumi] = [zipOf({ tofu: 'tofu' }), packedFiles([{ path: 'pulumi', body: Buffer.from('pulumi'), executable: true }], 'pulumi')];
     site['/opentofu/opentofu/releases/download/v1.9.0/tofu_1.9.0_linux_amd64.zip'] = tofu;
     site['/opentofu/opentofu/releases/download/v1.9.0/tofu_1.9.0_SHA256SUMS'] = `${sha256(tofu)}  tofu_1.9.0_linux_amd64.zip\n`;
@@ -93,7 +93,7 @@ describe('a tool that a job fetches', () => {
     expect(readFileSync(join(await install('pulumi', '3.240.0'), 'pulumi'), 'utf8')).toBe('pulumi');
   });
 
-  it('is not run when it is not what its checksum says, or when no checksum is there [SEC-41]', async () => {
+  it('rejects a download with a wrong or missing checksum [SEC-41]', async () => {
     release(zipOf({ terraform: 'another' }), sha256(Buffer.from('what was released')));
     await expect(install('terraform', '1.9.8')).rejects.toMatchObject({
       failure: { cause: 'tool-missing', message: expect.stringContaining('checksum') as string },
@@ -103,7 +103,7 @@ describe('a tool that a job fetches', () => {
     expect(() => readFileSync(join(folder, 'terraform'))).toThrow('ENOENT');
   });
 
-  it('is asked for again when the site stumbles, and not when it has no such version', async () => {
+  it('retries server errors but not a missing version', async () => {
     release(zipOf({ terraform: 'made' }));
     const list = site['/terraform/1.9.8/terraform_1.9.8_SHA256SUMS'] as string;
     let stumbles = 2;
@@ -115,36 +115,36 @@ describe('a tool that a job fetches', () => {
     await install('terraform', '1.9.8');
     asked = [];
     await expect(install('terraform', '1.9.9')).rejects.toMatchObject({
-      failure: { message: expect.stringMatching(/^terraform 1\.9\.9 cannot be fetched from .*: it answered 404\.$/) as string },
+      failure: { message: expect.stringMatching(/^Cannot download terraform 1\.9\.9 from .*: the server returned HTTP 404\.$/) as string },
     });
     expect(asked).toHaveLength(1);
   });
 
-  it('is named by a version and nothing else: no part of an address gets into one', async () => {
+  it('rejects a version that contains URL parts', async () => {
     for (const wrong of ['../1.9.8', '1.9', '1.9.8/x', 'latest'])
       await expect(install('terraform', wrong)).rejects.toMatchObject({ failure: { cause: 'tool-missing' } });
     expect(asked).toEqual([]);
   });
 
-  it('is left when the job is to end', async () => {
+  it('stops when the job is cancelled', async () => {
     const ending = new AbortController();
     ending.abort('stopped');
     await expect(install('terraform', '1.9.8', ending.signal)).rejects.toMatchObject({ failure: { cause: 'stopped' } });
   });
 
-  it('comes over TLS, in a version that this release works with where the line pins none', () => {
+  it('defaults to HTTPS sites and supported versions', () => {
     for (const address of Object.values(releaseSites)) expect(address).toMatch(/^https:\/\//);
     for (const tool of ['terraform', 'tofu', 'pulumi'] as const)
       expect([tool, minimumVersions[tool], versionFault(tool, defaultVersions[tool], undefined)]).toEqual([tool, minimumVersions[tool], undefined]);
   });
 });
 
-describe('a zip archive', () => {
-  it('that is damaged, larger than it may be, or lacks the file is refused', () => {
+describe('fileInZip', () => {
+  it('rejects a damaged archive, an oversized file and a missing file', () => {
     const archive = zipOf({ terraform: 'x'.repeat(1000) });
     expect(fileInZip(archive, 'terraform', 1000)).toHaveLength(1000);
     expect(() => fileInZip(archive, 'terraform', 999)).toThrow('too large');
-    expect(() => fileInZip(archive, 'tofu', 1000)).toThrow('it has no tofu');
-    expect(() => fileInZip(archive.subarray(0, 40), 'terraform', 1000)).toThrow('no zip');
+    expect(() => fileInZip(archive, 'tofu', 1000)).toThrow('does not contain tofu');
+    expect(() => fileInZip(archive.subarray(0, 40), 'terraform', 1000)).toThrow('not a valid zip');
   });
 });

@@ -12,28 +12,28 @@ import { ToolFailed } from '../tool-failed.ts';
 import { createToolLog } from '../tool-log.ts';
 import { pulumiDriver } from './driver.ts';
 
-/** A stack of the Pulumi that is none, and jobs on it in this process: the program is called as a function. */
-export interface Bench {
-  /** The calls of every job so far, as they are typed. */
+/** Runs the Pulumi driver in this process against a fake Pulumi. */
+export interface PulumiFixture {
+  /** The command lines of all jobs so far. */
   readonly calls: string[];
   readonly backend: () => Backend;
-  /** The commit's project from here on: `resources` and `outputs` of its YAML, as JSON. */
+  /** Sets the project's `resources` and `outputs`. */
   program(written: object): void;
   mischief(more: Mischief): void;
   edit(name: string, outputs: Properties | undefined): void;
-  /** What the last job said. */
+  /** The last job's tool output. */
   words(): string;
   plan(more?: Partial<ToolWork>): Promise<StackPlan>;
   /** A job that applies what another has planned. */
   apply(plan: StackPlan, more?: Partial<ToolWork>): Promise<ApplyResult>;
   /** Plans and applies in one job. */
-  upAtOnce(more?: Partial<ToolWork>): Promise<ApplyResult>;
+  planAndApply(more?: Partial<ToolWork>): Promise<ApplyResult>;
   failure(work: Promise<unknown>): Promise<ToolFailure>;
 }
 
 export const demo = (name: string, type = 'aws:s3/bucket:Bucket'): string => `urn:pulumi:dev::shop::${type}::${name}`;
 
-export function openBench(): Bench {
+export function openPulumiFixture(): PulumiFixture {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-pulumi-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const [states, source] = [join(folder, 'backend'), join(folder, 'source')];
@@ -65,7 +65,7 @@ export function openBench(): Bench {
     return pulumiDriver(place);
   }
 
-  const bench: Bench = {
+  const fixture: PulumiFixture = {
     calls,
     backend,
     program: (written) => writeFileSync(join(source, 'Pulumi.yaml'), JSON.stringify({ name: 'shop', runtime: 'yaml', ...written })),
@@ -90,7 +90,7 @@ export function openBench(): Bench {
       const to: PlanToApply = { changes: JSON.parse(JSON.stringify(plan.changes)), ...(plan.saved === undefined ? {} : { file }) };
       return driver.apply(to);
     },
-    async upAtOnce(more) {
+    async planAndApply(more) {
       const driver = job({ do: 'plan-and-apply', ...more });
       const version = await driver.version();
       await driver.prepare();
@@ -106,7 +106,7 @@ export function openBench(): Bench {
       return thrown.failure;
     },
   };
-  return bench;
+  return fixture;
 }
 
 const usual: ToolWork = {

@@ -5,10 +5,10 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { type Mischief, openBackend } from '../../../test/support/tools/pulumi/stack.ts';
-import { openStage, workOn } from '../stage.fixture.ts';
+import { openJobFixture, workOn } from '../stage.fixture.ts';
 import { demo } from './bench.fixture.ts';
 
-/** Whole jobs, with the fake Pulumi as a process of its own: what no function can show. */
+/** Whole jobs with the fake Pulumi as a child process. */
 
 const bin = fileURLToPath(new URL('../../../test/support/tools/pulumi/bin.ts', import.meta.url));
 const bucket = (properties: object) => ({ type: 'aws:s3/bucket:Bucket', properties });
@@ -21,40 +21,40 @@ async function openJobs() {
   for (const made of [programs, states]) mkdirSync(made);
   writeFileSync(join(programs, 'pulumi'), `#!/bin/sh\nexec "${process.execPath}" "${bin}" "$@"\n`, { mode: 0o755 });
   openBackend(states).write('dev', { resources: [], outputs: {}, pending: [] });
-  const stage = openStage();
-  const source = await stage.source({ 'stack/Pulumi.yaml': JSON.stringify(program) });
+  const fixture = openJobFixture();
+  const source = await fixture.source({ 'stack/Pulumi.yaml': JSON.stringify(program) });
   const usual = {
     tool: 'pulumi',
     root: { path: 'stack', stack: 'dev', varFiles: [] },
     environment: { PULUMI_BACKEND_URL: pathToFileURL(states).href },
   } as const;
   return {
-    stage,
+    fixture,
     world: () => openBackend(states).world(),
     mischief: (more: Mischief) => writeFileSync(join(states, 'mischief.json'), JSON.stringify(more)),
-    /** When the program hangs as it was told to. */
+    /** Resolves when the fake reaches its scripted hang. */
     hangs: () => expect.poll(() => existsSync(join(states, 'hangs.json'))).toBe(true),
-    job: (more: Partial<ToolWork> = {}, meanwhile?: Parameters<typeof stage.job>[1]): Promise<ToolOutcome> =>
-      stage.job(workOn(source, { ...usual, drift: false, ...more }), meanwhile, { programs: [programs] }),
+    job: (more: Partial<ToolWork> = {}, meanwhile?: Parameters<typeof fixture.job>[1]): Promise<ToolOutcome> =>
+      fixture.job(workOn(source, { ...usual, drift: false, ...more }), meanwhile, { programs: [programs] }),
   };
 }
 
-describe('a job of Pulumi', () => {
-  it('plans, and another one applies exactly what was saved; one whose bytes are others applies nothing (R4.2)', async () => {
-    const { stage, job, world } = await openJobs();
+describe('a Pulumi job', () => {
+  it('applies the plan that another job saved, and rejects an altered one (R4.2)', async () => {
+    const { fixture, job, world } = await openJobs();
     const planned = await job();
     expect(planned, planned.words).toMatchObject({ did: 'planned', plan: { changes: [{ actions: ['create'] }, { actions: ['create'] }] } });
     if (planned.did !== 'planned') return;
-    const plan = await stage.saved(planned.plan);
+    const plan = await fixture.saved(planned.plan);
     const { changes } = planned.plan;
     const altered = { ...plan, sha256: 'f'.repeat(64) };
     expect(await job({ do: 'apply', approved: { plan: altered, changes } })).toMatchObject({ did: 'failed', cause: 'plan-altered' });
     expect(world()).toEqual({});
     expect(await job({ do: 'apply', approved: { plan, changes } })).toMatchObject({ did: 'applied', differs: [], resources: [demo('a'), demo('b')] });
-    expect(stage.leftBehind()).toEqual([]);
+    expect(fixture.leftBehind()).toEqual([]);
   });
 
-  it('that is cancelled in the middle of an update asks Pulumi to end, and says what is done', async () => {
+  it('interrupts Pulumi on cancellation and reports progress', async () => {
     const { job, mischief, hangs, world } = await openJobs();
     mischief({ hangs: 'create:b' });
     const outcome = await job({ do: 'plan-and-apply' }, async ({ cancel }) => {
@@ -65,7 +65,7 @@ describe('a job of Pulumi', () => {
     expect(Object.keys(world())).toEqual(['a']);
   });
 
-  it('whose Pulumi is killed half way says what is done, read back from the state', async () => {
+  it('reads progress from the state after Pulumi is killed', async () => {
     const { job, mischief } = await openJobs();
     mischief({ dies: 'create:b' });
     const outcome = await job({ do: 'plan-and-apply' });
@@ -78,7 +78,7 @@ describe('a job of Pulumi', () => {
     });
   });
 
-  it('whose preview writes 50 MB ends it; an update that writes 50 MB is let go on, and what it did is looked for', async () => {
+  it('stops a preview that prints 50 MB, but lets such an update finish', async () => {
     const { job, mischief } = await openJobs();
     const bytes = 50 * 1024 * 1024;
     mischief({ plays: { preview: { exit: 0, bytes } } });

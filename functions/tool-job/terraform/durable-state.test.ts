@@ -1,4 +1,4 @@
-/** A state that would go away with its job is refused before anything is made (I3, I8). */
+/** A state that would be deleted with its job is rejected before anything is created (I3, I8). */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ interface Root {
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-/** What is said of a root whose `init` has noted this, in a job below `/private`; undefined: nothing. */
+/** Returns the rejection message for a backend in a job under `/private`, if any. */
 function said({ backend, machine = 'staying', workspace, environment = {} }: Root): string | undefined {
   const data = mkdtempSync(join(tmpdir(), 'lockkeeper-data-'));
   onTestFinished(() => rmSync(data, { recursive: true, force: true }));
@@ -35,14 +35,14 @@ const local = (config: object = {}): object => ({ type: 'local', config: { path:
 const kept = { path: '/home/ada/queue.tfstate', workspace_dir: '/home/ada/queue' };
 
 test.each<[string, Root, string | undefined]>([
-  ['no backend at all', {}, 'its root declares no backend'],
+  ['no backend at all', {}, 'the root module declares no backend'],
   ['one elsewhere', { backend: { type: 's3', config: { bucket: 'b' }, hash: 1 } }, undefined],
   ['one elsewhere, in a build', { backend: { type: 'cloud', config: {}, hash: 1 }, machine: 'passing' }, undefined],
   ['a file in the folder', { backend: local() }, 'without an absolute `path`'],
   ['a relative file', { backend: local({ path: '../state.tfstate' }) }, 'without an absolute `path`'],
   ['a file in the private copy', { backend: local({ path: '/private/job/own/state' }) }, 'without an absolute `path`'],
   ['a file that stays', { backend: local(kept) }, undefined],
-  ['a file that stays, in a build', { backend: local(kept), machine: 'passing' }, 'the machine that the job runs on goes away'],
+  ['a file that stays, in a build', { backend: local(kept), machine: 'passing' }, 'the job runs on a temporary machine'],
   ['workspaces below the folder', { backend: local({ path: kept.path }), workspace: 'pr-7' }, 'without an absolute `workspace_dir`'],
   ['a workspace of the environment', { backend: local({ path: kept.path }), environment: { TF_WORKSPACE: 'pr-7' } }, 'without an absolute `workspace_dir`'],
   ['workspaces that stay', { backend: local(kept), workspace: 'pr-7' }, undefined],

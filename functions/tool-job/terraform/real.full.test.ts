@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { compareChanges } from '../../../shared/iac/values/compare-changes.ts';
 import type { StackPlan, Tool, ToolFailure, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
-import { openStage, type Stage, workOn } from '../stage.fixture.ts';
+import { openJobFixture, type JobFixture, workOn } from '../stage.fixture.ts';
 
-/** The tools that are on this machine: the scenarios run with each of them. What none of them can is played by the recorded tool. */
+/** The tests run with each installed tool. recorded.full.test.ts covers cases that real tools cannot produce. */
 const there = (['terraform', 'tofu'] as const).filter((tool) => {
   try {
     return execFileSync(tool, ['version', '-json'], { stdio: ['ignore', 'pipe', 'ignore'] }).length > 0;
@@ -20,35 +20,35 @@ console.log(
     : `Scenarios of stacks run with the real ${there.join(' and ')}.`,
 );
 
-/** One stack on a stage, whose state lies beside the jobs. */
-function stackOf(tool: Tool, options: Parameters<typeof openStage>[0] = {}) {
-  const stage = openStage(options);
-  const state = join(stage.folder, 'terraform.tfstate');
-  const backend = `terraform {\n  backend "local" {\n    path = "${state}"\n    workspace_dir = "${join(stage.folder, 'workspaces')}"\n  }\n}\n`;
+/** A stack whose state is stored outside the job folders. */
+function stackOf(tool: Tool, options: Parameters<typeof openJobFixture>[0] = {}) {
+  const fixture = openJobFixture(options);
+  const state = join(fixture.folder, 'terraform.tfstate');
+  const backend = `terraform {\n  backend "local" {\n    path = "${state}"\n    workspace_dir = "${join(fixture.folder, 'workspaces')}"\n  }\n}\n`;
 
   const work = async (main: string, more: Partial<ToolWork> = {}, files: Readonly<Record<string, string>> = {}): Promise<ToolWork> =>
-    workOn(await stage.source({ 'stack/main.tf': backend + main, ...files }), { tool, ...more });
+    workOn(await fixture.source({ 'stack/main.tf': backend + main, ...files }), { tool, ...more });
 
   async function plan(main: string, more: Partial<ToolWork> = {}, files: Readonly<Record<string, string>> = {}): Promise<StackPlan> {
-    const outcome = await stage.job(await work(main, more, files));
+    const outcome = await fixture.job(await work(main, more, files));
     expect(outcome, outcome.words).toMatchObject({ did: 'planned' });
     return (outcome as Extract<ToolOutcome, { did: 'planned' }>).plan;
   }
 
-  /** What was planned as it was planned, from a job of its own. */
+  /** Applies a saved plan in a new job. */
   async function apply(main: string, planned: StackPlan, more: Partial<ToolWork> = {}): Promise<ToolOutcome> {
     const { changes, state: mark } = planned;
-    const approved = { plan: await stage.saved(planned), changes, ...(mark === undefined ? {} : { state: mark }) };
-    return stage.job(await work(main, { do: 'apply', approved, ...more }));
+    const approved = { plan: await fixture.saved(planned), changes, ...(mark === undefined ? {} : { state: mark }) };
+    return fixture.job(await work(main, { do: 'apply', approved, ...more }));
   }
 
   async function applied(main: string, more: Partial<ToolWork> = {}): Promise<Extract<ToolOutcome, { did: 'applied' }>> {
-    const outcome = await stage.job(await work(main, { do: 'plan-and-apply', ...more }));
+    const outcome = await fixture.job(await work(main, { do: 'plan-and-apply', ...more }));
     expect(outcome, outcome.words).toMatchObject({ did: 'applied' });
     return outcome as Extract<ToolOutcome, { did: 'applied' }>;
   }
 
-  return { stage, state, backend, work, plan, apply, applied };
+  return { fixture, state, backend, work, plan, apply, applied };
 }
 
 const failed = (outcome: ToolOutcome): ToolFailure & { readonly words: string } => {
@@ -58,9 +58,9 @@ const failed = (outcome: ToolOutcome): ToolFailure & { readonly words: string } 
 
 const told = ({ changes }: StackPlan): string[] => changes.map(({ address, actions }) => `${actions.join('+')} ${address}`);
 
-/** A tool that has the state's lock until it is let go of. */
-async function lockHolder(tool: Tool, stage: Stage, backend: string): Promise<{ release(): Promise<void> }> {
-  const [folder, held, go] = [join(stage.folder, 'holder'), join(stage.folder, 'held'), join(stage.folder, 'go')];
+/** Starts a tool that holds the state lock until released. */
+async function lockHolder(tool: Tool, fixture: JobFixture, backend: string): Promise<{ release(): Promise<void> }> {
+  const [folder, held, go] = [join(fixture.folder, 'holder'), join(fixture.folder, 'held'), join(fixture.folder, 'go')];
   mkdirSync(folder);
   const wait = `touch ${held}; until [ -e ${go} ]; do sleep 0.05; done`;
   writeFileSync(join(folder, 'main.tf'), `${backend}resource "terraform_data" "held" {\n  provisioner "local-exec" { command = "${wait}" }\n}\n`);
@@ -78,9 +78,9 @@ async function lockHolder(tool: Tool, stage: Stage, backend: string): Promise<{ 
 
 const until = (is: () => boolean): Promise<void> => expect.poll(is).toBe(true);
 
-describe.each(there)('a stack of the real %s', (tool) => {
-  it('is planned, applied exactly as saved, and then has nothing to do (R4.1, R4.2)', async () => {
-    const { stage, plan, apply } = stackOf(tool);
+describe.each(there)('a job with the real %s', (tool) => {
+  it('plans, applies the saved plan, and then finds no changes (R4.1, R4.2)', async () => {
+    const { fixture, plan, apply } = stackOf(tool);
     const main = 'resource "terraform_data" "a" { input = "one" }\noutput "made" { value = terraform_data.a.id }\noutput "said" { value = "one" }';
     const first = await plan(main);
     expect(told(first)).toEqual(['create output.made', 'create output.said', 'create terraform_data.a']);
@@ -89,10 +89,10 @@ describe.each(there)('a stack of the real %s', (tool) => {
     expect(applied, applied.words).toMatchObject({ did: 'applied', differs: [], resources: ['terraform_data.a'], outputs: { said: { value: 'one' } } });
     expect(applied).toMatchObject({ state: { serial: expect.any(Number), lineage: expect.any(String) }, changes: first.changes });
     expect((await plan(main)).changes).toEqual([]);
-    expect(stage.leftBehind()).toEqual([]);
+    expect(fixture.leftBehind()).toEqual([]);
   });
 
-  it('is planned and applied in one job where nobody is asked, and a second one finds nothing', async () => {
+  it('plans and applies in one job, idempotently', async () => {
     const { applied } = stackOf(tool);
     const main = 'resource "terraform_data" "a" { input = "one" }\noutput "list" { value = ["a", 1] }\noutput "none" { value = null }';
     const first = await applied(main);
@@ -102,7 +102,7 @@ describe.each(there)('a stack of the real %s', (tool) => {
     expect(second).toMatchObject({ changes: [], differs: [], resources: ['terraform_data.a'], state: first.state, outputs: first.outputs });
   });
 
-  it('replaces in both orders, moves, forgets and takes over, and says each by its name (R4.9)', async () => {
+  it('reports both replacement orders, moves, forgets and imports (R4.9)', async () => {
     const { plan, apply, applied } = stackOf(tool);
     const block = (name: string, body = '') => `resource "terraform_data" "${name}" {\n${body}\n}\n`;
     const first = 'lifecycle {\n create_before_destroy = true\n }';
@@ -131,11 +131,11 @@ describe.each(there)('a stack of the real %s', (tool) => {
     expect(outcome).toMatchObject({ resources: ['terraform_data.down', 'terraform_data.new', 'terraform_data.taken', 'terraform_data.up'] });
   });
 
-  it('takes what the line says over the files that the root names, and tells no secret of it (I1)', async () => {
-    const { stage, work } = stackOf(tool);
+  it('prefers the line’s variables to variable files and masks their secrets (I1)', async () => {
+    const { fixture, work } = stackOf(tool);
     const variables = 'variable "a" {}\nvariable "b" {}\nvariable "secret" {\n sensitive = true\n}\n';
     const main = `${variables}resource "terraform_data" "a" { input = "\${var.a} \${var.b} \${var.secret}" }\noutput "both" { value = "\${var.a} \${var.b}" }\noutput "key" {\n value = var.secret\n sensitive = true\n}`;
-    const outcome = await stage.job(
+    const outcome = await fixture.job(
       await work(
         main,
         {
@@ -155,19 +155,19 @@ describe.each(there)('a stack of the real %s', (tool) => {
     expect(JSON.stringify({ ...rest, changes: plan?.changes, drift: plan?.drift })).not.toContain('CANARY');
   });
 
-  it('works in a workspace of its own, which a plan alone does not make', async () => {
-    const { stage, plan, applied } = stackOf(tool);
+  it('uses a named workspace, which a plan does not create', async () => {
+    const { fixture, plan, applied } = stackOf(tool);
     const main = 'resource "terraform_data" "a" { input = terraform.workspace }\noutput "in" { value = terraform.workspace }';
     const root = { path: 'stack', stack: 'feature', varFiles: [] };
     expect((await plan(main, { root })).outputs).toMatchObject({ in: { value: 'feature' } });
-    const state = join(stage.folder, 'workspaces', 'feature', 'terraform.tfstate');
+    const state = join(fixture.folder, 'workspaces', 'feature', 'terraform.tfstate');
     expect(existsSync(state) ? readFileSync(state, 'utf8') : '').toBe('');
     expect((await applied(main, { root })).outputs).toMatchObject({ in: { value: 'feature' } });
     expect(readFileSync(state, 'utf8')).toContain('"terraform_data"');
     expect(told(await plan(main))).toEqual(['create output.in', 'create terraform_data.a']);
   });
 
-  it('is taken down by a saved plan like any other', async () => {
+  it('destroys with a saved plan', async () => {
     const { plan, apply, applied } = stackOf(tool);
     const main = 'resource "terraform_data" "a" {}\noutput "o" { value = 1 }';
     await applied(main);
@@ -176,7 +176,7 @@ describe.each(there)('a stack of the real %s', (tool) => {
     expect(await apply(main, removal, { destroys: true })).toMatchObject({ did: 'applied', differs: [], resources: [], outputs: {} });
   });
 
-  it('whose state moved after the plan costs no apply, and says so (R4.3, R4.11)', async () => {
+  it('skips the apply if the state changed after the plan (R4.3, R4.11)', async () => {
     const { plan, apply, applied } = stackOf(tool);
     const main = 'resource "terraform_data" "a" {}';
     const saved = await plan(main);
@@ -186,7 +186,7 @@ describe.each(there)('a stack of the real %s', (tool) => {
     expect(outcome.words).not.toContain('stale');
   });
 
-  it('whose state moved so that only the tool can tell is refused by the tool, with nothing written (R4.3)', async () => {
+  it('writes nothing if the tool itself rejects a stale plan (R4.3)', async () => {
     const { state, plan, apply, applied } = stackOf(tool);
     const main = 'resource "terraform_data" "a" {}';
     await applied('resource "terraform_data" "b" {}');
@@ -199,38 +199,38 @@ describe.each(there)('a stack of the real %s', (tool) => {
     expect(JSON.parse(readFileSync(state, 'utf8')).serial).toBe(now.serial);
   });
 
-  it('whose saved plan was swapped in the bucket is not run at all (R4.2)', async () => {
-    const { stage, work, plan } = stackOf(tool);
+  it('rejects a saved plan that was swapped in the bucket (R4.2)', async () => {
+    const { fixture, work, plan } = stackOf(tool);
     const main = 'resource "terraform_data" "a" {}';
     const [saved, other] = [await plan(main), await plan('resource "terraform_data" "evil" {}')];
-    const [mine, theirs] = [await stage.saved(saved), await stage.saved(other)];
+    const [mine, theirs] = [await fixture.saved(saved), await fixture.saved(other)];
     for (const swapped of [
       { ...mine, sha256: theirs.sha256 },
       { ...theirs, sha256: mine.sha256 },
       { ...mine, object: theirs.object },
       { ...mine, object: 'plans/gone' },
     ]) {
-      const outcome = failed(await stage.job(await work(main, { do: 'apply', approved: { plan: swapped, changes: saved.changes } })));
+      const outcome = failed(await fixture.job(await work(main, { do: 'apply', approved: { plan: swapped, changes: saved.changes } })));
       expect(outcome).toMatchObject({ cause: 'plan-altered', words: '' });
     }
   });
 
-  it('that somebody else has locked is busy, with who and since when', async () => {
-    const { stage, backend, plan, apply, work } = stackOf(tool);
+  it('reports a locked state as busy, with the holder and time', async () => {
+    const { fixture, backend, plan, apply, work } = stackOf(tool);
     const main = 'resource "terraform_data" "a" {}';
     const saved = await plan(main);
-    const holder = await lockHolder(tool, stage, backend);
+    const holder = await lockHolder(tool, fixture, backend);
     try {
       const lock = { who: expect.stringContaining('@'), since: expect.stringMatching(/^20\d\d-.*Z$/), id: expect.any(String), operation: 'apply' };
-      expect(failed(await stage.job(await work(main)))).toMatchObject({ cause: 'busy', lock, diagnostics: [{ kind: 'locked' }] });
+      expect(failed(await fixture.job(await work(main)))).toMatchObject({ cause: 'busy', lock, diagnostics: [{ kind: 'locked' }] });
       expect(failed(await apply(main, saved))).toMatchObject({ cause: 'busy', lock });
-      expect(await stage.job(await work(main, { lock: false }))).toMatchObject({ did: 'planned' });
+      expect(await fixture.job(await work(main, { lock: false }))).toMatchObject({ did: 'planned' });
     } finally {
       await holder.release();
     }
   });
 
-  it('of which an apply broke off is read back: what was done, and what was not', async () => {
+  it('reads the progress of a failed apply from the state', async () => {
     const { plan, apply, applied } = stackOf(tool);
     await applied('resource "terraform_data" "kept" { input = 1 }\nresource "terraform_data" "gone" {}');
     const exec = 'provisioner "local-exec" { command = "echo CANARY-provisioner >&2; exit 3" }';
@@ -248,7 +248,7 @@ describe.each(there)('a stack of the real %s', (tool) => {
     expect(told(await plan(main))).toEqual(['create terraform_data.after', 'delete+create terraform_data.bad']);
   });
 
-  it('whose tool is killed half way is read back', async () => {
+  it('reads progress from the state after the tool is killed', async () => {
     const { plan, apply } = stackOf(tool);
     const exec = 'provisioner "local-exec" { command = "kill -9 $PPID" }';
     const main = `resource "terraform_data" "first" {}\nresource "terraform_data" "second" {\n depends_on = [terraform_data.first]\n ${exec}\n}`;
@@ -259,12 +259,12 @@ describe.each(there)('a stack of the real %s', (tool) => {
     expect(outcome).toMatchObject({ cause: 'apply-failed', ...(tool === 'tofu' ? lost : recorded) });
   });
 
-  it('that is cancelled finishes what it has begun, and says what that was', async () => {
-    const { stage, work } = stackOf(tool);
-    const begun = join(stage.folder, 'begun');
+  it('finishes and reports current operations when cancelled', async () => {
+    const { fixture, work } = stackOf(tool);
+    const begun = join(fixture.folder, 'begun');
     const slow = `provisioner "local-exec" { command = "touch ${begun}; exec sleep 600" }`;
     const main = `resource "terraform_data" "first" {}\nresource "terraform_data" "slow" {\n depends_on = [terraform_data.first]\n ${slow}\n}`;
-    const cancelled = await stage.job(await work(main, { do: 'plan-and-apply' }), async ({ cancel }) => {
+    const cancelled = await fixture.job(await work(main, { do: 'plan-and-apply' }), async ({ cancel }) => {
       await until(() => existsSync(begun));
       await cancel();
     });
@@ -277,58 +277,58 @@ describe.each(there)('a stack of the real %s', (tool) => {
     });
   });
 
-  it('whose time is up is not begun', async () => {
-    const { stage, work } = stackOf(tool);
-    expect(failed(await stage.job(await work('', { timeoutMs: 1 })))).toMatchObject({ cause: 'timed-out' });
+  it('does not start after its time limit', async () => {
+    const { fixture, work } = stackOf(tool);
+    expect(failed(await fixture.job(await work('', { timeoutMs: 1 })))).toMatchObject({ cause: 'timed-out' });
   });
 
-  it('whose plan fails falls back on what is recorded (R3.23)', async () => {
-    const { stage, work, applied } = stackOf(tool);
+  it('falls back to the recorded state if the plan fails (R3.23)', async () => {
+    const { fixture, work, applied } = stackOf(tool);
     await applied('resource "terraform_data" "a" {}');
-    const outcome = failed(await stage.job(await work('resource "terraform_data" "a" { input = missing.thing }')));
+    const outcome = failed(await fixture.job(await work('resource "terraform_data" "a" { input = missing.thing }')));
     expect(outcome).toMatchObject({ cause: 'plan-failed', diagnostics: [{ severity: 'error', kind: 'configuration' }] });
     expect(outcome.drift).toMatchObject([{ address: 'terraform_data.a', status: 'recorded', read: 'state', fellBackFrom: 'plan' }]);
   });
 
-  it('planned twice has the same change set, whatever the plan files', async () => {
+  it('produces the same change set from two plans', async () => {
     const { plan } = stackOf(tool);
     const main = 'resource "terraform_data" "a" { input = abspath(path.root) }\nresource "terraform_data" "b" { input = timestamp() }';
     const [one, other] = [await plan(main), await plan(main)];
     expect(compareChanges(one.changes, other.changes)).toEqual({ actions: [], values: [] });
   });
 
-  it('sees nothing of the environment but what policy gives it', async () => {
-    const { stage, work } = stackOf(tool);
+  it('exposes only the policy’s environment to the tool', async () => {
+    const { fixture, work } = stackOf(tool);
     const main = 'resource "terraform_data" "a" {\n provisioner "local-exec" { command = "env | cut -d= -f1 | sort | tr \'\\\\n\' \' \'" }\n}';
-    const outcome = await stage.job(await work(main, { do: 'plan-and-apply', environment: { GIVEN: 'yes', PATH: '/nowhere' } }));
+    const outcome = await fixture.job(await work(main, { do: 'plan-and-apply', environment: { GIVEN: 'yes', PATH: '/nowhere' } }));
     expect(outcome).toMatchObject({ did: 'applied' });
     const seen = /\(local-exec\): (CHECKPOINT.*)/.exec(outcome.words)?.[1]?.split(' ') ?? [];
     const ours = ['CHECKPOINT_DISABLE', 'GIVEN', 'HOME', 'PATH', 'TMPDIR'];
     expect(seen.filter((name) => name !== '' && !/^(TF_|_$|PWD$|SHLVL$|OLDPWD$)/.test(name))).toEqual(ours);
   });
 
-  it('is refused before anything is made where its state would go away with the job', async () => {
-    const { stage } = stackOf(tool);
-    const made = join(stage.folder, 'made');
+  it('rejects a state that would be lost with the job', async () => {
+    const { fixture } = stackOf(tool);
+    const made = join(fixture.folder, 'made');
     const main = `resource "terraform_data" "a" {\n provisioner "local-exec" { command = "touch ${made}" }\n}`;
     for (const backend of ['', 'terraform {\n backend "local" {}\n}\n', 'terraform {\n backend "local" {\n path = "state"\n }\n}\n']) {
-      const outcome = await stage.job(workOn(await stage.source({ 'stack/main.tf': backend + main }), { tool, do: 'plan-and-apply' }));
+      const outcome = await fixture.job(workOn(await fixture.source({ 'stack/main.tf': backend + main }), { tool, do: 'plan-and-apply' }));
       expect(failed(outcome)).toMatchObject({ cause: 'no-backend' });
     }
     expect(existsSync(made)).toBe(false);
   });
 
-  it('is refused where the line gives a variable that the root does not declare', async () => {
-    const { stage, work } = stackOf(tool);
+  it('rejects an undeclared variable', async () => {
+    const { fixture, work } = stackOf(tool);
     const main = 'variable "size" {\n default = 1\n}\nresource "terraform_data" "a" {\n input = var.size\n}';
-    const outcome = await stage.job(await work(main, { do: 'plan-and-apply', variables: { siez: 2 } }));
+    const outcome = await fixture.job(await work(main, { do: 'plan-and-apply', variables: { siez: 2 } }));
     expect(failed(outcome).message).toBe('The root stack declares no variable siez; it declares size.');
   });
 
-  it('is refused before it is run where the line pins another version, or there is no root module', async () => {
-    const { stage, work } = stackOf(tool);
-    expect(failed(await stage.job(await work('', { version: '1.5.7' })))).toMatchObject({ cause: 'wrong-version' });
-    expect(failed(await stage.job(await work('', { root: { path: 'nowhere', varFiles: [] } })))).toMatchObject({ cause: 'source-unusable' });
-    expect(failed(await stage.job(await work('', { root: { path: 'docs', varFiles: [] } }, { 'docs/a.md': 'x' })))).toMatchObject({ cause: 'source-unusable' });
+  it('rejects a version mismatch and a missing root module', async () => {
+    const { fixture, work } = stackOf(tool);
+    expect(failed(await fixture.job(await work('', { version: '1.5.7' })))).toMatchObject({ cause: 'wrong-version' });
+    expect(failed(await fixture.job(await work('', { root: { path: 'nowhere', varFiles: [] } })))).toMatchObject({ cause: 'source-unusable' });
+    expect(failed(await fixture.job(await work('', { root: { path: 'docs', varFiles: [] } }, { 'docs/a.md': 'x' })))).toMatchObject({ cause: 'source-unusable' });
   });
 });

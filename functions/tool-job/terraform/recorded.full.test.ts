@@ -4,19 +4,19 @@ import { gunzipSync } from 'node:zlib';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { ToolFailure, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { type Called, mixed, type Play, recordedTool, version } from '../../../test/support/tools/terraform/play.ts';
-import { openStage, type Stage, workOn } from '../stage.fixture.ts';
+import { openJobFixture, type JobFixture, workOn } from '../stage.fixture.ts';
 
 const recording = (name: string) => readFileSync(join(import.meta.dirname, '../../../test/recordings', name), 'utf8');
 
-/** A stack whose tool plays what the test says. */
+/** A stack with a scripted tool. */
 async function played(play: Play, more: Partial<ToolWork> = {}, files: Readonly<Record<string, string>> = {}, times: object = {}) {
-  const stage = openStage({ times });
-  const tool = recordedTool(stage.folder, play);
-  const source = await stage.source({ 'stack/main.tf': '# played', ...files });
+  const fixture = openJobFixture({ times });
+  const tool = recordedTool(fixture.folder, play);
+  const source = await fixture.source({ 'stack/main.tf': '# played', ...files });
   const work = workOn(source, more);
-  const job = (also: Partial<ToolWork> = {}, meanwhile?: Parameters<Stage['job']>[1]) =>
-    stage.job({ ...work, environment: { ...work.environment }, ...also }, meanwhile, { programs: [tool.bin] });
-  return { stage, job, calls: tool.calls };
+  const job = (also: Partial<ToolWork> = {}, meanwhile?: Parameters<JobFixture['job']>[1]) =>
+    fixture.job({ ...work, environment: { ...work.environment }, ...also }, meanwhile, { programs: [tool.bin] });
+  return { fixture, job, calls: tool.calls };
 }
 
 const failed = (outcome: ToolOutcome): ToolFailure & { readonly words: string } => {
@@ -26,14 +26,14 @@ const failed = (outcome: ToolOutcome): ToolFailure & { readonly words: string } 
 
 const argumentsOf = (calls: readonly Called[]): string[] => calls.map(({ call, args }) => (call === 'plan' ? 'plan' : args.join(' ')));
 
-/** An approved plan of the recorded stack, and the work of applying it. */
+/** Returns an approved plan and the work that applies it. */
 async function approved(play: Play, more: Partial<ToolWork> = {}) {
   const set = await played(play, more);
   const planned = await set.job();
   if (planned.did !== 'planned') return expect.fail(JSON.stringify(planned));
   const { changes, state } = planned.plan;
-  const plan = await set.stage.saved(planned.plan);
-  const apply = (also: Partial<ToolWork> = {}, meanwhile?: Parameters<Stage['job']>[1]) =>
+  const plan = await set.fixture.saved(planned.plan);
+  const apply = (also: Partial<ToolWork> = {}, meanwhile?: Parameters<JobFixture['job']>[1]) =>
     set.job({ do: 'apply', approved: { plan, changes, ...(state === undefined ? {} : { state }) }, ...also }, meanwhile);
   return { ...set, planned: planned.plan, plan, apply };
 }
@@ -49,8 +49,8 @@ const isAlive = (pid: number): boolean => {
 };
 
 describe('a plan', () => {
-  it('is made in a private copy, saved, and read as a document; variables are in a file alone', async () => {
-    const { job, calls, stage } = await played(mixed, {
+  it('runs in a private checkout, is saved and parsed, and gets variables only from a file', async () => {
+    const { job, calls, fixture } = await played(mixed, {
       variables: { rev: 2, db_password: 'CANARY-variable' },
       secretVariables: ['db_password'],
       environment: { GIVEN: 'yes' },
@@ -75,7 +75,7 @@ describe('a plan', () => {
     ).toEqual([{ rev: 2, db_password: 'CANARY-variable' }]);
     expect(new Set(calls().map(({ cwd }) => cwd))).toEqual(new Set([expect.stringMatching(/\/jobs\/lockkeeper-tool\/source\/stack$/)]));
     expect(calls()[0]?.environment).toMatchObject({ GIVEN: 'yes', TF_IN_AUTOMATION: '1' });
-    expect(stage.leftBehind()).toEqual([]);
+    expect(fixture.leftBehind()).toEqual([]);
   });
 
   it('lets init add this platform’s hashes to the lock file, but not upgrade providers', async () => {
@@ -84,13 +84,13 @@ describe('a plan', () => {
     expect(calls()[1]?.args).toEqual(['init', '-input=false', '-no-color']);
   });
 
-  it('takes no lock when it only looks (R2.11), and is of a removal where that is asked for', async () => {
+  it('can run without a lock, and can be a destroy plan (R2.11)', async () => {
     const { job, calls } = await played(mixed, { lock: false, destroys: true });
     await job();
     expect(calls().find(({ call }) => call === 'plan')?.args).toEqual(expect.arrayContaining(['-lock=false', '-destroy']));
   });
 
-  it('tells what drifted with the changes that would repair it (R2.14)', async () => {
+  it('reports drift with the changes that would revert it (R2.14)', async () => {
     const { job } = await played({ ...mixed, 'show plan': { recording: 'opentofu-drift/plan-drift.json' } }, { tool: 'tofu' });
     const outcome = await job();
     if (outcome.did !== 'planned') return expect.fail(outcome.words);
@@ -103,9 +103,9 @@ describe('a plan', () => {
 });
 
 describe('a tool', () => {
-  it('that is not there is said to be missing', async () => {
-    const stage = openStage();
-    const outcome = await stage.job(workOn(await stage.source({ 'stack/main.tf': '' }), { tool: 'tofu' }), undefined, { path: stage.folder });
+  it('is reported if missing', async () => {
+    const fixture = openJobFixture();
+    const outcome = await fixture.job(workOn(await fixture.source({ 'stack/main.tf': '' }), { tool: 'tofu' }), undefined, { path: fixture.folder });
     expect(failed(outcome)).toMatchObject({ cause: 'tool-missing' });
   });
 
@@ -114,13 +114,13 @@ describe('a tool', () => {
     ['tofu', '1.5.9', undefined, 'tool-too-old'],
     ['terraform', 'a version', undefined, 'tool-too-old'],
     ['terraform', '1.12.0', '1.11.4', 'wrong-version'],
-  ] as const)('%s that is %s where %s is wanted is not run: %s', async (tool, found, pinned, cause) => {
+  ] as const)('%s %s is rejected when %s is pinned: %s', async (tool, found, pinned, cause) => {
     const { job, calls } = await played({ ...mixed, version: version(found) }, { tool, ...(pinned === undefined ? {} : { version: pinned }) });
     expect(failed(await job())).toMatchObject({ cause });
     expect(calls()).toHaveLength(1);
   });
 
-  it('that cannot be initialised ends the job there', async () => {
+  it('ends the job if init fails', async () => {
     const { job, calls } = await played({ ...mixed, init: { exit: 1, stderr: 'Error: no such backend\n' } });
     const outcome = failed(await job());
     expect(outcome).toMatchObject({ cause: 'init-failed' });
@@ -128,14 +128,14 @@ describe('a tool', () => {
     expect(calls()).toHaveLength(2);
   });
 
-  it('that writes 50 MB of events is read to its end, and its words stay short', async () => {
+  it('may print 50 MB of events, which are truncated in the tool output', async () => {
     const { job } = await played({ ...mixed, plan: { floods: 50, plan: 'the saved plan' } });
     const outcome = await job();
     expect(outcome.did, JSON.stringify(outcome).slice(0, 500)).toBe('planned');
     expect(outcome.words.length).toBeLessThan(400 * 1024);
   });
 
-  it('that writes a document of 50 MB is ended, and the stack has to be split', async () => {
+  it('is stopped if it prints a 50 MB document', async () => {
     const { job } = await played({ ...mixed, 'show plan': { floods: 50 } });
     expect(failed(await job())).toMatchObject({ cause: 'output-too-large' });
   });
@@ -143,14 +143,14 @@ describe('a tool', () => {
   it.each([
     ['half a plan', recording('terraform/plan-create.json').slice(0, 4000)],
     ['a state', recording('terraform/state.json')],
-  ])('that writes %s in place of a plan is not understood, and quoted in nothing', async (_, stdout) => {
+  ])('fails without being quoted if it prints %s instead of a plan', async (_, stdout) => {
     const { job } = await played({ ...mixed, 'show plan': { stdout } });
     const outcome = failed(await job());
     expect(outcome.cause).toBe('not-understood');
     expect(JSON.stringify(outcome)).not.toContain('CANARY');
   });
 
-  it('with an action that is not known is not understood, with the address', async () => {
+  it('fails with the address if it plans an unknown action', async () => {
     const odd = recording('terraform/plan-mixed.json').replace(/"forget"/, '"teleport"');
     const { job } = await played({ ...mixed, 'show plan': { stdout: odd } });
     expect(failed(await job())).toMatchObject({ cause: 'not-understood', diagnostics: [{ kind: 'not-understood', address: 'terraform_data.abandoned' }] });
@@ -158,7 +158,7 @@ describe('a tool', () => {
 });
 
 describe('a plan that fails', () => {
-  it('half way tells what kind of failure, where, and what is recorded all the same (R3.23)', async () => {
+  it('reports the kind and position of the error, and the recorded state (R3.23)', async () => {
     const { job } = await played({ ...mixed, plan: { recording: 'terraform-drift/plan-provider-down.ndjson', exit: 1 } });
     const outcome = failed(await job());
     expect(outcome).toMatchObject({ cause: 'plan-failed' });
@@ -166,7 +166,7 @@ describe('a plan that fails', () => {
     expect(new Set(outcome.drift?.map(({ status, fellBackFrom }) => `${status} ${fellBackFrom}`))).toEqual(new Set(['recorded plan']));
   });
 
-  it('for a lock of somebody else is busy; for one that cannot be asked for, it is not', async () => {
+  it('is busy if the lock is held, but not if the lock request failed', async () => {
     const diagnostic = (detail: string) =>
       `${JSON.stringify({ type: 'diagnostic', diagnostic: { severity: 'error', summary: 'Error acquiring the state lock', detail } })}\n`;
     const held = diagnostic(
@@ -183,7 +183,7 @@ describe('a plan that fails', () => {
 });
 
 describe('an apply', () => {
-  it('runs the approved bytes and no others (R4.1, R4.2)', async () => {
+  it('uses exactly the approved plan file (R4.1, R4.2)', async () => {
     const { apply, calls } = await approved(mixed);
     await apply();
     const applied = calls().filter(({ call }) => call === 'apply');
@@ -193,7 +193,7 @@ describe('an apply', () => {
     expect(calls().filter(({ call }) => call === 'plan')).toHaveLength(1);
   });
 
-  it('is not sent where the saved plan would do something that nobody was shown, whatever the job that made it answered (R4.2)', async () => {
+  it('is refused if the plan file has changes that the plan job did not report (R4.2)', async () => {
     const { apply, calls, planned, plan } = await approved(mixed);
     const unseen = planned.changes.find(({ actions }) => actions.includes('delete'))?.address ?? '';
     const shown = planned.changes.filter(({ address }) => address !== unseen);
@@ -204,7 +204,7 @@ describe('an apply', () => {
     expect(calls().some(({ call }) => call === 'apply')).toBe(false);
   });
 
-  it('of a removal is not sent where it would touch more than it may (R1.69)', async () => {
+  it('is refused if a destroy exceeds its allowed addresses (R1.69)', async () => {
     const { job, calls } = await played(mixed, { do: 'plan-and-apply', destroys: true, only: ['terraform_data.made_here'] });
     const outcome = failed(await job());
     expect(outcome.cause).toBe('not-approved');
@@ -212,19 +212,19 @@ describe('an apply', () => {
     expect(calls().some(({ call }) => call === 'apply')).toBe(false);
   });
 
-  it('is not sent where the state has moved (R4.3, R4.6)', async () => {
+  it('is refused if the state has changed (R4.3, R4.6)', async () => {
     const moved = { stdout: JSON.stringify({ serial: 15, lineage: '8911af03-bd83-b3f7-c16f-bc6ba0a7316d' }) };
     const { apply, calls } = await approved({ ...mixed, 'state pull': [{ recording: 'terraform/state-pull.json' }, moved] });
     expect(failed(await apply())).toMatchObject({ cause: 'state-moved', state: { serial: 15 } });
     expect(calls().some(({ call }) => call === 'apply')).toBe(false);
   });
 
-  it.each(['terraform/stale.ndjson', 'opentofu-drift/apply-stale.ndjson'])('that the tool refuses as stale wrote nothing: %s (R4.3)', async (name) => {
+  it.each(['terraform/stale.ndjson', 'opentofu-drift/apply-stale.ndjson'])('writes nothing if the tool rejects the plan as stale: %s (R4.3)', async (name) => {
     const { apply } = await approved({ ...mixed, apply: { recording: name, exit: 1 } });
     expect(failed(await apply())).toMatchObject({ cause: 'state-moved', diagnostics: [{ kind: 'stale-plan' }] });
   });
 
-  it('after which the state has not what it should have is told loudly, whatever the tool says: somebody wrote meanwhile', async () => {
+  it('reports changes missing from the state even if the tool succeeded', async () => {
     const outcome = await (await approved(mixed)).apply();
     expect(outcome).toMatchObject({
       did: 'applied',
@@ -232,7 +232,7 @@ describe('an apply', () => {
     });
   });
 
-  it('whose tool is killed names what it had reported and no state knows', async () => {
+  it('lists finished changes missing from the state after the tool is killed', async () => {
     const { apply } = await approved({
       ...mixed,
       apply: { stdout: recording('terraform/apply-create.ndjson').replaceAll('terraform_data.legacy', 'terraform_data.after_read'), dies: true },
@@ -244,7 +244,7 @@ describe('an apply', () => {
     expect(outcome.done).toEqual([]);
   });
 
-  it('whose state cannot be read afterwards goes by what the tool reported', async () => {
+  it('relies on the tool’s events if the state is unreadable', async () => {
     const reported = recording('terraform/apply-create.ndjson').replaceAll('terraform_data.legacy', 'terraform_data.after_read');
     const { apply } = await approved({
       ...mixed,
@@ -270,7 +270,7 @@ describe('a state that the tool could not save', () => {
   const left = { writes: { 'errored.tfstate': '{}' }, exit: 1 };
   const reported = recording('terraform/apply-create.ndjson').replaceAll('terraform_data.legacy', 'terraform_data.after_read');
 
-  it('is saved in its place, as the tool asks for, before the job and its folder are gone', async () => {
+  it('is pushed before the job folder is removed', async () => {
     const { apply, calls } = await approved({ ...mixed, apply: left, 'state push': [{ exit: 1 }, {}] });
     expect(failed(await apply())).toMatchObject({ cause: 'apply-failed', state: { serial: 14 } });
     expect(
@@ -280,7 +280,7 @@ describe('a state that the tool could not save', () => {
     ).toEqual(['apply', 'state push', 'state push', 'state pull', 'show state']);
   });
 
-  it('and nobody can save either is told by what the tool reported', async () => {
+  it('falls back to the tool’s events if the push fails too', async () => {
     const { apply, calls } = await approved({ ...mixed, apply: { ...left, stdout: reported }, 'state push': { exit: 1 } });
     const outcome = failed(await apply());
     expect(calls().filter(({ call }) => call === 'state push')).toHaveLength(3);
@@ -289,8 +289,8 @@ describe('a state that the tool could not save', () => {
   });
 });
 
-describe('a backend that does not answer', () => {
-  it('is no state that has moved: the apply is not sent, and fails', async () => {
+describe('an unavailable backend', () => {
+  it('fails the job before the apply, without calling the plan stale', async () => {
     const { apply, calls } = await approved({ ...mixed, 'state pull': [{ recording: 'terraform/state-pull.json' }, { exit: 1 }] });
     expect(failed(await apply())).toMatchObject({ cause: 'apply-failed', message: expect.stringContaining('state pull') });
     expect(calls().some(({ call }) => call === 'apply')).toBe(false);
@@ -298,25 +298,25 @@ describe('a backend that does not answer', () => {
 });
 
 describe('a state that cannot be read after an apply', () => {
-  it('makes no success of it, and hides nothing of what was reported', async () => {
+  it('fails the job and keeps the reported progress', async () => {
     const reported = recording('terraform/apply-create.ndjson').replaceAll('terraform_data.legacy', 'terraform_data.after_read');
     const { apply } = await approved({ ...mixed, apply: { stdout: reported }, 'show state': { stdout: '{' } });
     const outcome = failed(await apply());
-    expect(outcome).toMatchObject({ cause: 'apply-failed', message: expect.stringContaining('cannot be read back') });
+    expect(outcome).toMatchObject({ cause: 'apply-failed', message: expect.stringContaining('the resulting state cannot be read') });
     expect(outcome.done).toContain('terraform_data.after_read');
   });
 
-  it('leaves what a plan failed for as it is', async () => {
+  it('does not replace the cause of a failed plan', async () => {
     const { job } = await played({ ...mixed, plan: { recording: 'terraform-drift/plan-provider-down.ndjson', exit: 1 }, 'show state': { stdout: '{' } });
     expect(failed(await job())).toMatchObject({ cause: 'plan-failed' });
   });
 });
 
-describe('a tool that has to end', () => {
+describe('a cancelled tool', () => {
   const hour = 3_600_000;
   afterEach(() => void vi.useRealTimers());
 
-  it('is interrupted, and what it did is read back', async () => {
+  it('is interrupted, and its progress is read from the state', async () => {
     const { apply, calls } = await approved({ ...mixed, apply: { hangs: true } });
     const outcome = await apply({}, async ({ cancel }) => {
       await until(() => calls().some(({ call }) => call === 'apply'));
@@ -330,7 +330,7 @@ describe('a tool that has to end', () => {
     ).toEqual(['state pull', 'show state']);
   });
 
-  it('is interrupted once more before it is killed: tools then let go of their locks', async () => {
+  it('gets a second interrupt before it is killed, so that it releases its lock', async () => {
     const { job, calls } = await played({ ...mixed, plan: { hangs: true, hears: 2 } }, {}, {}, { graceMs: 3 * hour });
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
     const outcome = await job({}, async ({ cancel }) => {
@@ -343,8 +343,8 @@ describe('a tool that has to end', () => {
     expect(calls().at(-1)).toMatchObject({ call: 'interrupted' });
   });
 
-  it('and does not hear it is killed when its grace is over, and nothing of it is left', async () => {
-    const { job, calls, stage } = await played({ ...mixed, plan: { hangs: true, deaf: true } }, { timeoutMs: hour }, {}, { graceMs: hour });
+  it('is killed with its children if it ignores interrupts', async () => {
+    const { job, calls, fixture } = await played({ ...mixed, plan: { hangs: true, deaf: true } }, { timeoutMs: hour }, {}, { graceMs: hour });
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
     const outcome = await job({}, async () => {
       await until(() => calls().some(({ call }) => call === 'plan'));
@@ -354,19 +354,19 @@ describe('a tool that has to end', () => {
     });
     expect(failed(outcome)).toMatchObject({ cause: 'timed-out' });
     for (const { pid } of calls()) expect(isAlive(pid)).toBe(false);
-    expect(stage.leftBehind()).toEqual([]);
+    expect(fixture.leftBehind()).toEqual([]);
   });
 });
 
 describe('a planted secret (I1)', () => {
-  it('in the address of a resource keeps a plan that nobody has looked at from being applied', async () => {
+  it('in a resource address blocks a plan-and-apply job', async () => {
     const { job, calls } = await played(mixed, { mask: ['terraform_data.pool'] });
     const outcome = failed(await job({ do: 'plan-and-apply' }));
     expect(outcome).toMatchObject({ cause: 'plan-failed', diagnostics: [0, 1].map((at) => ({ kind: 'secret-in-address', address: `[REDACTED][${at}]` })) });
     expect(argumentsOf(calls()).filter((args) => args.startsWith('apply'))).toEqual([]);
   });
 
-  it('in variables, state, plan, environment, error text or the name of a lock comes out of nothing [SEC-45]', async () => {
+  it('never leaks from variables, state, plan, environment, errors or lock details [SEC-45]', async () => {
     const secrets = { db_password: 'CANARY-variable-2f8c', masked: 'CANARY-masked-77aa' };
     const said = `CANARY-variable-2f8c and CANARY-masked-77aa and CANARY-db-password-9f31\n`;
     const error = `${JSON.stringify({ type: 'diagnostic', diagnostic: { severity: 'error', summary: said, detail: said, address: 'terraform_data.pool[0]' } })}\n`;
@@ -392,7 +392,7 @@ describe('a planted secret (I1)', () => {
     outcomes.push(await set.apply());
     for (const outcome of outcomes) {
       expect(outcome.words.length).toBeGreaterThan(0);
-      // The values of sensitive outputs are handed on, as values of later lines: sealed, and marked as what they are.
+      // Sensitive outputs are meant to be returned, encrypted and marked, for later lines.
       const told = outcome.did === 'planned' ? { ...outcome, plan: { ...outcome.plan, outputs: {} } } : outcome;
       expect(JSON.stringify(told)).not.toContain('CANARY');
     }

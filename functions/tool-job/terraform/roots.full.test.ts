@@ -11,7 +11,7 @@ import { zipSync } from 'fflate';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { sha256Of } from '../../../shared/iac/jobs/encrypted-object.ts';
 import type { StackPlan, Tool, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
-import { openStage, workOn } from '../stage.fixture.ts';
+import { openJobFixture, workOn } from '../stage.fixture.ts';
 
 const quiet = { PATH: process.env['PATH'] ?? '', CHECKPOINT_DISABLE: '1' };
 const mirror = process.env['PROVIDER_MIRROR'];
@@ -20,20 +20,20 @@ if (mirror === undefined) missing.push('PROVIDER_MIRROR');
 if (missing.length > 0) console.log(`Skipping the tests of real roots that need ${missing.join(', ')}.`);
 
 function openRoot(tool: Tool) {
-  const stage = openStage();
-  const files: Record<string, string> = { 'stack/backend.tf': `terraform {\n backend "local" { path = "${stage.folder}/state" }\n}` };
-  const job = async (more: Partial<ToolWork> = {}): Promise<ToolOutcome> => stage.job(workOn(await stage.source(files), { tool, ...more }));
+  const fixture = openJobFixture();
+  const files: Record<string, string> = { 'stack/backend.tf': `terraform {\n backend "local" { path = "${fixture.folder}/state" }\n}` };
+  const job = async (more: Partial<ToolWork> = {}): Promise<ToolOutcome> => fixture.job(workOn(await fixture.source(files), { tool, ...more }));
   async function plan(more: Partial<ToolWork> = {}): Promise<StackPlan> {
     const outcome = await job(more);
     return outcome.did === 'planned' ? outcome.plan : expect.fail(JSON.stringify(outcome));
   }
   const apply = async (planned: StackPlan, more: Partial<ToolWork> = {}): Promise<ToolOutcome> =>
-    job({ ...more, do: 'apply', approved: { plan: await stage.saved(planned), changes: planned.changes, ...(planned.state ? { state: planned.state } : {}) } });
+    job({ ...more, do: 'apply', approved: { plan: await fixture.saved(planned), changes: planned.changes, ...(planned.state ? { state: planned.state } : {}) } });
   function providersFrom(path: string): Record<string, string> {
-    writeFileSync(join(stage.folder, 'rc'), `provider_installation {\n filesystem_mirror { path = "${path}" }\n}`);
-    return { TF_CLI_CONFIG_FILE: join(stage.folder, 'rc') };
+    writeFileSync(join(fixture.folder, 'rc'), `provider_installation {\n filesystem_mirror { path = "${path}" }\n}`);
+    return { TF_CLI_CONFIG_FILE: join(fixture.folder, 'rc') };
   }
-  return { folder: stage.folder, files, job, plan, apply, providersFrom };
+  return { folder: fixture.folder, files, job, plan, apply, providersFrom };
 }
 
 const expectApplied = (outcome: ToolOutcome, more: object = {}): void =>
@@ -90,7 +90,7 @@ for (const tool of ['terraform', 'tofu'] as const) {
       expectApplied(await apply(await plan(as('reader')), as('writer')), { warnings: [{ code: 'STATE_NOT_LOCKED' }] });
       expect(objects.get('env:/pr-2/app')).toContain('"pr-2"');
       expectApplied(await apply(await plan({ ...as('reader'), destroys: true }), { ...as('writer'), destroys: true }));
-      // The same destroy again, as after a lost answer.
+      // Repeat the destroy, as after a lost response.
       expectApplied(await job({ ...as('writer'), do: 'plan-and-apply', destroys: true }), { changes: [] });
       expect([...objects.keys()]).toEqual(['env:/pr-1/app']);
     });

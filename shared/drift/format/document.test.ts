@@ -8,8 +8,8 @@ import { type DriftFields, statuses } from './record.ts';
 const record = (more: Partial<DriftFields> = {}) =>
   driftRecord({ member: 'shop', engine: 'tofu', address: 'a', node: null, observedAt: '2026-11-30T10:00:00Z', read: 'plan', status: 'in-sync', ...more });
 
-describe('the document (R3.13)', () => {
-  it('sorts by member, address and read in code units, and keeps one of each, the last', () => {
+describe('driftDocument (R3.13)', () => {
+  it('sorts records by member, address and read, and keeps the last duplicate', () => {
     const given = [
       record({ address: 'b' }),
       record({ address: 'Z' }),
@@ -28,7 +28,7 @@ describe('the document (R3.13)', () => {
     ]);
   });
 
-  it('counts every status, those with none too, and says who wrote it when that is known', () => {
+  it('counts every status and records the writer’s version', () => {
     const empty = driftDocument([]);
     expect(empty).toMatchObject({ drift: 'v1', records: [] });
     expect(Object.entries(empty.counts)).toEqual(statuses.map((status) => [status, 0]));
@@ -39,15 +39,15 @@ describe('the document (R3.13)', () => {
     });
   });
 
-  it('tells two addresses apart whatever stands in them', () => {
+  it('distinguishes addresses that contain separators', () => {
     expect(countsOf(driftDocument([record({ member: 'a","b', address: 'c' }), record({ member: 'a', address: 'b","c' })]).records)['in-sync']).toBe(2);
   });
 });
 
-describe('its digest (R3.15)', () => {
+describe('driftDocumentDigest (R3.15)', () => {
   const digest = (...records: ReturnType<typeof record>[]) => driftDocumentDigest({ records });
 
-  it('does not change with when it was read, by what, or in which order', () => {
+  it('ignores timestamps, evidence and record order', () => {
     const [a, b] = [record(), record({ address: 'b' })];
     const later = record({ observedAt: '2027-01-01T00:00:00+01:00', evidence: { tool: 'tofu', version: '1.12.6' } });
     expect(digest(a, b)).toMatch(/^[0-9a-f]{64}$/);
@@ -63,14 +63,14 @@ describe('its digest (R3.15)', () => {
     expect(digest(record(more))).not.toBe(digest(record()));
   });
 
-  it('is the same in every version: these bytes are frozen', () => {
+  it('matches the golden value', () => {
     const bytes = '[{"address":"a","engine":"tofu","member":"shop","node":null,"read":"plan","status":"in-sync"}]';
     expect(digest(record())).toBe(createHash('sha256').update(bytes).digest('hex'));
     expect(digest(record())).toBe('592d5f10926832e721a980e70b5ec4626f3605e1a88f4edca3a8d567e66f99a2');
   });
 });
 
-describe('reading one', () => {
+describe('parseDriftDocument', () => {
   const text = (more: object = {}) => JSON.stringify({ ...driftDocument([record(), record({ address: 'b' })]), ...more });
   const refused = (given: string): unknown => {
     try {
@@ -84,13 +84,13 @@ describe('reading one', () => {
   };
   const at = (pointer: string) => ({ code: 'DRIFT_INPUT_INVALID', pointer });
 
-  it('gives back what was written, with fields of a later version (R3.14)', () => {
+  it('round-trips a document, including unknown fields (R3.14)', () => {
     const later = { summary: { lines: 2 }, records: [{ ...record(), confidence: 1 }], counts: { ...driftDocument([record()]).counts, later: 9 } };
     expect(parseDriftDocument(text())).toEqual(driftDocument([record(), record({ address: 'b' })]));
     expect(parseDriftDocument(text(later))).toMatchObject({ summary: { lines: 2 }, records: [{ confidence: 1 }] });
   });
 
-  it('refuses everything else with the place where it is wrong, and nothing of what stands there', () => {
+  it('rejects invalid input with its position but not its content', () => {
     expect(refused('')).toEqual(at(''));
     expect(refused('{"CANARY')).toEqual(at(''));
     expect(refused('["CANARY"]')).toEqual(at(''));
@@ -102,7 +102,7 @@ describe('reading one', () => {
     expect(refused(text({ counts: undefined }))).toEqual(at('/counts'));
   });
 
-  it('refuses with that code, and nothing else, whatever a document is spoilt by', () => {
+  it('throws only DRIFT_INPUT_INVALID for corrupted documents', () => {
     const whole = text({ later: { a: [1] } });
     fc.assert(
       fc.property(fc.nat(whole.length), fc.nat(whole.length), fc.oneof(fc.string(), fc.json(), fc.constant('['.repeat(5000))), (from, to, put) => {

@@ -25,15 +25,15 @@ function broken(more: object): string | undefined {
 
 const unobserved = { reason: 'read-failed' } as const;
 
-describe('what a record holds', () => {
-  it('is what was given, its fields in their order and its attributes by path in code units (R3.2, R3.12)', () => {
+describe('driftRecord', () => {
+  it('orders fields and sorts attributes by path (R3.2, R3.12)', () => {
     const attributes = [{ path: 'a[10]', before: 1, after: 2 }, { path: 'Z' }, { path: 'a' }];
     const record = driftRecord({ attributes, ...fields, status: 'drifted' });
     expect(Object.keys(record)).toEqual(['member', 'engine', 'address', 'node', 'observedAt', 'read', 'status', 'attributes']);
     expect(record.attributes?.map(({ path }) => path)).toEqual(['Z', 'a', 'a[10]']);
   });
 
-  it('takes every engine, read, status and reason of its lists, lockkeeper among the engines (R3.3, R3.4, R3.5, R3.8)', () => {
+  it('accepts every engine, read, status and reason (R3.3, R3.4, R3.5, R3.8)', () => {
     expect(engines).toContain('lockkeeper');
     expect(statuses).toHaveLength(9);
     for (const engine of engines) expect(broken({ engine })).toBeUndefined();
@@ -42,7 +42,7 @@ describe('what a record holds', () => {
     for (const reason of unobservedReasons) expect(broken({ status: 'not-observed', unobserved: { reason } })).toBeUndefined();
   });
 
-  it('says whose a thing is with words of closed lists, and keeps the engine’s own (R3.6, R3.7)', () => {
+  it('validates ownership and keeps the engine’s code (R3.6, R3.7)', () => {
     const ownership = { verdict: 'adoptable', by: 'label', markerOnObject: false, ownedBy: 'ops', adopt: true };
     const evidence = { tool: 'choudoufu', version: '1.2.0', command: 'live-plan -json', engineCode: 'UNOWNED' };
     expect(driftRecord({ ...fields, ...({ ownership, evidence } as object) })).toMatchObject({ ownership, evidence });
@@ -50,38 +50,38 @@ describe('what a record holds', () => {
     expect(broken({ ownership: { ...ownership, by: 'guess' } })).toBe('form');
   });
 
-  it('carries a field that this version does not know, at any place (R3.14)', () => {
+  it('preserves unknown fields at any level (R3.14)', () => {
     const later = { confidence: 0.5, evidence: { tool: 'x', region: 'eu' }, attributes: [{ path: 'a', why: 'rounded' }], status: 'drifted' };
     expect(driftRecord({ ...fields, ...(later as object) })).toMatchObject(later);
   });
 
-  it('leaves out a field that is there and undefined', () => {
+  it('omits undefined fields', () => {
     expect(driftRecord({ ...fields, ...({ resourceType: undefined } as object) })).not.toHaveProperty('resourceType');
   });
 });
 
-describe('what is refused', () => {
-  it.each(['in-sync', 'drifted', 'missing', 'unclaimed', 'undeclared', 'runtime'] as const)('a state read that says %s (R3.9)', (status) => {
+describe('driftRecord rejects', () => {
+  it.each(['in-sync', 'drifted', 'missing', 'unclaimed', 'undeclared', 'runtime'] as const)('a state read with status %s (R3.9)', (status) => {
     expect(broken({ read: 'state', status })).toBe('state-read');
   });
 
-  it('what was not observed without a reason, and a reason on what was (R3.5, R3.9)', () => {
+  it('not-observed without a reason, and a reason with another status (R3.5, R3.9)', () => {
     expect(broken({ status: 'not-observed' })).toBe('reason');
     expect(broken({ status: 'missing', unobserved })).toBe('observed');
     expect(broken({ status: 'not-observed', unobserved: { reason: 'because' } })).toBe('form');
   });
 
-  it('paths on what did not drift, and unread attributes where nobody knows whether it is there (R3.2, R3.20)', () => {
+  it('attributes or attributesUnobserved with the wrong status (R3.2, R3.20)', () => {
     expect(broken({ attributes: [] })).toBe('attributes');
     expect(broken({ status: 'missing', attributesUnobserved: unobserved })).toBe('presence');
     expect(broken({ attributesUnobserved: unobserved })).toBeUndefined();
   });
 
-  it('a path that stands twice', () => {
+  it('a duplicate path', () => {
     expect(broken({ status: 'drifted', attributes: [{ path: 'a' }, { path: 'a', after: 1 }] })).toBe('form');
   });
 
-  it('an instance on no node', () => {
+  it('an instance without a node', () => {
     expect(broken({ instanceOf: 'shop/root/aws_eip.pool' })).toBe('node');
     expect(broken({ node: 'shop/root/aws_eip.pool[0]', instanceOf: 'shop/root/aws_eip.pool' })).toBeUndefined();
   });
@@ -105,13 +105,13 @@ describe('what is refused', () => {
     expect(broken({ [name]: value })).toBe('form');
   });
 
-  it('values that nobody could write down: deeper than 64 levels, or no JSON', () => {
+  it('values that are not JSON or exceed 64 levels', () => {
     const deep = JSON.parse(`${'['.repeat(70)}${']'.repeat(70)}`);
     expect(broken({ status: 'drifted', attributes: [{ path: 'a', after: deep }] })).toBe('form');
     expect(broken({ status: 'drifted', attributes: [{ path: 'a', after: () => 1 }] })).toBe('form');
   });
 
-  it('whatever is no map at all, without another kind of error', () => {
+  it('input that is not a map', () => {
     for (const odd of [null, undefined, 7, 'record', [], [fields]]) expect(() => driftRecord(odd as never)).toThrow(DriftRecordError);
   });
 
@@ -130,7 +130,7 @@ describe('what is refused', () => {
   });
 });
 
-describe('what has the name of a secret (R3.9, R3.11, I1)', () => {
+describe('a sensitive attribute (R3.9, R3.11, I1)', () => {
   const drifted = (...attributes: object[]) =>
     driftRecord({ ...fields, status: 'drifted', attributes: attributes as never }).attributes?.map(({ path, ...rest }) => [path, rest]);
 
@@ -156,11 +156,11 @@ describe('what has the name of a secret (R3.9, R3.11, I1)', () => {
     expect(drifted({ path: 'config', before: after })).toEqual([['config', { sensitive: true }]]);
   });
 
-  it.each(['name', 'size', 'partition', 'keys', 'monkey', 'tags["team"]', 'compass', 'passengers'])('keeps what stands at %s', (path) => {
+  it.each(['name', 'size', 'partition', 'keys', 'monkey', 'tags["team"]', 'compass', 'passengers'])('is not assumed at %s', (path) => {
     expect(drifted({ path, before: 'a', after: 'b' })).toEqual([[path, { before: 'a', after: 'b' }]]);
   });
 
-  it('is not carried in a field that nobody knows', () => {
+  it('is also removed from unknown fields', () => {
     const later = { later: { db_password: 'CANARY', text: '{"token":"CANARY"}', size: 3 }, apiToken: 'CANARY' };
     expect(driftRecord({ ...fields, ...(later as object) })).toMatchObject({ later: { db_password: '(sensitive)', text: '(sensitive)', size: 3 } });
     expect(JSON.stringify(driftRecord({ ...fields, ...(later as object) }))).not.toContain('CANARY');

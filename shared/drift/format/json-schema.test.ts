@@ -5,9 +5,9 @@ import { driftRecord } from './drift-record.ts';
 import { driftJsonSchema } from './json-schema.ts';
 import { fieldOrder } from './validate-record.ts';
 
-/** The schema read back into a judge. It knows no `$id` of its own kind. */
+/** Zod cannot resolve a URN `$id`, so it is removed. */
 const { $id, ...rest } = driftJsonSchema();
-const judge = z.fromJSONSchema(rest as Parameters<typeof z.fromJSONSchema>[0]);
+const validator = z.fromJSONSchema(rest as Parameters<typeof z.fromJSONSchema>[0]);
 
 const record = driftRecord({
   member: 'shop',
@@ -28,26 +28,26 @@ const record = driftRecord({
 const document = driftDocument([record], '1.0.0');
 
 describe('the JSON Schema of the document (R3.13)', () => {
-  it('names the document it is of, and every field of a record', () => {
+  it('has the document’s id and lists every record field', () => {
     expect($id).toBe(driftSchemaId);
     const defined = (driftJsonSchema()['$defs'] as { record: { properties: object } }).record.properties;
     expect(Object.keys(defined)).toEqual(fieldOrder);
   });
 
-  it('takes what is written: a document, one with the head of a read, one with an error, one with fields of later', () => {
+  it('accepts plain, read, error and extended documents', () => {
     const error = { code: 'env-required', message: 'name one' };
     for (const one of [document, { ...document, contract: 1, member: 'shop' }, { ...driftDocument([]), error }, { ...document, later: [1] }])
-      expect(judge.safeParse(one).error?.issues).toBeUndefined();
+      expect(validator.safeParse(one).error?.issues).toBeUndefined();
   });
 
   it.each([
     ['another version', { ...document, drift: 'v2' }],
     ['a status left out of the counts', { ...document, counts: { drifted: 1 } }],
-    ['a status that is none', { ...document, records: [{ ...record, status: 'fine' }] }],
-    ['an engine that is none', { ...document, records: [{ ...record, engine: 'ansible' }] }],
+    ['an unknown status', { ...document, records: [{ ...record, status: 'fine' }] }],
+    ['an unknown engine', { ...document, records: [{ ...record, engine: 'ansible' }] }],
     ['a record without a node', { ...document, records: [{ ...record, node: undefined }] }],
-    ['a reason that is none', { ...document, records: [{ ...record, attributesUnobserved: { reason: 'because' } }] }],
+    ['an unknown reason', { ...document, records: [{ ...record, attributesUnobserved: { reason: 'because' } }] }],
   ])('refuses %s', (_, one) => {
-    expect(judge.safeParse(JSON.parse(JSON.stringify(one))).success).toBe(false);
+    expect(validator.safeParse(JSON.parse(JSON.stringify(one))).success).toBe(false);
   });
 });

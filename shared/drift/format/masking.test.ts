@@ -16,14 +16,14 @@ const fields: DriftFields = {
   status: 'drifted',
 };
 
-/** What is told of an attribute once something was marked. */
-function told(marked: unknown, attribute: object): object | undefined {
+/** Returns an attribute after masking. */
+function afterMasking(marked: unknown, attribute: object): object | undefined {
   const masking = createMasking();
   masking.mark(marked);
   return driftRecord(masking.mask({ ...fields, attributes: [attribute as never] })).attributes?.[0];
 }
 
-describe('what a tool marked is told nowhere (R3.9, I1)', () => {
+describe('a sensitive value is masked (R3.9, I1)', () => {
   it.each([
     ['as a whole', canary, canary],
     ['inside a text', canary, `before ${canary} after`],
@@ -37,25 +37,25 @@ describe('what a tool marked is told nowhere (R3.9, I1)', () => {
     ['as a number written as text', 5432, '5432'],
     ['as a text that is a number elsewhere', '123456', { pin: 123456 }],
   ])('%s', (_, marked, after) => {
-    expect(told(marked, { path: 'data', before: 1, after })).toEqual({ path: 'data', sensitive: true });
-    expect(told(marked, { path: 'data', before: after })).toEqual({ path: 'data', sensitive: true });
+    expect(afterMasking(marked, { path: 'data', before: 1, after })).toEqual({ path: 'data', sensitive: true });
+    expect(afterMasking(marked, { path: 'data', before: after })).toEqual({ path: 'data', sensitive: true });
   });
 
-  it.each(spellingsOf(canary))('spelt as %s', (spelling) => {
-    expect(told(canary, { path: 'data', after: `a ${spelling} b` })).toEqual({ path: 'data', sensitive: true });
+  it.each(spellingsOf(canary))('when encoded as %s', (spelling) => {
+    expect(afterMasking(canary, { path: 'data', after: `a ${spelling} b` })).toEqual({ path: 'data', sensitive: true });
   });
 
-  it('and what was not marked is', () => {
-    expect(told([canary, true, null, ''], { path: 'enabled', before: true, after: null })).toEqual({ path: 'enabled', before: true, after: null });
-    expect(told(canary, { path: 'size', before: 'small', after: 'large' })).toEqual({ path: 'size', before: 'small', after: 'large' });
+  it('while other values are kept', () => {
+    expect(afterMasking([canary, true, null, ''], { path: 'enabled', before: true, after: null })).toEqual({ path: 'enabled', before: true, after: null });
+    expect(afterMasking(canary, { path: 'size', before: 'small', after: 'large' })).toEqual({ path: 'size', before: 'small', after: 'large' });
   });
 });
 
-describe('everything else of a record', () => {
+describe('masking a record', () => {
   const masking = createMasking();
   masking.mark(JSON.stringify({ token: canary, name: 'service', id: 'ab' }));
 
-  it('has no marked value in it either, in whatever field (I1) [SEC-53]', () => {
+  it('covers every field (I1) [SEC-53]', () => {
     const record = driftRecord(
       masking.mask({
         ...fields,
@@ -77,11 +77,11 @@ describe('everything else of a record', () => {
     expect(masking.maskText(`no such object: ${canary}`)).toBe('no such object: [REDACTED]');
   });
 
-  it('keeps names of plain words and short ones, so that an address is the same in every read', () => {
+  it('keeps plain and short names, so that addresses stay stable', () => {
     expect(masking.mask({ ...fields, address: 'restapi_object.service["ab"]' }).address).toBe('restapi_object.service["ab"]');
   });
 
-  it('leaves two addresses two, and one address one', () => {
+  it('keeps distinct addresses distinct and equal ones equal', () => {
     const two = createMasking();
     two.mark([`${canary}1`, `${canary}2`]);
     const masked = [`a["${canary}1"]`, `a["${canary}2"]`, `a["${canary}1"]`].map((address) => two.mask({ ...fields, address }).address);
@@ -90,11 +90,11 @@ describe('everything else of a record', () => {
   });
 });
 
-describe('more than can be looked for', () => {
+describe('everything except plain names is redacted', () => {
   const masking = createMasking();
   masking.mark(Array.from({ length: 20_000 }, (_, index) => `CANARY-${index}`));
 
-  it('leaves nothing told but plain names: rather nothing than too much', () => {
+  it('when the secrets exceed the budget', () => {
     const masked = driftRecord(
       masking.mask({
         ...fields,
@@ -109,14 +109,14 @@ describe('more than can be looked for', () => {
     expect(masking.maskText('CANARY-19996')).toBe('[REDACTED]');
   });
 
-  it('so does a value nested beyond what anybody follows', () => {
+  it('when a secret is nested too deeply', () => {
     const deep = createMasking();
     deep.mark(JSON.parse(`${'['.repeat(80)}"CANARY-deep"${']'.repeat(80)}`));
     expect(deep.mask({ ...fields, attributes: [{ path: 'x', after: 'CANARY-deep' }] }).attributes).toEqual([{ path: 'x', sensitive: true }]);
   });
 });
 
-it('no leaf of four characters or more of whatever was marked is in a value or a text of a record (I1)', () => {
+it('no sensitive leaf of four or more characters survives in a record (I1)', () => {
   const leaf = fc.string({ minLength: 4, maxLength: 24, unit: 'grapheme' }).filter((text) => text.trim().length >= 4);
   const marked = fc.oneof(leaf, fc.array(leaf, { maxLength: 3 }), fc.dictionary(fc.constantFrom('a', 'b'), leaf, { maxKeys: 2 }));
   const wrapped = fc.constantFrom<(text: string) => unknown>(
@@ -143,7 +143,7 @@ it('no leaf of four characters or more of whatever was marked is in a value or a
           }),
         );
         expect(record.attributes).toEqual([{ path: 'data', sensitive: true }]);
-        expect([record.attributesUnobserved?.detail, record.evidence?.command].filter((told) => told?.includes(one))).toEqual([]);
+        expect([record.attributesUnobserved?.detail, record.evidence?.command].filter((afterMasking) => afterMasking?.includes(one))).toEqual([]);
       }
     }),
     { numRuns: 150 },

@@ -24,19 +24,19 @@ describe('the node of an address (R3.17)', () => {
   });
 
   it.each(['', '.', 'a..b', 'aws_eip.pool[', 'aws_eip.pool[0]x', 'aws_eip[0].pool', 'module.app[0]', 'module[0].app.b.c', 'a.b[0]['])(
-    'is none for what is no address of a resource: %s',
+    'is null for an invalid address: %s',
     (address) => {
       expect(at(address)).toEqual({ node: null });
     },
   );
 
-  it('is none where the graph does not hold the block', () => {
+  it('is null if the graph lacks the block', () => {
     const graph = { root: 'shop', has: (node: string) => node === 'shop/shop/aws_eip.pool' };
     expect(at('aws_eip.pool[0]', graph)).toEqual({ node: 'shop/shop/aws_eip.pool[0]', instanceOf: 'shop/shop/aws_eip.pool' });
     expect(at('aws_eip.other[0]', graph)).toEqual({ node: null });
   });
 
-  it('of a resource of ours is an instance of its line, whatever its key holds', () => {
+  it('is an instance of its line for any resource key', () => {
     const address = resourceAddress('web-env', 'env:preview:feat/"x"]:NAME');
     expect(graphPositionOf(address)).toEqual({ node: address, instanceOf: 'web-env' });
     expect(nodeOf({ member: 'shop', address: 'web-env' }, anyGraph)).toEqual({ node: 'shop/web-env' });
@@ -56,7 +56,7 @@ describe('the node of a URN (R3.17)', () => {
     expect(at(address)).toEqual({ node });
   });
 
-  it('is told apart into stack, project, type and name', () => {
+  it('is parsed into stack, project, type and name', () => {
     expect(urnParts('urn:pulumi:org/dev.eu::shop::a:b:C$d:e:F::x::y')).toEqual({
       stack: 'org/dev.eu',
       project: 'shop',
@@ -67,7 +67,7 @@ describe('the node of a URN (R3.17)', () => {
   });
 });
 
-it('fills in every record, and takes out what it said before', () => {
+it('mapDriftToGraph replaces the node of every record', () => {
   const record = driftRecord({
     member: 'shop',
     engine: 'tofu',

@@ -17,7 +17,7 @@ const record = (node: string | null, status: Status, instanceOf?: string) =>
   });
 
 describe('the roll-up by block (R3.18)', () => {
-  it('says of every two statuses the one that stands first in its order, and the order holds every status once', () => {
+  it('ranks every status once and picks the higher of any two', () => {
     expect([...rollUpOrder].sort()).toEqual([...statuses].sort());
     expect(rollUpOrder).toEqual(['not-observed', 'drifted', 'missing', 'unclaimed', 'undeclared', 'pending', 'in-sync', 'recorded', 'runtime']);
     for (const [first, a] of rollUpOrder.entries()) {
@@ -25,7 +25,7 @@ describe('the roll-up by block (R3.18)', () => {
     }
   });
 
-  it('groups instances under their block, leaves single resources alone, and keeps what stands on no node together', () => {
+  it('groups instances by block, and records without a node together', () => {
     const blocks = rollUpByBlock([
       record('shop/root/aws_eip.pool[0]', 'in-sync', 'shop/root/aws_eip.pool'),
       record('shop/root/aws_vpc.one', 'recorded'),

@@ -53,8 +53,8 @@ const everything: readonly ShowPattern[] = [
 
 const modes = [{ show: [] }, { show: everything }, { show: [], key }, { show: everything, key }] as const;
 
-/** All that may ever be written of an input: the document, the stream, what is said beside it; or the refusal. */
-function told(input: Uint8Array, mode: (typeof modes)[number]): string[] {
+/** Returns every output derived from an input: document, stream and notes, or the error. */
+function outputsOf(input: Uint8Array, mode: (typeof modes)[number]): string[] {
   try {
     const { reading, kind } = read(input, mode);
     return [JSON.stringify(driftDocument(reading.records)), ...reading.records.map((record) => encodeDriftLine(driftLine(record))), ...reading.notes, kind];
@@ -63,29 +63,29 @@ function told(input: Uint8Array, mode: (typeof modes)[number]): string[] {
   }
 }
 
-describe('nothing that is secret comes out (I1, R2.15, R3.9)', () => {
-  it.each(all)('of %s, in any mode and any spelling [SEC-22]', (path) => {
+describe('no secret leaks (I1, R2.15, R3.9)', () => {
+  it.each(all)('from %s, in any mode or encoding [SEC-22]', (path) => {
     const bytes = recording(path);
     const search = openSearch();
     for (const value of new Set(bytes.toString().match(/CANARY-[A-Za-z0-9-]+/g) ?? [])) search.learn(value, value);
-    for (const mode of modes) expect(search.look(path, told(bytes, mode))).toEqual([]);
+    for (const mode of modes) expect(search.look(path, outputsOf(bytes, mode))).toEqual([]);
   });
 
-  it('shows what the list names and nobody marks, so that the search is no search of nothing', () => {
-    const shown = told(recording('terraform-drift/plan-drift.json'), { show: everything }).join('');
+  it('while listed, non-sensitive values are shown', () => {
+    const shown = outputsOf(recording('terraform-drift/plan-drift.json'), { show: everything }).join('');
     expect(shown).toContain('edited-by-hand');
-    expect(told(recording('terraform-drift/plan-drift.json'), { show: [], key }).join('')).not.toContain('edited-by-hand');
-    expect(told(recording('pulumi/refresh-drift.ndjson'), { show: everything }).join('')).toContain('edited-by-hand');
+    expect(outputsOf(recording('terraform-drift/plan-drift.json'), { show: [], key }).join('')).not.toContain('edited-by-hand');
+    expect(outputsOf(recording('pulumi/refresh-drift.ndjson'), { show: everything }).join('')).toContain('edited-by-hand');
   });
 });
 
-/** Where a tool writes values: the marks, the names and the addresses beside them stay what they are. */
+/** Fields that hold attribute values. */
 const holders = new Set(['before', 'after', 'values', 'value', 'outputs', 'inputs', 'config', 'default', 'constant_value', 'message', 'importing', 'id']);
 
 function planted(value: Json, plant: () => string, within = false): Json {
   if (isList(value)) return value.map((item) => planted(item, plant, within));
   if (isMap(value)) {
-    // `values` of a state's root holds modules and `value` of a change holds its sides: only the leaves below an attribute are planted.
+    // A state's root `values` holds modules, so only leaves below an attribute get a canary.
     const inside = (name: string) => within || (holders.has(name) && !(isMap(value[name]) && 'root_module' in value[name]));
     return Object.fromEntries(Object.entries(value).map(([name, held]) => [name, planted(held, plant, inside(name))]));
   }
@@ -94,7 +94,7 @@ function planted(value: Json, plant: () => string, within = false): Json {
 
 const documents = all.filter((path) => path.endsWith('.json') && path !== 'pulumi/up.json');
 
-describe('a canary in every place of an attribute', () => {
+describe('a canary in every attribute', () => {
   it.each(documents)('%s', (path) => {
     const search = openSearch();
     let count = 0;
@@ -104,11 +104,11 @@ describe('a canary in every place of an attribute', () => {
     });
     search.learn('planted', 'CANARY-planted-');
     expect(count).toBeGreaterThan(0);
-    expect(search.look(path, told(bytesOf(document as object), { show: [] }))).toEqual([]);
-    expect(search.look(path, told(bytesOf(document as object), { show: [], key }))).toEqual([]);
+    expect(search.look(path, outputsOf(bytesOf(document as object), { show: [] }))).toEqual([]);
+    expect(search.look(path, outputsOf(bytesOf(document as object), { show: [], key }))).toEqual([]);
   });
 
-  it.each(canaries.filter(({ isWord }) => isWord !== true))('$name, marked once, in no other place of the same document', ({ value }) => {
+  it.each(canaries.filter(({ isWord }) => isWord !== true))('$name is masked everywhere once it is marked in one place', ({ value }) => {
     const search = openSearch();
     search.learn('it', value);
     const change = (before: object, after: object, before_sensitive: object, after_sensitive: object) => ({
@@ -122,13 +122,13 @@ describe('a canary in every place of an attribute', () => {
     const document = {
       format_version: '1.2',
       resource_drift: [
-        // As the tool does: `output` repeats `input`, and the mark stands at `input` alone.
+        // As in Terraform, `output` repeats `input`, but only `input` is marked.
         row(
           'tenant',
           change({ input: { note: value }, output: { note: 'was' } }, { input: { note: 'is' }, output: { note: value } }, { input: { note: true } }, {}),
         ),
         row('other', change({ input: `around ${value} it`, output: 'x' }, { input: 'y', output: [value] }, {}, {})),
-        // A name keeps what is short: names come from sources that people read (masking.ts).
+        // Short values are not masked in names (see masking.ts).
         ...(value.length < 8 ? [] : [row('keys', change({ input: {} }, { input: { [value]: 1, plain: 1 } }, {}, {}))]),
       ],
     };
@@ -136,7 +136,7 @@ describe('a canary in every place of an attribute', () => {
       { type: 'terraform_data', way: ['input'] },
       { type: 'terraform_data', way: ['output'] },
     ];
-    const output = told(bytesOf(document), { show, key } as (typeof modes)[number]);
+    const output = outputsOf(bytesOf(document), { show, key } as (typeof modes)[number]);
     expect(search.look('output', output)).toEqual([]);
     expect(output.join('')).toContain('"path":"output.note"');
   });
@@ -158,7 +158,7 @@ describe('a canary in every place of an attribute', () => {
     ]);
   });
 
-  it('is in no instance key either, and two keys that carried one stay two', () => {
+  it('is masked in instance keys, which stay distinct', () => {
     const secrets = ['CANARY-key-one-77aa', 'CANARY-key-two-88bb'];
     const row = (key: string) => ({
       address: `module.m["${key}"].x.y["${key}"]`,
@@ -175,7 +175,7 @@ describe('a canary in every place of an attribute', () => {
     expect(driftDocument(records).counts.missing).toBe(2);
   });
 
-  it('knows the variables that the configuration calls sensitive, and their defaults', () => {
+  it('is masked in sensitive variables and their defaults', () => {
     const change = {
       actions: ['update'],
       before: { a: 'CANARY-of-a-variable', b: 'x' },
@@ -199,7 +199,7 @@ describe('a canary in every place of an attribute', () => {
     ]);
   });
 
-  it('tells by fingerprints that a value that is not shown changed again, and nothing else of it', () => {
+  it('reveals only by fingerprint that a hidden value changed', () => {
     const attributesWith = (after: string) => {
       const change = { actions: ['update'], before: { note: 'a' }, after: { note: after }, before_sensitive: {}, after_sensitive: {} };
       return read({ format_version: '1.2', resource_drift: [{ address: 'x.y', mode: 'managed', type: 'x', change }] }, { key }).reading.records[0]

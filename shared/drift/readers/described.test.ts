@@ -4,9 +4,7 @@ import { driftLine, driftSettle, driftStart, encodeDriftLine } from '../format/s
 import { readPlungeResource } from './plunge-stream.ts';
 import { bytesOf, context, line, lines, read } from './reader.fixture.ts';
 
-/**
- * Readers from description: of these tools there is no recording. The examples are made by hand in the field names that the tools publish.
- */
+/** These tools have no recordings. The examples follow their documented field names. */
 const bound = (addr: string, source: string, type = addr.split('.')[0]) => ({ addr, type, identity: `id-of-${addr}`, source });
 const omitted = (addr: string, reason: string) => ({ addr, reason, detail: 'CANARY-detail-of-an-omission' });
 const livePlan = (more: object = {}) => ({
@@ -25,7 +23,7 @@ describe('choudoufu live-plan (R3.19)', () => {
     ['nothing at all', {}, []],
     ['no lists, as Go writes them', { bound: null, omissions: null, unowned: null }, []],
     [
-      'what is bound, however it was found',
+      'bound resources from every source',
       {
         bound: [
           bound('aws_vpc.main', 'marker'),
@@ -37,7 +35,7 @@ describe('choudoufu live-plan (R3.19)', () => {
       ['in-sync aws_eip.pool[1]', 'in-sync aws_eip.x', 'in-sync aws_s3_bucket.logs["a.b"]', 'in-sync aws_vpc.main'],
     ],
     [
-      'what is there and not ours, told by omission and by row',
+      'unowned resources, with an omission and a row',
       {
         omissions: [omitted('aws_log.free', 'UNOWNED'), omitted('aws_log.held', 'UNOWNED')],
         unowned: [
@@ -48,7 +46,7 @@ describe('choudoufu live-plan (R3.19)', () => {
       ['unclaimed aws_log.free', 'unclaimed aws_log.held'],
     ],
     [
-      'what is not there, and what could not be told',
+      'absent and unreadable resources',
       {
         omissions: [
           omitted('aws_a.absent', 'ABSENT'),
@@ -67,12 +65,12 @@ describe('choudoufu live-plan (R3.19)', () => {
       ],
     ],
     [
-      'what matches by its content alone',
+      'resources matched only by content',
       { omissions: [omitted('aws_vpc.main', 'NEEDS_DISCOVERY')], adoptable: [{ addr: 'aws_vpc.main', type: 'aws_vpc', identity: 'vpc-1', matched: [] }] },
       ['unclaimed aws_vpc.main'],
     ],
     [
-      'what nobody declares, and what a controller holds',
+      'undeclared and controller-held resources',
       {
         foreign: [{ type: 'aws_s3_bucket', identity: 'somebody-elses' }],
         controller_held: [
@@ -89,7 +87,7 @@ describe('choudoufu live-plan (R3.19)', () => {
     expect(JSON.stringify(output)).not.toContain('CANARY');
   });
 
-  it('keeps whose it is, by what that is known, and the engine’s own word (R3.6, R3.7)', () => {
+  it('keeps ownership, its source and the engine’s code (R3.6, R3.7)', () => {
     const unowned = [
       { addr: 'aws_log.free', type: 'aws_log', identity: '/free', adopt_tofu_estate: 'shop-production' },
       { addr: 'aws_log.held', type: 'aws_log', identity: '/held', tofu_estate: 'other' },
@@ -106,19 +104,19 @@ describe('choudoufu live-plan (R3.19)', () => {
     expect(records.find(({ address }) => address === 'aws_log.odd')?.evidence).toMatchObject({ tool: 'choudoufu', version: '0.15.0', engineCode: 'UNOWNED' });
   });
 
-  it('R3.21: an UNOWNED omission without a row of what holds it was not observed', () => {
+  it('reports an UNOWNED omission without an owner as not-observed (R3.21)', () => {
     const [record] = read(livePlan({ omissions: [omitted('aws_log.lost', 'UNOWNED')] })).reading.records;
     expect(record).toMatchObject({ status: 'not-observed', unobserved: { reason: 'read-failed' }, evidence: { engineCode: 'UNOWNED' } });
   });
 
   it.each([
-    ['a section that is missing', { bound: undefined, omissions: [] }, 'no kind that a reader knows'],
+    ['a section that is missing', { bound: undefined, omissions: [] }, 'unknown JSON document format'],
     ['two rows of one address', { bound: [bound('aws_vpc.main', 'marker'), bound('aws_vpc.main', 'record')] }, '/bound/1'],
     ['an instance that is bound and left out', { bound: [bound('aws_vpc.main', 'marker')], omissions: [omitted('aws_vpc.main', 'ABSENT')] }, '/omissions/0'],
-    ['a source that nobody knows', { bound: [bound('aws_vpc.main', 'guessed')] }, '/bound/0/source'],
-    ['what is no address', { bound: [bound('aws_vpc.main[', 'marker')] }, '/bound/0/addr'],
+    ['an unknown source', { bound: [bound('aws_vpc.main', 'guessed')] }, '/bound/0/source'],
+    ['an invalid address', { bound: [bound('aws_vpc.main[', 'marker')] }, '/bound/0/addr'],
     ['a reason that is a sentence', { omissions: [omitted('aws_vpc.main', 'CANARY because of it')] }, '/omissions/0/reason'],
-  ])('refuses %s, with its place', (_, more, where) => {
+  ])('rejects %s with its position', (_, more, where) => {
     const refused = () => read(JSON.parse(JSON.stringify(livePlan(more))) as object);
     expect(refused).toThrow(where);
     expect(refused).not.toThrow('CANARY');
@@ -149,12 +147,12 @@ const listing = (more: object = {}) => ({
 describe('choudoufu live-ls (R3.19)', () => {
   it.each([
     ['nothing', {}, []],
-    ['what is declared, of which a listing says nothing more', { items: [item('aws_s3_bucket.a', true)] }, []],
-    ['what is not declared', { items: [item('aws_s3_bucket.a', true), item('aws_s3_bucket.old[0]', false)] }, ['undeclared aws_s3_bucket.old[0]']],
-    ['what carries no address', { items: [item('', false)] }, ['undeclared aws_s3_bucket["arn:aws:x:::"]']],
-    ['what a controller holds', { items: [item('', false, { held_by: 'Helm release' })] }, ['runtime aws_s3_bucket["arn:aws:x:::"]']],
+    ['declared resources, which get no record', { items: [item('aws_s3_bucket.a', true)] }, []],
+    ['undeclared resources', { items: [item('aws_s3_bucket.a', true), item('aws_s3_bucket.old[0]', false)] }, ['undeclared aws_s3_bucket.old[0]']],
+    ['resources without an address', { items: [item('', false)] }, ['undeclared aws_s3_bucket["arn:aws:x:::"]']],
+    ['controller-held resources', { items: [item('', false, { held_by: 'Helm release' })] }, ['runtime aws_s3_bucket["arn:aws:x:::"]']],
     [
-      'what it cannot see',
+      'gaps',
       { gaps: [gap('aws_rule.https', 'declaration-carried'), gap('aws_rule.ssh', 'record')] },
       ['not-observed aws_rule.https (cannot-read)', 'not-observed aws_rule.ssh (cannot-read)'],
     ],
@@ -165,7 +163,7 @@ describe('choudoufu live-ls (R3.19)', () => {
     expect(JSON.stringify(output)).not.toContain('CANARY');
   });
 
-  it('beside a live plan keeps the answers of the plan, and asks for the gaps that are left', () => {
+  it('prefers a live plan’s findings and reports the remaining gaps', () => {
     const plan = livePlan({ bound: [bound('aws_s3_bucket.a', 'marker')], omissions: [omitted('aws_rule.https', 'ABSENT')] });
     const list = listing({
       items: [item('aws_s3_bucket.a', true), item('aws_s3_bucket.old', false)],
@@ -176,16 +174,16 @@ describe('choudoufu live-ls (R3.19)', () => {
     expect(lines(read(list, { beside: bytesOf(plan) }))).toEqual(expected);
   });
 
-  it('says nothing of what is undeclared when it was not told what is declared', () => {
+  it('cannot report undeclared resources without the configuration', () => {
     expect(() => read(listing({ config_dir: undefined, items: [item('aws_s3_bucket.a', false)] }))).toThrow('/config_dir');
   });
 
-  it('notes that it was not compared with what is declared', () => {
+  it('notes when it was not compared with the configuration', () => {
     expect(read(listing({ gaps_skipped: 'CANARY-why' })).reading.notes).toEqual([expect.not.stringContaining('CANARY')]);
   });
 });
 
-describe('choudoufu live-plan with a plan beside it (R3.19)', () => {
+describe('choudoufu live-plan combined with a plan (R3.19)', () => {
   const change = (address: string, actions: readonly string[], before: object | null, after: object | null, more: object = {}) => ({
     address,
     mode: 'managed',
@@ -208,7 +206,7 @@ describe('choudoufu live-plan with a plan beside it (R3.19)', () => {
     ],
   });
 
-  it('is drift where the plan would change what is bound, and nowhere else', () => {
+  it('reports drift only for bound resources that the plan changes', () => {
     const output = read(live, { beside, show: [{ type: 'aws_vpc', way: ['cidr'] }] });
     expect(lines(output)).toEqual([
       'drifted aws_vpc.b cidr secret!',
@@ -223,8 +221,8 @@ describe('choudoufu live-plan with a plan beside it (R3.19)', () => {
     expect(JSON.stringify(output)).not.toContain('CANARY');
   });
 
-  it('takes no other two documents together', () => {
-    expect(() => read(live, { beside: bytesOf(live) })).toThrow('nothing reads');
+  it('rejects other pairs of documents', () => {
+    expect(() => read(live, { beside: bytesOf(live) })).toThrow('cannot be combined');
   });
 });
 
@@ -257,25 +255,25 @@ const drift = (name: string, ...paths: readonly string[]) => ({
 describe('chant lifecycle diff --live (R3.19)', () => {
   it.each([
     ['no lexicon', { environment: 'production', lexicons: {} }, []],
-    ['what is as it was, and what is new', lexicon({ unchanged: ['site'], newlyObserved: ['logs'] }), ['in-sync logs', 'in-sync site']],
+    ['unchanged and new resources', lexicon({ unchanged: ['site'], newlyObserved: ['logs'] }), ['in-sync logs', 'in-sync site']],
     [
-      'what changed since the snapshot',
+      'changes since the snapshot',
       lexicon({ driftedSinceSnapshot: [drift('site', 'status', 'attributes.tags["a.b"]')] }),
       ['drifted site attributes.tags["a.b"] status'],
     ],
     [
-      'what is gone, and what was never there',
+      'deleted and never created resources',
       lexicon({ missing: ['never', 'gone'], disappeared: ['gone'] }),
       // A declared entity that was in the snapshot is in both lists.
       ['missing gone', 'pending never'],
     ],
     [
-      'what nobody declares, and what a declared thing runs',
+      'orphans and runtime children',
       lexicon({ orphan: ['stray'], unchanged: ['stray'], runtimeChildren: [{ name: 'pod-1', type: 'Pod', owner: 'web' }] }),
       ['runtime pod-1', 'undeclared stray'],
     ],
     [
-      'what could not be looked at',
+      'unobserved resources',
       lexicon({
         unobserved: [
           { name: 'a', reason: 'no-reader', detail: 'CANARY-why' },
@@ -286,7 +284,7 @@ describe('chant lifecycle diff --live (R3.19)', () => {
       ['not-observed a (cannot-read)', 'not-observed b (read-failed)', 'not-observed c (filtered)'],
     ],
     [
-      'artifacts alone, which nobody declares',
+      'only undeclared artifacts',
       { environment: 'production', lexicons: { helm: { artifacts: { added: [], removed: [], changed: [], unchanged: ['x'] } } } },
       [],
     ],
@@ -304,7 +302,7 @@ describe('chant lifecycle diff --live (R3.19)', () => {
   });
 });
 
-describe('the deep read over it (R3.20)', () => {
+describe('chant’s deep read (R3.20)', () => {
   const deep = (more: object) => ({ deep: { drifted: [], accepted: [], unchanged: [], unobserved: [], undeclaredEntities: [], ...more } });
   const property = (path: string, kind: string) => ({ path, kind, declared: 'CANARY-declared', live: 'CANARY-live' });
   const entity = (name: string, ...changes: readonly object[]) => ({ name, type: 'AWS::S3::Bucket', changes });
@@ -315,16 +313,16 @@ describe('the deep read over it (R3.20)', () => {
       deep({ drifted: [entity('site', property('Tags[0].Value', 'changed'), property('Acl', 'absent'))] }),
       ['drifted site Acl Tags[0].Value'],
     ],
-    ['one that nobody declared is none', deep({ drifted: [entity('site', property('Arn', 'undeclared'))] }), ['in-sync site']],
+    ['an undeclared property is not drift', deep({ drifted: [entity('site', property('Arn', 'undeclared'))] }), ['in-sync site']],
     ['a hole leaves the status alone', deep({ unobserved: [{ name: 'site', reason: 'no-reader' }] }), ['in-sync site [cannot-read]']],
-    ['what was accepted is none', deep({ accepted: [entity('site', property('Acl', 'changed'))] }), ['in-sync site']],
+    ['an accepted difference is not drift', deep({ accepted: [entity('site', property('Acl', 'changed'))] }), ['in-sync site']],
   ])('%s', (_, more, expected) => {
     const output = read(lexicon({ unchanged: ['site'] }, more));
     expect(lines(output)).toEqual(expected);
     expect(JSON.stringify(output)).not.toContain('CANARY');
   });
 
-  it('does not bring back what is gone, and makes a record of what the thin read does not know', () => {
+  it('keeps missing resources missing and adds new ones', () => {
     const more = deep({
       drifted: [entity('gone', property('Acl', 'changed'))],
       unobserved: [
@@ -351,12 +349,12 @@ describe('chant components status (R3.19)', () => {
     ['not as it was released', [row('web', 'drifted', { live: true })], ['drifted web [cannot-read]']],
     ['gone', [row('web', 'stale', { live: false })], ['missing web']],
     [
-      'there without a release, and not there either',
+      'unrecorded components, live or not',
       [row('web', 'unrecorded', { live: true }), row('api', 'unrecorded', { live: false })],
       ['drifted web [cannot-read]', 'pending api'],
     ],
     [
-      'unknown, because it could not be read or nobody asked',
+      'unreadable or filtered components',
       [row('web', 'unknown', { unobserved: { reason: 'no-reader', detail: 'CANARY' } }), row('api', 'unknown')],
       ['not-observed api (filtered)', 'not-observed web (cannot-read)'],
     ],
@@ -368,7 +366,7 @@ describe('chant components status (R3.19)', () => {
   });
 
   it.each([
-    ['a verdict that nobody knows', [row('web', 'fine')], '/rows/0/reconciliation'],
+    ['an unknown verdict', [row('web', 'fine')], '/rows/0/reconciliation'],
     ['a component twice', [row('web', 'reconciled'), row('web', 'stale')], '/rows/1'],
     ['a row without a name', [{ reconciliation: 'stale' }], '/rows/0/component'],
   ])('refuses %s', (_, rows, where) => {
@@ -407,7 +405,7 @@ describe('plunge’s stream (R3.19, R3.25)', () => {
     ['nothing', stream(), []],
     ['as it is', whole, ['drifted aws:s3/bucket:Bucket::b acl password!', 'in-sync aws:s3/bucket:Bucket::a', 'missing aws:s3/bucket:Bucket::c']],
     [
-      'one that was cut',
+      'a truncated stream',
       whole.split('\n').slice(0, 2).join('\n'),
       ['in-sync aws:s3/bucket:Bucket::a', 'not-observed aws:s3/bucket:Bucket::b (not-reached)', 'not-observed aws:s3/bucket:Bucket::c (not-reached)'],
     ],
@@ -423,11 +421,11 @@ describe('plunge’s stream (R3.19, R3.25)', () => {
     expect(JSON.stringify(output)).not.toContain('CANARY');
   });
 
-  it('gets our member, and its place by the rule of URNs', () => {
+  it('sets the member and the graph node', () => {
     expect(read(whole).reading.records[0]).toMatchObject({ member: 'shop', node: 'shop/aws:s3/bucket:Bucket::a', evidence: { engineCode: 'update' } });
   });
 
-  it('shows a value where the list says so', () => {
+  it('shows listed values', () => {
     const [, b] = read(whole, { show: [{ type: 'aws:s3/bucket:Bucket', way: ['acl'] }] }).reading.records;
     expect(b?.attributes?.[0]).toEqual({ path: 'acl', before: 'CANARY-before', after: 'CANARY-after' });
   });
@@ -435,16 +433,16 @@ describe('plunge’s stream (R3.19, R3.25)', () => {
   it.each([
     ['its record', whole, 'in-sync'],
     ['not reached, of a stream that does not speak of it', stream(), 'not-reached'],
-    ['its record, of one that is cut behind it', `${whole}{"type":"dri`, 'in-sync'],
+    ['its record, if truncated afterwards', `${whole}{"type":"dri`, 'in-sync'],
     ['a read that failed, of one that does not decode', `${whole}what\n`, 'read-failed'],
     ['a read that failed, of no stream at all', 'error: CANARY', 'read-failed'],
-  ])('R3.22: of one URN: %s', (_, text, expected) => {
+  ])('reads one URN: %s (R3.22)', (_, text, expected) => {
     expect(line(readPlungeResource(bytesOf(text), urn('a'), context))).toContain(expected);
   });
 
   it.each([
-    ['a line that is none', whole.replace('\n', '\n[]\n'), 'on line 2'],
-    ['another engine’s', whole.replaceAll('"plunge"', '"pulumi"'), 'another engine'],
+    ['an invalid line', whole.replace('\n', '\n[]\n'), 'on line 2'],
+    ['another engine’s', whole.replaceAll('"plunge"', '"pulumi"'), 'an engine other than plunge'],
     ['lines of something else', '{"a":1}\n{"a":2}\n', 'on line 1'],
   ])('refuses %s', (_, text, where) => {
     expect(() => read(text)).toThrow(where);

@@ -12,10 +12,10 @@ const folder = new URL('../../../test/recordings/', import.meta.url);
 const all = readdirSync(folder, { recursive: true, encoding: 'utf8' })
   .filter((path) => /\.(?:json|ndjson)$/.test(path))
   .sort();
-/** One of each kind, where each variant is tried at every place. */
+/** One recording of each kind, mutated at every position. */
 const oneOfEach = ['terraform-drift/plan-drift.json', 'terraform/state.json', 'pulumi/refresh-drift.json', 'pulumi/refresh-drift.ndjson'];
 
-/** The kinds that there is no recording of, each with a row of every section. */
+/** Examples of the kinds without a recording, with a row in every section. */
 const described: Readonly<Record<string, Json>> = {
   'a choudoufu live plan': {
     estate: 'shop',
@@ -63,7 +63,7 @@ const described: Readonly<Record<string, Json>> = {
   },
 };
 
-/** A refusal that says where, and repeats nothing; or records. Never another error. */
+/** Expects records, or a rejection with a position and no content. */
 function outcome(input: Uint8Array): 'read' | 'refused' {
   try {
     read(input);
@@ -75,7 +75,7 @@ function outcome(input: Uint8Array): 'read' | 'refused' {
   }
 }
 
-/** The places of a document, so many of them, spread over it. */
+/** Lists the paths in a document. */
 function placesOf(value: Json, way: readonly (string | number)[] = []): (readonly (string | number)[])[] {
   const inside = isList(value)
     ? value.flatMap((item, index) => placesOf(item, [...way, index]))
@@ -92,7 +92,7 @@ function withAt(value: Json, way: readonly (string | number)[], change: (held: J
   return Object.fromEntries(Object.entries(value as JsonMap).map(([name, held]) => [name, name === step ? withAt(held, rest, change) : held]));
 }
 
-/** What is put in the place of something: every kind of JSON, and what a mistaken tool would write. */
+/** Replacement values of every JSON type, plus edge cases. */
 const swaps: readonly unknown[] = [null, true, 0, -1, 2 ** 53, 1.5, '', 'CANARY-swapped', '\0', '__proto__', [], [null], {}, { a: { b: [] } }];
 
 const documentOf = (path: string): Json =>
@@ -106,17 +106,17 @@ const documentOf = (path: string): Json =>
 const written = (path: string, document: unknown): Uint8Array =>
   bytesOf(path.endsWith('.ndjson') && Array.isArray(document) ? document.map((event) => JSON.stringify(event)).join('\n') : (JSON.stringify(document) ?? ''));
 
-describe('a malformed variant of a recording is refused or read rightly, and nothing else happens', () => {
-  it.each(all)('%s, cut anywhere', (path) => {
+describe('a malformed recording is read correctly or rejected', () => {
+  it.each(all)('%s, truncated anywhere', (path) => {
     const bytes = recording(path);
     for (let at = 0; at < bytes.length; at += Math.max(1, Math.floor(bytes.length / 24))) {
-      // Half a document is none, and half a stream has no summary; what follows the summary says nothing.
+      // Truncation is only harmless after a stream's summary.
       const found = outcome(bytes.subarray(0, at));
       if (!/^\s*$|^[^\n]*"cancelEvent"[^\n]*\s*$/.test(bytes.subarray(at).toString())) expect(found).toBe('refused');
     }
   });
 
-  it.each(oneOfEach)('%s, with something else in any place', (path) => {
+  it.each(oneOfEach)('%s, with any value replaced', (path) => {
     const document = documentOf(path);
     const places = placesOf(document);
     fc.assert(
@@ -144,7 +144,7 @@ describe('a malformed variant of a recording is refused or read rightly, and not
     );
   });
 
-  it.each(oneOfEach)('%s, with bytes that are no text', (path) => {
+  it.each(oneOfEach)('%s, with invalid UTF-8', (path) => {
     const bytes = recording(path);
     fc.assert(
       fc.property(fc.nat(bytes.length - 1), fc.constantFrom(0xff, 0xc0, 0x80, 0x00, 0x1f), (at, byte) => {
@@ -156,21 +156,21 @@ describe('a malformed variant of a recording is refused or read rightly, and not
     );
   });
 
-  it.each(oneOfEach)('%s, with a key twice', (path) => {
+  it.each(oneOfEach)('%s, with a duplicate key', (path) => {
     const text = recording(path).toString();
     const first = /"(\w+)":/.exec(text)?.[0] ?? '';
-    expect(() => read(text.replace(first, `${first}1,${first}`))).toThrow('a key stands twice');
+    expect(() => read(text.replace(first, `${first}1,${first}`))).toThrow('duplicate key');
   });
 });
 
 describe.each(Object.entries(described))('%s, malformed', (kind, document) => {
   const places = placesOf(document);
 
-  it('is what it is called', () => {
+  it('is detected before mutation', () => {
     expect(read(document as object).kind).toBe(kind);
   });
 
-  it('with something else in any place, any key left out, any list doubled, or cut, is refused or read rightly', () => {
+  it('is read correctly or rejected after any mutation', () => {
     const text = JSON.stringify(document);
     for (const [index, way] of places.entries()) {
       for (const swap of swaps) outcome(bytesOf(JSON.stringify(withAt(document, way, () => swap)) ?? ''));
@@ -181,7 +181,7 @@ describe.each(Object.entries(described))('%s, malformed', (kind, document) => {
   });
 });
 
-it('a plunge stream that is cut, or whose lines change places or come twice, is refused or read rightly', () => {
+it('a truncated, reordered or duplicated plunge stream is read correctly or rejected', () => {
   const of = { member: 'theirs', engine: 'plunge', read: 'refresh' } as const;
   const records = ['a', 'b', 'c'].map((name) =>
     driftRecord({
@@ -200,14 +200,14 @@ it('a plunge stream that is cut, or whose lines change places or come twice, is 
     for (const second of text.keys()) {
       const order = text.toSpliced(first, 1, text[second] ?? '');
       if (outcome(bytesOf(order.join(''))) !== 'read') continue;
-      // Whoever is expected and not told was not reached, and is never in sync.
+      // An expected address without a record must never be in sync.
       const told = new Set(order.flatMap((one) => /::([abc])"/.exec(one.startsWith('{"type":"drift-record"') ? one : '')?.[1] ?? []));
       for (const { address, status } of read(order.join('')).reading.records) expect(status).toBe(told.has(address.at(-1) ?? '') ? 'in-sync' : 'not-observed');
     }
   }
 });
 
-describe('what JSON can hold and a double cannot', () => {
+describe('number precision', () => {
   const drift = (before: string, after: string) =>
     `{"format_version":"1.2","resource_drift":[{"address":"x.y","mode":"managed","type":"x","change":{"actions":["update"],"before":{"n":${before}},"after":{"n":${after}}}}]}`;
 
@@ -218,27 +218,27 @@ describe('what JSON can hold and a double cannot', () => {
     expect(huge?.attributes).toEqual([{ path: 'n' }]);
   });
 
-  it('takes two spellings of a small number for the same', () => {
+  it('treats two notations of a small number as equal', () => {
     expect(read(drift('1.0', '1')).reading.records[0]).toMatchObject({ status: 'drifted', attributesUnobserved: { reason: 'cannot-read' } });
   });
 });
 
-describe('where it stops being a document', () => {
+describe('syntax errors', () => {
   const nested = (depth: number) => `${'{"a":'.repeat(depth)}1${'}'.repeat(depth)}`;
 
   it.each([
     ['nothing', '', 'it is empty'],
     ['nothing but space', ' \n\t ', 'it is empty'],
-    ['a text that is no JSON', 'Error: CANARY went wrong', 'line 1, column 1'],
-    ['a list', '[]', 'no map'],
-    ['a lone word', 'null', 'no map'],
-    ['JSON of some other kind', '{"CANARY":1}', 'no kind that a reader knows'],
-    ['half a character', '{"format_version":"\\ud800"}', 'half a character, on line 1, column 19'],
-    ['a control character', '{\n"format_version":"\u0001"}', 'control character stands in a text, on line 2, column 19'],
+    ['plain text', 'Error: CANARY went wrong', 'line 1, column 1'],
+    ['a list', '[]', 'expected a JSON object'],
+    ['a lone word', 'null', 'expected a JSON object'],
+    ['JSON of some other kind', '{"CANARY":1}', 'unknown JSON document format'],
+    ['half a character', '{"format_version":"\\ud800"}', 'lone surrogate in a string, on line 1, column 19'],
+    ['a control character', '{\n"format_version":"\u0001"}', 'control character in a string, on line 2, column 19'],
     ['an escape of another language', '{"a":"\\x41"}', 'column 7'],
     ['a comma too many', '{"a":1,}', 'a key is missing, on line 1, column 8'],
     ['a number of another language', '{"a":01}', 'column 7'],
-    ['a mark of the end of a file', '{"a":1}\0', 'something follows'],
+    ['a mark of the end of a file', '{"a":1}\0', 'unexpected text after'],
     ['too deep', nested(maxJsonDepth + 2), `deeper than ${maxJsonDepth}`],
     ['much too deep', nested(100_000), `deeper than ${maxJsonDepth}`],
   ])('%s', (_, text, where) => {
@@ -253,11 +253,11 @@ describe('where it stops being a document', () => {
     expect(() => read(bytes)).toThrow(where);
   });
 
-  it('refuses what is too large before it reads it', () => {
+  it('rejects oversized input before parsing', () => {
     expect(() => read(new Uint8Array(129 * 1024 * 1024))).toThrow('larger than 128 MiB');
   });
 
-  it('takes a mark of the byte order, and ends of lines of either kind', () => {
+  it('accepts a byte order mark and CRLF', () => {
     expect(read('\ufeff{\r\n"format_version": "1.0",\r\n"values": null}\r\n').reading.records).toEqual([]);
     expect(read(recording('pulumi/refresh-clean.ndjson').toString().replaceAll('\n', '\r\n')).reading.records).toHaveLength(6);
   });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { lines, read, recording } from './reader.fixture.ts';
 
-/** Refreshes in small, for what the recordings do not hold: paths that a provider names, older releases, and what does not hang together. */
+/** Small refreshes for cases that the recordings lack: named paths, older versions and inconsistent output. */
 const urn = (name: string) => `urn:pulumi:dev::drift-demo::aws:s3/bucket:Bucket::${name}`;
 const state = (name: string, outputs: object) => ({ urn: urn(name), custom: true, type: 'aws:s3/bucket:Bucket', outputs });
 const secret = (ciphertext = '[secret]') => ({ '4dabf18193072939515e22adb298388d': '1b47061264138c4ac30d75fd1eb44270', ciphertext });
@@ -18,7 +18,7 @@ const stream = (...events: readonly object[]) => events.map((event, sequence) =>
 describe('an event stream (R2.12, R2.14)', () => {
   it.each([
     [
-      'the paths that the tool names, before what the states show',
+      'reported paths take precedence over state differences',
       [
         pre('a'),
         post(
@@ -43,7 +43,7 @@ describe('an event stream (R2.12, R2.14)', () => {
       ['drifted aws:s3/bucket:Bucket::a s! t!'],
     ],
     [
-      'what older releases call the end of a refresh',
+      'end events of older versions',
       [
         ...['a', 'b', 'c'].map((name) => pre(name)),
         post('a', 'refresh', { acl: 'x' }, { acl: 'x' }),
@@ -54,7 +54,7 @@ describe('an event stream (R2.12, R2.14)', () => {
       ['drifted aws:s3/bucket:Bucket::b acl', 'in-sync aws:s3/bucket:Bucket::a', 'missing aws:s3/bucket:Bucket::c'],
     ],
     [
-      'what failed, and what was not come to',
+      'failed and unreached resources',
       [
         pre('a'),
         pre('b'),
@@ -76,11 +76,11 @@ describe('an event stream (R2.12, R2.14)', () => {
   });
 
   it.each([
-    ['no summary (R2.13)', [pre('a'), post('a', 'same', {}, {})], 'no summary: it was cut, or it is no stream of a refresh, on line 3'],
+    ['no summary (R2.13)', [pre('a'), post('a', 'same', {}, {})], 'no summary, so it is truncated or not from a refresh, on line 3'],
     [
       'a summary that counts more updates than there are (R2.13)',
       [pre('a'), post('a', 'same', {}, {}), summary({ same: 1, update: 1 })],
-      'counts more of one operation than the events tell, on line 3',
+      'counts more changes than the events contain, on line 3',
     ],
     [
       'a summary that counts more deletes than there are (R2.13)',
@@ -90,19 +90,19 @@ describe('an event stream (R2.12, R2.14)', () => {
     ['two summaries', [summary({}), summary({})], 'on line 2'],
     ['a summary of something else', [pre('a'), post('a', 'same', {}, {}), summary({ create: 1 })], 'on line 3'],
     ['an end of another operation', [pre('a'), post('a', 'replace', {}, {}), summary({})], '/resOutputsEvent/metadata/op, on line 2'],
-    ['an end without a beginning', [post('a', 'same', {}, {}), summary({ same: 1 })], 'has not begun, at /resOutputsEvent/metadata/urn, on line 1'],
+    ['an end without a beginning', [post('a', 'same', {}, {}), summary({ same: 1 })], 'without a start event for this resource, at /resOutputsEvent/metadata/urn, on line 1'],
     ['two ends', [pre('a'), post('a', 'same', {}, {}), post('a', 'update', {}, { x: 1 }), summary({ same: 1, update: 1 })], 'on line 3'],
-    ['what is no URN', [{ resourcePreEvent: { metadata: { op: 'refresh', urn: 'CANARY' } } }, summary({})], '/resourcePreEvent/metadata/urn, on line 1'],
+    ['an invalid URN', [{ resourcePreEvent: { metadata: { op: 'refresh', urn: 'CANARY' } } }, summary({})], '/resourcePreEvent/metadata/urn, on line 1'],
     ['an event of two kinds', [{ newEvent: {}, otherEvent: {} }, summary({})], 'on line 1'],
-    ['an event of none', [{ new: {} }, summary({})], 'on line 1'],
-    ['a line that is no JSON', [], 'on line 2'],
+    ['an event without a type', [{ new: {} }, summary({})], 'on line 1'],
+    ['an invalid JSON line', [], 'on line 2'],
   ])('refuses %s', (what, events, where) => {
-    const text = what === 'a line that is no JSON' ? `${stream(pre('a'))}\nwarning: CANARY\n${stream(summary({}))}` : stream(...events);
+    const text = what === 'an invalid JSON line' ? `${stream(pre('a'))}\nwarning: CANARY\n${stream(summary({}))}` : stream(...events);
     expect(() => read(text)).toThrow(where);
     expect(() => read(text)).not.toThrow('CANARY');
   });
 
-  it('passes over events that say nothing of a resource, and those of a later release', () => {
+  it('skips irrelevant and unknown events', () => {
     const events = [
       { preludeEvent: { config: {} } },
       pre('a'),
@@ -114,13 +114,13 @@ describe('an event stream (R2.12, R2.14)', () => {
     expect(lines(read(stream(...events)))).toEqual(['in-sync aws:s3/bucket:Bucket::a']);
   });
 
-  it('notes that the state may be damaged', () => {
+  it('notes that the state may be corrupt', () => {
     const damaged = { summaryEvent: { ...summary({ same: 1 }).summaryEvent, maybeCorrupt: true } };
-    expect(read(stream(pre('a'), post('a', 'same', {}, {}), damaged)).reading.notes).toEqual([expect.stringContaining('damaged')]);
+    expect(read(stream(pre('a'), post('a', 'same', {}, {}), damaged)).reading.notes).toEqual([expect.stringContaining('corrupt')]);
   });
 
-  it('does not call a preview a refresh, though both say `same`', () => {
-    expect(() => read(stream(pre('a', 'same'), post('a', 'same', {}, {}), summary({ same: 1 })))).toThrow('no refresh');
+  it('rejects a preview, although it also reports `same`', () => {
+    expect(() => read(stream(pre('a', 'same'), post('a', 'same', {}, {}), summary({ same: 1 })))).toThrow('expected a refresh operation');
   });
 });
 
@@ -151,7 +151,7 @@ describe('one document (R3.19)', () => {
       ['drifted aws:s3/bucket:Bucket::a acl', 'not-observed aws:s3/bucket:Bucket::b (cannot-read)'],
     ],
     [
-      'fewer resources counted than there are, and nobody says why',
+      'a summary that counts too few resources',
       document([step('a', 'refresh', {}, {}), step('b', 'refresh', {}, {})], { same: 1 }),
       ['not-observed aws:s3/bucket:Bucket::a (read-failed)', 'not-observed aws:s3/bucket:Bucket::b (read-failed)'],
     ],
@@ -167,13 +167,13 @@ describe('one document (R3.19)', () => {
 
   it.each([
     ['no summary', document([step('a', 'refresh', {}, {})], null), '/changeSummary'],
-    ['a count that is none', document([step('a', 'refresh', {}, {})], { same: -1 }), '/changeSummary/(member 1)'],
+    ['an invalid count', document([step('a', 'refresh', {}, {})], { same: -1 }), '/changeSummary/(member 1)'],
     ['nothing but deletes: it may be a preview', document([step('a', 'delete', {})], { delete: 1 }), '/steps'],
   ])('refuses %s', (_, given, where) => {
     expect(() => read(given)).toThrow(where);
   });
 
-  it('R2.15: takes no value from the check, though the events are full of them', () => {
+  it('copies no attribute values from the events (R2.15)', () => {
     const text = JSON.stringify(read(recording('pulumi/refresh-drift.ndjson')));
     for (const value of ['first', 'edited-by-hand', 'trimmed', 'child"']) expect(text).not.toContain(`"${value}`);
   });

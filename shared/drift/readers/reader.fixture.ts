@@ -25,7 +25,7 @@ export const read = (
 export const bytesOf = (input: Uint8Array | string | object): Uint8Array =>
   input instanceof Uint8Array ? input : Buffer.from(typeof input === 'string' ? input : JSON.stringify(input));
 
-/** A record in one line: its status, its address without what all URNs of the recordings share, its paths with `!` where they are sensitive, its reason. */
+/** Formats a record as status, short address, paths (`!` if sensitive) and reason. */
 export function line({ status, address, attributes = [], unobserved, attributesUnobserved }: DriftRecord): string {
   const name = address.replace(/^urn:pulumi:dev::drift-demo::/, '');
   const paths = attributes.map(({ path, sensitive }) => `${path}${sensitive === true ? '!' : ''}`);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { lines, read, recording } from './reader.fixture.ts';
 
-/** Of each recording what is to come out, as it was read off the recording by hand: status, address, paths of what differs. */
+/** Expected status, address and changed paths for each recording. */
 const edited = [
   'drifted module.inner.restapi_object.child api_data.kind api_response data',
   'drifted restapi_object.member["web"] api_data.name api_response data',
@@ -52,7 +52,7 @@ const nested = [
   'terraform_data.tainted',
   'terraform_data.user',
 ];
-/** What a replacement that broke half way left behind its new object. */
+/** Left behind by an interrupted replacement. */
 const deposed = 'terraform_data.swapped (deposed f97ed9f1)';
 
 const all = (status: string, addresses: readonly string[]) => addresses.map((address) => `${status} ${address}`);
@@ -74,7 +74,7 @@ const plans: readonly (readonly [string, string, readonly string[]])[] = [
       'in-sync module.regional["us"].terraform_data.service',
       // Forgotten: its block says `destroy = false`.
       'undeclared terraform_data.abandoned',
-      // Imported: it is there, and in nobody's state.
+      // Imported: it exists but is not in the state.
       'unclaimed terraform_data.adopted',
       'pending terraform_data.after_read',
       'in-sync terraform_data.edge',
@@ -89,7 +89,7 @@ const plans: readonly (readonly [string, string, readonly string[]])[] = [
       'in-sync terraform_data.tenant["green"]',
     ],
   ],
-  // One is tainted, and will be made anew: that is the plan's own wish, and no drift.
+  // Replacing a tainted resource is a planned change, not drift.
   ['terraform/plan-tainted.json', 'terraform', all('in-sync', nested)],
   ['terraform/plan-deposed.json', 'terraform', [...all('in-sync', nested), `undeclared ${deposed}`]],
   ['terraform-drift/plan-create.json', 'terraform', all('pending', eight)],
@@ -114,7 +114,7 @@ const states: readonly (readonly [string, string, readonly string[]])[] = [
 const refreshes: readonly (readonly [string, readonly string[]])[] = [
   ['pulumi/refresh-clean.json', [...stackAndGroup, ...four.map((name) => `in-sync ${name}`)]],
   ['pulumi/refresh-clean.ndjson', [...stackAndGroup, ...four.map((name) => `in-sync ${name}`)]],
-  // The document counts three updates and shows none: which of the three it was nobody can say.
+  // The document counts three updates without identifying them.
   [
     'pulumi/refresh-drift.json',
     [...stackAndGroup, `missing ${obj}::beta.v2`, ...[four[0], four[2], four[3]].map((name) => `not-observed ${name} (cannot-read)`)],
@@ -134,7 +134,7 @@ const refreshes: readonly (readonly [string, readonly string[]])[] = [
   ['pulumi/refresh-provider-down.ndjson', [...stackAndGroup, ...unseen('read-failed')]],
 ];
 
-/** The same of the examples that were made from Pulumi's own types: what no recording has (test/recordings/README.md). */
+/** Expectations for the examples built from Pulumi's types (test/recordings/README.md). */
 const shop = (name: string) => `urn:pulumi:dev::shop::${name}`;
 const ofShop = { stack: shop('pulumi:pulumi:Stack::shop-dev'), db: shop('aws:rds/instance:Instance::main'), assets: shop('aws:s3/bucket:Bucket::assets') };
 const logs = shop('aws:s3/bucket:Bucket::logs');
@@ -163,12 +163,12 @@ describe('Terraform and OpenTofu (R3.19)', () => {
     expect(output).toMatchObject({ kind: 'a Terraform or OpenTofu state', reading: { engine, read: 'state' } });
   });
 
-  it('says when the plan looked, with which version', () => {
+  it('records the plan’s timestamp and tool version', () => {
     const [first] = read(recording('opentofu-drift/plan-drift.json')).reading.records;
     expect(first).toMatchObject({ observedAt: '2026-11-30T02:15:09Z', evidence: { tool: 'tofu', version: '1.12.6-dev', command: 'tofu show -json <plan>' } });
   });
 
-  it('R3.17: puts each record where its address stands', () => {
+  it('maps each address to its graph node (R3.17)', () => {
     const nodes = read(recording('terraform-drift/plan-drift.json')).reading.records.map(({ node, instanceOf }) => [node, instanceOf]);
     expect(nodes).toContainEqual(['shop/shop/module.inner/restapi_object.child', undefined]);
     expect(nodes).toContainEqual(['shop/shop/restapi_object.pool[1]', 'shop/shop/restapi_object.pool']);
@@ -183,28 +183,28 @@ describe('Pulumi (R2.11, R2.12, R2.14)', () => {
     expect(output.reading).toMatchObject({ engine: 'pulumi', read: 'refresh' });
   });
 
-  it('R3.17: stands on its qualified type and name, and the stack on nothing', () => {
+  it('maps URNs to graph nodes, and the root stack to none (R3.17)', () => {
     const places = read(recording('pulumi/refresh-clean.ndjson')).reading.records.map(({ node }) => node);
     expect(places).toEqual([null, 'shop/demo:index:Group::grp', ...[four[0], four[1], four[2], four[3]].map((name) => `shop/${name}`)]);
   });
 
-  it('is told by the time of its event', () => {
+  it('uses each event’s timestamp', () => {
     const alpha = read(recording('pulumi/refresh-drift.ndjson')).reading.records.find(({ address }) => address.endsWith('::alpha'));
     expect(alpha).toMatchObject({ observedAt: '2026-11-30T02:17:56.000Z', evidence: { engineCode: 'update' } });
   });
 
-  it('says what is not clean about a read', () => {
+  it('adds notes for incomplete reads', () => {
     expect(read(recording('pulumi/refresh-drift.json')).reading.notes).toEqual([expect.stringContaining('counts more changes')]);
     expect(read(recording('pulumi/refresh-provider-down.ndjson')).reading.notes).toEqual([expect.stringContaining('failed')]);
     expect(read(recording('pulumi/refresh-drift.ndjson')).reading.notes).toEqual([]);
     expect(read(recording('pulumi-documented/refresh-diagnostics.json')).reading.notes).toEqual([
       expect.stringContaining('failed'),
-      expect.stringContaining('damaged'),
+      expect.stringContaining('corrupt'),
     ]);
   });
 });
 
-describe('what is no read is refused, with where it shows', () => {
+describe('unsupported output is rejected with a position', () => {
   it.each([
     ['pulumi/preview-noop.json', '/steps/0/op'],
     ['pulumi/preview-over-drift.json', '/steps/0/op'],
@@ -217,9 +217,9 @@ describe('what is no read is refused, with where it shows', () => {
     ['pulumi-documented/refresh-cancelled.ndjson', 'no summary'],
     ['pulumi/up.json', 'on line 157, column 1'],
     ['pulumi/up-secret-moved.json', '/steps/0/op'],
-    ['pulumi/save-plan.json', 'saved plan'],
+    ['pulumi/save-plan.json', 'saved Pulumi plan'],
     ['terraform/plan-mixed.ndjson', 'log of a plan'],
-    ['terraform/state-pull.json', 'state file as it is stored'],
+    ['terraform/state-pull.json', 'raw state file'],
   ])('%s', (file, where) => {
     expect(() => read(recording(file))).toThrow(where);
   });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { context, line, lines, read } from './reader.fixture.ts';
 import { readTerraformState } from './terraform-state.ts';
 
-/** Plans and states in small, after the format that HashiCorp publishes, for what the recordings do not hold. */
+/** Small plans and states in HashiCorp's documented format, for cases that the recordings lack. */
 const row = (address: string, actions: readonly string[], more: object = {}, change: object = {}) => ({
   address,
   mode: 'managed',
@@ -33,7 +33,7 @@ describe('a plan (R3.19)', () => {
   it.each([
     ['nothing at all', { resource_changes: [], configuration: {} }, []],
     [
-      'a deposed object beside its address',
+      'a deposed object and its successor',
       { resource_changes: [row('aws_vpc.a', ['no-op']), row('aws_vpc.a', ['delete'], { deposed: 'ab12cd34' })] },
       ['in-sync aws_vpc.a', 'undeclared aws_vpc.a (deposed ab12cd34)'],
     ],
@@ -45,7 +45,7 @@ describe('a plan (R3.19)', () => {
       },
       ['drifted aws_vpc.a (deposed ab12cd34) a', 'in-sync aws_vpc.a', 'missing aws_vpc.a (deposed ef56)'],
     ],
-    ['what is gone, and declared no more', { resource_drift: [row('aws_vpc.a', ['delete'])], resource_changes: [] }, ['missing aws_vpc.a']],
+    ['a deleted resource that is no longer declared', { resource_drift: [row('aws_vpc.a', ['delete'])], resource_changes: [] }, ['missing aws_vpc.a']],
     [
       'deletes with a reason, of an instance and of a module',
       {
@@ -75,10 +75,10 @@ describe('a plan (R3.19)', () => {
       { resource_changes: [row('aws_vpc.a', ['delete', 'create']), row('aws_vpc.b', ['create', 'delete'])] },
       ['in-sync aws_vpc.a', 'in-sync aws_vpc.b'],
     ],
-    ['what is imported and changed', { resource_changes: [row('aws_vpc.a', ['update'], {}, { importing: { id: 'vpc-1' } })] }, ['unclaimed aws_vpc.a']],
-    ['what only moved', { resource_drift: [row('aws_vpc.new', ['no-op'], { previous_address: 'aws_vpc.old' })] }, ['in-sync aws_vpc.new']],
+    ['an import with an update', { resource_changes: [row('aws_vpc.a', ['update'], {}, { importing: { id: 'vpc-1' } })] }, ['unclaimed aws_vpc.a']],
+    ['a pure move', { resource_drift: [row('aws_vpc.new', ['no-op'], { previous_address: 'aws_vpc.old' })] }, ['in-sync aws_vpc.new']],
     [
-      'data sources and what is ephemeral, which have no records',
+      'data sources and ephemeral resources get no records',
       {
         resource_changes: [
           { ...row('data.aws_ami.a', ['read']), mode: 'data' },
@@ -88,7 +88,7 @@ describe('a plan (R3.19)', () => {
       [],
     ],
     [
-      'what was put off',
+      'deferred changes',
       {
         deferred_changes: [{ reason: 'instance_count_unknown', resource_change: row('aws_vpc.later', ['create']) }],
         resource_changes: [row('aws_vpc.a', ['no-op'])],
@@ -96,7 +96,7 @@ describe('a plan (R3.19)', () => {
       ['in-sync aws_vpc.a', 'not-observed aws_vpc.later (not-reached)'],
     ],
     [
-      'a plan of a part: what it left out',
+      'resources outside a targeted plan',
       { resource_changes: [row('aws_vpc.a', ['no-op'])], ...inState('aws_vpc.a', 'aws_vpc.b') },
       ['in-sync aws_vpc.a', 'not-observed aws_vpc.b (filtered)'],
     ],
@@ -106,7 +106,7 @@ describe('a plan (R3.19)', () => {
       ['drifted aws_vpc.a a', 'not-observed aws_vpc.b (filtered)'],
     ],
     [
-      'a plan that broke off',
+      'an errored plan',
       { errored: true, complete: false, resource_changes: [row('aws_vpc.a', ['no-op'])], ...inState('aws_vpc.a', 'aws_vpc.b') },
       ['in-sync aws_vpc.a', 'not-observed aws_vpc.b (read-failed)'],
     ],
@@ -130,7 +130,7 @@ describe('a plan (R3.19)', () => {
       ['drifted aws_vpc.a [cannot-read]'],
     ],
     [
-      'marks of a whole, of a part, and of what holds a marked part',
+      'marks on a value, its parent or its child',
       {
         resource_drift: [
           row(
@@ -152,29 +152,29 @@ describe('a plan (R3.19)', () => {
     expect(lines(read(plan(more)))).toEqual(expected);
   });
 
-  it('places what was left behind where its address stands', () => {
+  it('maps a deposed object to its resource’s node', () => {
     const [record] = read(plan({ resource_changes: [row('aws_vpc.a[0]', ['delete'], { deposed: 'ab12' })] })).reading.records;
     expect(record).toMatchObject({ address: 'aws_vpc.a[0] (deposed ab12)', node: 'shop/shop/aws_vpc.a[0]', instanceOf: 'shop/shop/aws_vpc.a' });
   });
 
   it.each([
-    ['an action that nobody knows', { resource_changes: [row('aws_vpc.a', ['explode'])] }, '/resource_changes/0/change/actions'],
+    ['an unknown action', { resource_changes: [row('aws_vpc.a', ['explode'])] }, '/resource_changes/0/change/actions'],
     ['drift that was created', { resource_drift: [row('aws_vpc.a', ['create'])] }, '/resource_drift/0/change/actions'],
     ['one address twice', { resource_changes: [row('aws_vpc.a', ['no-op']), row('aws_vpc.a', ['no-op'])] }, '/resource_changes/1'],
-    ['a mode that nobody knows', { resource_changes: [{ ...row('aws_vpc.a', ['no-op']), mode: 'CANARY' }] }, '/resource_changes/0/mode'],
-    ['an address that is none', { resource_changes: [row('CANARY vpc[', ['no-op'])] }, '/resource_changes/0/address'],
+    ['an unknown mode', { resource_changes: [{ ...row('aws_vpc.a', ['no-op']), mode: 'CANARY' }] }, '/resource_changes/0/mode'],
+    ['an invalid address', { resource_changes: [row('CANARY vpc[', ['no-op'])] }, '/resource_changes/0/address'],
     ['an update from nothing', { resource_drift: [row('aws_vpc.a', ['update'], {}, { before: null })] }, '/resource_drift/0/change/before'],
     ['rows that are no list', { resource_changes: {} }, '/resource_changes'],
     ['a format of another age', { format_version: '2.0', resource_changes: [] }, '/format_version'],
     ['a version that is a sentence', { terraform_version: 'CANARY version', resource_changes: [] }, '/terraform_version'],
-    ['a time that is none', { timestamp: 'CANARY', resource_changes: [] }, '/timestamp'],
-  ])('refuses %s, with its place', (_, more, where) => {
+    ['an invalid timestamp', { timestamp: 'CANARY', resource_changes: [] }, '/timestamp'],
+  ])('rejects %s with its position', (_, more, where) => {
     const refused = () => read(plan(more));
     expect(refused).toThrow(where);
     expect(refused).not.toThrow('CANARY');
   });
 
-  it('is of the engine that the caller names where it does not say itself, and of no other tool’s', () => {
+  it('uses the caller’s engine and rejects an incompatible one', () => {
     const builtIn = plan({ resource_changes: [{ ...row('terraform_data.a', ['no-op']), provider_name: 'terraform.io/builtin/terraform' }] });
     expect(read(builtIn).reading.engine).toBe('terraform');
     expect(read(builtIn, { engine: 'tofu' }).reading.engine).toBe('tofu');
@@ -185,16 +185,16 @@ describe('a plan (R3.19)', () => {
 describe('a state (R3.9, R3.19)', () => {
   const state = { format_version: '1.0', values: inState('aws_vpc.a', 'aws_vpc.b[0]').prior_state.values };
 
-  it('says what was recorded, and nothing of what is live', () => {
+  it('reports every resource as recorded', () => {
     expect(readTerraformState(state, context).records.map(line)).toEqual(['recorded aws_vpc.a', 'recorded aws_vpc.b[0]']);
   });
 
-  it('of nothing says nothing', () => {
+  it('has no records if empty', () => {
     expect(read({ format_version: '1.0' }).reading.records).toEqual([]);
     expect(read({ format_version: '1.0', values: { root_module: {} } }).reading.records).toEqual([]);
   });
 
-  it('keeps what was left behind apart', () => {
+  it('lists deposed objects separately', () => {
     const resource = { address: 'aws_vpc.a', mode: 'managed', type: 'aws_vpc', values: {} };
     const both = {
       format_version: '1.0',

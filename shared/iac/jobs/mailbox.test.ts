@@ -23,7 +23,7 @@ function ends() {
   return { bucket, worker, job };
 }
 
-/** A job that said hello and was given its work. */
+/** A job that has claimed its mailbox and received input. */
 async function atWork() {
   const at = ends();
   const job = await at.job('job-1');
@@ -33,8 +33,8 @@ async function atWork() {
   return { ...at, own: job };
 }
 
-describe('the letters of a tool job (P9)', () => {
-  test('go from one end to the other, and nobody reads them on the way', async () => {
+describe('the tool job mailbox (P9)', () => {
+  test('carries input and outcome encrypted', async () => {
     const { bucket, worker, own } = await atWork();
     expect(await own.input()).toEqual(applyWork);
     await own.sendOutcome(outcome);
@@ -48,14 +48,14 @@ describe('the letters of a tool job (P9)', () => {
       expect(stored).not.toContain(secret);
   });
 
-  test('a second process of the token finds its hello taken; a hello whose answer was lost is recognised', async () => {
+  test('admits one process per token, even after a lost response', async () => {
     const { bucket, job } = ends();
     bucket.faults.loseAnswer((call) => call.op === 'put', 'done');
     await expect(job('job-1')).rejects.toThrow();
     expect(await job('job-2')).toBeUndefined();
   });
 
-  test('what lies there first stands: work that comes after the input was closed is nobody’s, and so is a closing after the work', async () => {
+  test('keeps the first of input and closure', async () => {
     const early = ends();
     const job = await early.job('job-1');
     await closeSlot(early.worker, box, 'input');
@@ -66,14 +66,14 @@ describe('the letters of a tool job (P9)', () => {
     expect([await readInput(late.worker, box), await late.own.giveUp()]).toEqual(['given', applyWork]);
   });
 
-  test('a hello that was closed before its process came lets none in', async () => {
+  test('admits no process after hello is closed', async () => {
     const { worker, job } = ends();
     await closeSlot(worker, box, 'hello');
     expect(await job('job-1')).toBeUndefined();
     expect(await readHello(worker, box)).toBe('closed');
   });
 
-  test('a job that waits no longer closes its input by itself', async () => {
+  test('is closed by a job that stops waiting', async () => {
     const { worker, job } = ends();
     const own = await job('job-1');
     expect(await own?.input()).toBeUndefined();
@@ -81,7 +81,7 @@ describe('the letters of a tool job (P9)', () => {
     expect(await readInput(worker, box)).toBe('closed');
   });
 
-  test('whoever asks for its end again is told since when it has been asked', async () => {
+  test('returns the first cancellation time on repeated requests', async () => {
     const { worker, own } = await atWork();
     expect([await own.isCancelled(), await requestCancel(worker, box, 5000), await requestCancel(worker, box, 9000), await own.isCancelled()]).toEqual([
       false,
@@ -91,7 +91,7 @@ describe('the letters of a tool job (P9)', () => {
     ]);
   });
 
-  test('an answer that was altered, that is none, or that is sealed to a key which the stack has no more is unreadable: nobody knows what the job did', async () => {
+  test('reports an altered, invalid or undecryptable result as unreadable', async () => {
     const altered = await atWork();
     await altered.own.input();
     await altered.own.sendOutcome(outcome);
@@ -115,16 +115,16 @@ describe('the letters of a tool job (P9)', () => {
   });
 });
 
-describe('the keys of a mailbox', () => {
+describe('mailbox keys', () => {
   const [one, two] = [privateKeyOf(seed(32)), privateKeyOf(seed(32))];
   const keyOf = (own: typeof one, other: typeof one, letter: 'input' | 'result' = 'input', at = box) =>
     Buffer.from(deriveMessageKey(at, letter, own, publicKeyOf(other), () => seed(12)).key).toString('hex');
 
-  test('both ends come to the same, whoever reckons', () => {
+  test('are the same on both sides', () => {
     expect(keyOf(one, two)).toBe(keyOf(two, one));
   });
 
-  test('each letter, each mailbox and each pair of ends has its own', () => {
+  test('differ per message, mailbox and key pair', () => {
     const third = privateKeyOf(seed(32));
     const keys = [
       keyOf(one, two),
@@ -136,7 +136,7 @@ describe('the keys of a mailbox', () => {
     expect(new Set(keys).size).toBe(keys.length);
   });
 
-  test('the worker’s is made of the stack’s key and the token, so that any worker of the line opens what an earlier one asked for', () => {
+  test('let any worker derive the same key from the installation key and token', () => {
     const again = publicKeyOf(workerKey(stackKeys.sealing, box.token));
     expect(publicKeyOf(workerKey(stackKeys.sealing, box.token))).toBe(again);
     expect(publicKeyOf(workerKey(stackKeys.sealing, 'another'))).not.toBe(again);
@@ -145,7 +145,7 @@ describe('the keys of a mailbox', () => {
 });
 
 describe('a token', () => {
-  test('names its run and the place of its line, is no longer than a runner takes, and is another one each time', () => {
+  test('encodes the run and line, fits the runner’s limit and is unique', () => {
     const run = 'a'.repeat(32);
     const tokens = [0, 1].map(() => createToolToken(run, 9999, () => seed(12)));
     for (const token of tokens) {
@@ -155,7 +155,7 @@ describe('a token', () => {
     expect(new Set(tokens).size).toBe(2);
   });
 
-  test.each(['', 'a', 'a-1', 'a-b-cccccccccccccccccccccc', 'a-1-short', '../a-1-cccccccccccccccccccccc'])('%j is none', (text) => {
+  test.each(['', 'a', 'a-1', 'a-b-cccccccccccccccccccccc', 'a-1-short', '../a-1-cccccccccccccccccccccc'])('%j is invalid', (text) => {
     expect(parseToolToken(text)).toBeUndefined();
   });
 });

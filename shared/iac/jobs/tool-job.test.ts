@@ -20,7 +20,7 @@ async function deliverUntil(bench: ToolJobBench, run: string, at: string): Promi
 }
 
 describe('a tool job (P9)', () => {
-  test('is written down before it is started, given its work sealed to its process, and its answer taken', async () => {
+  test('is recorded, started, sent encrypted input, and its result collected', async () => {
     const bench = openToolJobBench();
     await bench.prepare('one');
     const answer = await bench.toItsEnd('one');
@@ -31,7 +31,7 @@ describe('a tool job (P9)', () => {
     for (const key of bench.bucket.keys()) for (const body of bench.bucket.bodies(key)) expect(body).not.toContain('canary');
   });
 
-  test('that is asked for again after its answer was written down gives the same answer and starts nothing [MUT-35]', async () => {
+  test('returns the same result on redelivery without starting again [MUT-35]', async () => {
     const bench = openToolJobBench();
     await bench.prepare('one');
     const first = await bench.toItsEnd('one');
@@ -40,7 +40,7 @@ describe('a tool job (P9)', () => {
     expect(bench.runner.processes()).toHaveLength(1);
   });
 
-  test('that two starts made is done by the process that said hello first; the end of the other says nothing of it', async () => {
+  test('runs in the first process to claim it after a duplicate start', async () => {
     const bench = openToolJobBench();
     bench.runner.forgets = true;
     bench.runner.tool = () => 'works';
@@ -58,7 +58,7 @@ describe('a tool job (P9)', () => {
     workedOnce(bench);
   });
 
-  test('whose process is gone before it said hello has not begun, and never will', async () => {
+  test('is not-begun if its process exits before hello', async () => {
     const bench = openToolJobBench();
     await bench.prepare('one');
     await bench.deliver('one');
@@ -67,7 +67,7 @@ describe('a tool job (P9)', () => {
     expect(bench.runner.began).toEqual([]);
   });
 
-  test('whose mailbox was cleared away since has done nobody knows what (I11)', async () => {
+  test('has unknown effects if its mailbox has expired (I11)', async () => {
     const bench = openToolJobBench();
     bench.runner.tool = () => 'dies';
     await bench.prepare('one');
@@ -79,7 +79,7 @@ describe('a tool job (P9)', () => {
     expect(await stopToolJob(end, record, bench.clock.now(), 1)).toEqual({ lost: 'not-begun' });
   });
 
-  test('whose process is gone before it had its work is given none', async () => {
+  test('sends no input to a process that has exited', async () => {
     const bench = openToolJobBench();
     await bench.prepare('one');
     await deliverUntil(bench, 'one', 'waiting');
@@ -87,7 +87,7 @@ describe('a tool job (P9)', () => {
     expect(await bench.toItsEnd('one')).toMatchObject({ lost: 'not-begun' });
   });
 
-  test('in whose mailbox somebody has put what is no answer is waited for: whether the tool works on its runner alone tells', async () => {
+  test('is awaited until the runner reports its end if the result is invalid', async () => {
     const bench = openToolJobBench();
     bench.runner.tool = () => 'works';
     await bench.prepare('one');
@@ -100,14 +100,14 @@ describe('a tool job (P9)', () => {
     expect(await bench.toItsEnd('one')).toMatchObject({ lost: 'stopped' });
   });
 
-  test('whose process is gone with its work has done nobody knows what', async () => {
+  test('has unknown effects if its process dies after receiving input', async () => {
     const bench = openToolJobBench();
     bench.runner.tool = () => 'dies';
     await bench.prepare('one');
     expect(await bench.toItsEnd('one')).toMatchObject({ lost: 'gone' });
   });
 
-  test('that answers what is no answer has done nobody knows what', async () => {
+  test('has unknown effects if it ends with an invalid result', async () => {
     const bench = openToolJobBench();
     bench.runner.tool = () => ({
       format: 1,
@@ -119,7 +119,7 @@ describe('a tool job (P9)', () => {
     expect(await bench.toItsEnd('one')).toMatchObject({ lost: 'gone' });
   });
 
-  test('waits for its work for some minutes: a worker that comes later finds that nobody takes it any more', async () => {
+  test('closes its input if the worker is too late', async () => {
     const bench = openToolJobBench();
     await bench.prepare('one');
     await deliverUntil(bench, 'one', 'waiting');
@@ -129,7 +129,7 @@ describe('a tool job (P9)', () => {
   });
 
   test.each([
-    ['asks it to end its tool, and takes what it answers', false],
+    ['cancels the job and collects its result', false],
     ['stops it where it does not', true],
   ])('a deadline that has passed %s', async (_what, deaf) => {
     const bench = openToolJobBench();
@@ -145,7 +145,7 @@ describe('a tool job (P9)', () => {
     expect(await bench.toItsEnd('one')).toMatchObject(deaf ? { lost: 'stopped' } : { outcome: { did: 'failed', cause: 'stopped' } });
   });
 
-  test('of a cancelled run is not started, and ended where it is at work', async () => {
+  test('is stopped, or never started, if the run is cancelled', async () => {
     const bench = openToolJobBench();
     await bench.prepare('one');
     expect(await bench.deliver('one', { ends: true })).toEqual({ lost: 'not-begun' });
@@ -155,7 +155,7 @@ describe('a tool job (P9)', () => {
     expect(await bench.toItsEnd('one', { ends: true })).toMatchObject({ outcome: { cause: 'stopped' } });
   });
 
-  test('of an earlier round that nobody heard is ended before the next is started, and what it did is noted', async () => {
+  test('from an earlier round is stopped and recorded before the next starts', async () => {
     const bench = openToolJobBench();
     bench.runner.tool = () => 'works';
     await bench.prepare('one');
@@ -168,7 +168,7 @@ describe('a tool job (P9)', () => {
   });
 });
 
-/** That the other run's control step is handed back, and for how long. */
+/** Returns the retry that the other run's control step throws, if any. */
 const refusal = (bench: ToolJobBench): Promise<RetryLater | undefined> =>
   bench.prepare('two').then(
     () => undefined,
@@ -178,8 +178,8 @@ const refusal = (bench: ToolJobBench): Promise<RetryLater | undefined> =>
     },
   );
 
-describe('a new holder of the lease that meets a job of another run (P9, P3, I9)', () => {
-  test('asks it to end, stops it, waits for its end, notes what it did, and only then has the lease sealed (I9) [MUT-32]', async () => {
+describe('a new lease holder that finds another run’s job (P9, P3, I9)', () => {
+  test('cancels, stops, awaits and records it before fencing completes (I9) [MUT-32]', async () => {
     const bench = openToolJobBench();
     bench.runner.tool = () => 'works';
     bench.runner.lingers = true;
@@ -204,7 +204,7 @@ describe('a new holder of the lease that meets a job of another run (P9, P3, I9)
     expect(bench.broken).toEqual([]);
   });
 
-  test('takes the result that came meanwhile, with the state that it left', async () => {
+  test('collects a result that has arrived, with its state version', async () => {
     const bench = openToolJobBench();
     const state = { lineage: 'a lineage', serial: 7 };
     bench.runner.tool = () => ({ format: 1, words: '', did: 'applied', changes: [], differs: [], outputs: {}, resources: [], state });
@@ -217,7 +217,7 @@ describe('a new holder of the lease that meets a job of another run (P9, P3, I9)
     expect(letters(bench)).not.toContain('cancel');
   });
 
-  test('need not wait for one that was never started: a start that comes later finds its hello closed [MUT-34]', async () => {
+  test('closes hello instead of waiting for a job that never started [MUT-34]', async () => {
     const bench = openToolJobBench();
     await bench.prepare('one');
     bench.fate.plan(0, 'before', (name) => name === 'tools.start');
@@ -233,7 +233,7 @@ describe('a new holder of the lease that meets a job of another run (P9, P3, I9)
     expect(bench.runner.began).toEqual([]);
   });
 
-  test('nor for one that has not had its work: a worker that stood still right before it handed it over hands it to nobody [MUT-33]', async () => {
+  test('closes the input, so that a stalled worker cannot send it [MUT-33]', async () => {
     const bench = openToolJobBench();
     await bench.prepare('one');
     await deliverUntil(bench, 'one', 'waiting');
@@ -250,7 +250,7 @@ describe('a new holder of the lease that meets a job of another run (P9, P3, I9)
     expect(bench.runner.processes()).toMatchObject([{ at: 'ended' }]);
   });
 
-  test('and no other: a run that lost its lease and has it again goes on with its own job', async () => {
+  test('resumes its own job after regaining the lease', async () => {
     const bench = openToolJobBench();
     bench.runner.tool = () => 'works';
     await bench.prepare('one');
@@ -262,7 +262,7 @@ describe('a new holder of the lease that meets a job of another run (P9, P3, I9)
     workedOnce(bench);
   });
 
-  test('waits where nothing is there that could end it', async () => {
+  test('waits if it has no tool runner to stop the job', async () => {
     const bench = openToolJobBench();
     bench.runner.tool = () => 'works';
     await bench.prepare('one');
@@ -275,7 +275,7 @@ describe('a new holder of the lease that meets a job of another run (P9, P3, I9)
   });
 });
 
-test('a letter that is none keeps no lease from being sealed: the job is ended by what its runner answered (P9, I11)', async () => {
+test('an invalid hello does not block fencing, because the runner’s job id is used (P9, I11)', async () => {
   const bench = openToolJobBench();
   bench.runner.tool = () => 'works';
   bench.runner.deaf = true;
@@ -289,7 +289,7 @@ test('a letter that is none keeps no lease from being sealed: the job is ended b
   expect(bench.broken).toEqual([]);
 });
 
-test('a process that says no key is given no work (P9)', async () => {
+test('a process that sends no key gets no input (P9)', async () => {
   const bench = openToolJobBench();
   await bench.prepare('one');
   await deliverUntil(bench, 'one', 'waiting');
@@ -298,7 +298,7 @@ test('a process that says no key is given no work (P9)', async () => {
   expect(bench.runner.began).toEqual([]);
 });
 
-/** Every call that a story makes on its ports, each with every fate. */
+/** Runs a scenario with each fault at each port call. */
 async function sweep(fates: readonly ('before' | 'after' | 'lost' | 'unsent')[], story: (bench: ToolJobBench) => Promise<void>): Promise<string[]> {
   const told = openToolJobBench();
   await story(told);
@@ -319,21 +319,21 @@ const worksFor =
   (_work: object, { step }: { step: number }) =>
     step < steps ? ('works' as const) : { format: 1 as const, words: '', did: 'applied' as const, changes: [], differs: [], outputs: {}, resources: [] };
 
-describe('wherever one fault falls (P1, P9, I9, I11)', () => {
-  test.each([false, true])('one tool runs, and its answer is heard (a second start makes a second process: %s)', async (forgets) => {
+describe('with a single fault at any call (P1, P9, I9, I11)', () => {
+  test.each([false, true])('one tool runs and its result is collected (duplicate process: %s)', async (forgets) => {
     const wrong = await sweep(['before', 'after', 'lost', 'unsent'], async (bench) => {
       bench.runner.tool = worksFor(2);
       bench.runner.forgets = forgets;
       await bench.takeOver('one');
       expect(await bench.toItsEnd('one')).toMatchObject({ outcome: { did: 'applied' } });
-      // The same message once more: the line was final before it could say so.
+      // Redeliver the message, because the line may have finished without reporting it.
       expect(await bench.toItsEnd('one')).toMatchObject({ outcome: { did: 'applied' } });
       workedOnce(bench);
     });
     expect(wrong).toEqual([]);
   });
 
-  test('a run that takes the lease over ends the job, and its own is the only one at work', async () => {
+  test('a run that takes over the lease stops the old job before starting its own', async () => {
     const wrong = await sweep(['before', 'after', 'lost', 'unsent'], async (bench) => {
       bench.runner.tool = worksFor(40);
       bench.runner.forgets = true;
@@ -351,7 +351,7 @@ describe('wherever one fault falls (P1, P9, I9, I11)', () => {
     expect(wrong).toEqual([]);
   });
 
-  test('a worker that stands still at any call, until another run has come and gone, does no harm when it goes on', async () => {
+  test('a worker that stalls until another run has finished does no harm on resuming', async () => {
     const wrong: string[] = [];
     for (let at = 0; ; at += 1) {
       const bench = openToolJobBench();

@@ -3,7 +3,7 @@ import { event, line, preview, recording, root, stream, summary, urn } from './p
 
 const lines = (output: Uint8Array, saved?: Uint8Array): string[] => preview(output, {}, saved).changes.map(line);
 
-describe('a preview of Pulumi', () => {
+describe('a Pulumi preview', () => {
   it.each([
     ['preview-noop.json', []],
     ['preview-over-drift.json', []],
@@ -37,12 +37,12 @@ describe('a preview of Pulumi', () => {
     expect(lines(recording(name))).toEqual(expected);
   });
 
-  it('as one document does not say how a replacement is made: the saved plan does, and without it nothing is guessed', () => {
+  it('in document form needs the saved plan for the replacement order', () => {
     const document = JSON.parse(recording('preview-replace.json').toString());
     document.steps = document.steps.filter((step: { urn: string; op: string }) => step.op !== 'replace' || step.urn.endsWith('::alpha'));
     document.changeSummary.replace = 1;
     const alone = Buffer.from(JSON.stringify(document));
-    expect(() => lines(alone)).toThrow('does not say in which order');
+    expect(() => lines(alone)).toThrow('has no create and delete steps');
     const saved = {
       manifest: {},
       resourcePlans: { 'urn:pulumi:dev::drift-demo::pulumi-nodejs:dynamic:Obj::alpha': { steps: ['delete-replaced', 'replace', 'create-replacement'] } },
@@ -50,7 +50,7 @@ describe('a preview of Pulumi', () => {
     expect(lines(alone, Buffer.from(JSON.stringify(saved)))[0]).toBe('delete+create pulumi-nodejs:dynamic:Obj::alpha id!');
   });
 
-  it('tells the stream and the document of one preview alike, fingerprints included, though they write a secret in two ways', () => {
+  it('yields the same changes and fingerprints from a stream and a document', () => {
     const [streamed, whole] = [preview(recording('preview-replace.ndjson')), preview(recording('preview-replace.json'), {}, recordedPlan())];
     expect(whole.changes).toEqual(streamed.changes);
   });
@@ -67,19 +67,19 @@ describe('a preview of Pulumi', () => {
     ['a read', [event('begun', 'read', urn('a'), undefined, {})], ['read aws:s3/bucket:Bucket::a']],
     ['an import', [event('begun', 'import', urn('a'), {}, {})], ['import aws:s3/bucket:Bucket::a']],
     ['a resource that is kept when it is deleted', [event('begun', 'delete', urn('a'), { retainOnDelete: true })], ['forget aws:s3/bucket:Bucket::a']],
-    ['what was read and is no longer asked for', [event('begun', 'discard', urn('a'), {})], ['forget aws:s3/bucket:Bucket::a']],
+    ['a discarded read', [event('begun', 'discard', urn('a'), {})], ['forget aws:s3/bucket:Bucket::a']],
     [
       'a resource under another name',
       [event('begun', 'same', urn('b'), { urn: urn('a') }, {})],
       ['none aws:s3/bucket:Bucket::b (was aws:s3/bucket:Bucket::a)'],
     ],
     [
-      'what an earlier replacement left behind',
+      'a deposed copy',
       [event('begun', 'same', urn('a'), {}, {}), event('begun', 'delete-replaced', urn('a'), { id: 'old', delete: true })],
       ['delete aws:s3/bucket:Bucket::a (deposed cba06b57)'],
     ],
     [
-      'a replacement beside what an earlier one left behind',
+      'a replacement with an earlier deposed copy',
       [
         event('begun', 'create-replacement', urn('a'), { id: 'i' }, {}),
         event('begun', 'replace', urn('a'), { id: 'i' }, {}),
@@ -101,24 +101,24 @@ describe('a preview of Pulumi', () => {
   });
 
   it.each([
-    ['an operation that is not known', stream(event('begun', 'transmute', urn('a'), {}, {}), summary({})), '`transmute` is no operation that is known'],
+    ['an operation that is not known', stream(event('begun', 'transmute', urn('a'), {}, {}), summary({})), 'unknown operation `transmute`'],
     [
-      'a resource of which two things are said',
+      'conflicting steps for one resource',
       stream(event('begun', 'create', urn('a'), undefined, {}), event('begun', 'create', urn('a'), undefined, {}), summary({})),
-      'two things are said',
+      'conflicting steps',
     ],
-    ['a stream that was cut', stream(event('begun', 'create', urn('a'), undefined, {})), 'no summary'],
+    ['a truncated stream', stream(event('begun', 'create', urn('a'), undefined, {})), 'no summary'],
     ['R2.13: a summary that counts more than its events', stream(event('begun', 'update', urn('a'), {}, {}), summary({ update: 2 })), 'counts more'],
-    ['a summary of a preview that failed', stream(summary({}, { result: 'failed' })), 'it failed'],
-    ['a state that may be damaged', stream(summary({}, { maybeCorrupt: true })), 'may be damaged'],
-    ['a line that is no event', Buffer.from('Previewing update (dev)\n'), 'no JSON value'],
-    ['half a line', Buffer.from('{"sequence":1,\n'), 'ends in the middle'],
-    ['what has no URN', stream({ resourcePreEvent: { metadata: { op: 'create', urn: 'bucket', old: null, new: null } } }, summary({})), 'URN'],
+    ['a summary of a preview that failed', stream(summary({}, { result: 'failed' })), 'reports a failure'],
+    ['a state that may be damaged', stream(summary({}, { maybeCorrupt: true })), 'may be corrupt'],
+    ['a line that is not an event', Buffer.from('Previewing update (dev)\n'), 'expected a JSON value'],
+    ['half a line', Buffer.from('{"sequence":1,\n'), 'unexpected end of JSON'],
+    ['a step without a URN', stream({ resourcePreEvent: { metadata: { op: 'create', urn: 'bucket', old: null, new: null } } }, summary({})), 'URN'],
   ])('refuses %s', (_, output, says) => {
     expect(() => lines(output)).toThrow(says);
   });
 
-  it('names paths as the provider does where it does, those that replace marked; else where what is asked for differs', () => {
+  it('uses the provider’s changed paths, or else compares inputs', () => {
     const detailedDiff = { 'tags.Name': { diffKind: 'update', inputDiff: true }, 'list[0].x': { diffKind: 'add-replace' } };
     const [old, now] = [{ inputs: { a: 1, b: { c: [1, 2] } } }, { inputs: { a: 1, b: { c: [1, 3] } } }];
     expect(lines(stream(event('begun', 'update', urn('a'), old, now, { detailedDiff }), summary({})))).toEqual([
@@ -128,7 +128,7 @@ describe('a preview of Pulumi', () => {
     expect(lines(stream(event('begun', 'update', urn('a'), old, now, { diffs: ['b'] }), summary({})))).toEqual(['update aws:s3/bucket:Bucket::a b']);
   });
 
-  it('fingerprints what is there and what is to be; a secret counts as a secret, whatever it is', () => {
+  it('fingerprints both sides, with all secrets treated alike', () => {
     const secret = (ciphertext: string) => ({ '4dabf18193072939515e22adb298388d': '1b47061264138c4ac30d75fd1eb44270', ciphertext });
     const of = (old: object, now: object) => preview(stream(event('begun', 'update', urn('a'), old, now), summary({}))).changes[0];
     const first = of({ outputs: { size: 1 } }, { inputs: { size: 2, password: secret('[secret]') } });
@@ -138,7 +138,7 @@ describe('a preview of Pulumi', () => {
     expect(of({ id: 'other', outputs: { size: 1 } }, { inputs: { size: 2, password: '[secret]' } })?.before).not.toEqual(first?.before);
   });
 
-  it('shows the values of listed attributes, and never one that is or holds a secret, or has the name of one', () => {
+  it('shows listed attributes except secrets and sensitive names', () => {
     const old = { inputs: {}, outputs: { size: 1, user: { name: 'a', db_password: 'CANARY-1' }, url: 'a', key: '[secret]' } };
     const now = { inputs: { size: 2, user: { name: 'b', db_password: 'CANARY-2' }, url: 'https://x:CANARY-3@host', key: 'CANARY-4' } };
     const show = ['size', 'user', 'user.name', 'user.db_password', 'url', 'key', 'same'].map((path) => `aws:s3/bucket:Bucket#${path}`);
@@ -150,7 +150,7 @@ describe('a preview of Pulumi', () => {
     expect(JSON.stringify(changes)).not.toContain('CANARY');
   });
 
-  it('shows no value that is known only when it is applied', () => {
+  it('shows no unknown value', () => {
     const now = { inputs: { size: '04da6b54-80e4-46f7-96ec-b56ff0331ba9' } };
     const { changes } = preview(stream(event('begun', 'update', urn('a'), { outputs: { size: 1 } }, now), summary({})), {
       show: ['aws:s3/bucket:Bucket#size'],
@@ -158,7 +158,7 @@ describe('a preview of Pulumi', () => {
     expect(changes[0]?.shown).toEqual([{ path: 'size', before: 1 }]);
   });
 
-  it('tells no value of a recording but in fingerprints', () => {
+  it('exposes recorded values only as fingerprints', () => {
     for (const name of ['preview-replace.ndjson', 'preview-drift-and-change.json', 'preview-refresh.json']) {
       const text = JSON.stringify(preview(recording(name)).changes);
       for (const value of ['edited-by-hand', '"first"', '"two"', 'CANARY', 'program text']) expect(text).not.toContain(value);
@@ -166,7 +166,7 @@ describe('a preview of Pulumi', () => {
   });
 });
 
-/** The saved plan of the recording is of another preview: the order for each replacement of this one. */
+/** Builds a saved plan for this preview, because the recorded one belongs to another. */
 function recordedPlan(): Buffer {
   const steps = ['delete-replaced', 'replace', 'create-replacement'];
   const names = ['alpha', 'secretive'].map((name) => `urn:pulumi:dev::drift-demo::pulumi-nodejs:dynamic:Obj::${name}`);

@@ -8,7 +8,7 @@ import { buildPreview, parsePreviewOutput } from './preview.ts';
 /** One of the recordings of Pulumi 3.259.0. */
 export const recording = (name: string): Buffer => readFileSync(new URL(`../../../test/recordings/pulumi/${name}`, import.meta.url));
 
-export const telling: DisplayOptions = { key: fingerprintKey('a key of a stack, which is long enough'), show: [] };
+export const display: DisplayOptions = { key: fingerprintKey('a key of a stack, which is long enough'), show: [] };
 
 export const urn = (name: string, type = 'aws:s3/bucket:Bucket'): string => `urn:pulumi:dev::shop::${type}::${name}`;
 export const root = urn('shop-dev', 'pulumi:pulumi:Stack');
@@ -40,9 +40,9 @@ export const summary = (resourceChanges: Readonly<Record<string, number>>, more:
 export const stream = (...events: readonly object[]): Buffer => Buffer.from(events.map((one) => `${JSON.stringify(one)}\n`).join(''));
 
 export const preview = (output: Uint8Array, more: Partial<DisplayOptions> = {}, saved?: Uint8Array) =>
-  buildPreview(parsePreviewOutput(output), { ...telling, ...more }, saved === undefined ? undefined : parseJson(saved));
+  buildPreview(parsePreviewOutput(output), { ...display, ...more }, saved === undefined ? undefined : parseJson(saved));
 
-/** A change in one line: actions, address without what all URNs of the recordings share, paths with `!` where they force a replacement. */
+/** Formats a change as actions, short address and paths (`!` if they force a replacement). */
 export function line({ address, actions, previousAddress, paths, replacePaths = [] }: StackChange): string {
   const short = (text: string): string => text.replace(/^urn:pulumi:dev::(?:drift-demo|shop)::/, '');
   const from = previousAddress === undefined ? [] : [`(was ${short(previousAddress)})`];

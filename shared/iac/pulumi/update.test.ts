@@ -20,8 +20,8 @@ const endedIn = (...events: readonly object[]) => read(stream(...events.flatMap(
 const begunOf = (ended: object): object => ({ resourcePreEvent: (ended as { resOutputsEvent: object }).resOutputsEvent });
 const unknown = '04da6b54-80e4-46f7-96ec-b56ff0331ba9';
 
-describe('what an update wrote', () => {
-  it('is read as it was recorded: a document of its preview, and events over many lines', () => {
+describe('the update reader', () => {
+  it('parses a recorded preview document and multi-line events', () => {
     const output = read(recording('up.json'));
     expect(output).toMatchObject({ wrote: true, unread: false, summary: { failed: false } });
     expect(output.done.filter(({ op }) => op !== 'same').map(({ op, urn: of }) => `${op} ${of.split('::').at(-1)}`)).toEqual(['update secretive']);
@@ -29,20 +29,20 @@ describe('what an update wrote', () => {
   });
 
   it.each(['up-violates-plan.json', 'up-secret-moved.json', 'up-plan-already-applied.json'])(
-    'that was refused in its preview, as in %s, has written nothing',
+    'reports no writes for an update rejected in its preview: %s',
     (name) => {
       expect(read(recording(name))).toMatchObject({ wrote: false, done: [], said: [{ severity: 'error' }] });
     },
   );
 
-  it('is not kept in memory without bound: a value that does not end is let go of', () => {
+  it('discards an oversized value', () => {
     const reader = createUpdateReader(() => undefined);
     const line = `{"a":"${'x'.repeat(1_000_000)}",`;
     for (let at = 0; at < 40; at++) reader.take(line);
     expect(reader.snapshot()).toMatchObject({ unread: true, wrote: true });
   });
 
-  it('names what failed, and what had begun and not ended; a look is nothing that was written', () => {
+  it('lists failed and unfinished steps, and does not count reads as writes', () => {
     const output = read(
       stream(
         event('begun', 'same', urn('s'), {}, {}),
@@ -59,14 +59,14 @@ describe('what an update wrote', () => {
     expect(read(stream(event('begun', 'same', urn('s'), {}, {}), event('begun', 'read', urn('r'), undefined, {})))).toMatchObject({ wrote: false });
   });
 
-  it('leaves a preview out that is told as a stream', () => {
+  it('ignores streamed preview events', () => {
     const planning = (one: object) =>
       Object.fromEntries(Object.entries(one).map(([key, body]) => [key, typeof body === 'object' ? { ...body, planning: true } : body]));
     const events = [event('begun', 'create', urn('a'), undefined, {}), event('ended', 'create', urn('a'), undefined, {})];
     expect(read(stream(...events.map(planning), summary({ create: 1 })))).toMatchObject({ wrote: false, done: [], summary: undefined, unread: false });
   });
 
-  it('leaves the refresh before an update out, whatever it found', () => {
+  it('ignores the refresh before an update', () => {
     const output = read(
       stream(
         event('begun', 'refresh', urn('a'), {}, {}),
@@ -83,16 +83,16 @@ describe('what an update wrote', () => {
   });
 
   it.each([
-    ['a line that is no event', Buffer.from('error: panic\n')],
+    ['a line that is not an event', Buffer.from('error: panic\n')],
     ['R2.13: a summary that counts more than its events', stream(updating({ create: 1 }))],
     ['an event without a URN', stream({ resourcePreEvent: { metadata: { op: 'create', urn: 'x', old: null, new: null } } })],
-  ])('is not gone by with %s, and what it did has to be looked for', (_, output) => {
+  ])('marks the output as incomplete for %s', (_, output) => {
     expect(read(output)).toMatchObject({ unread: true, wrote: true });
   });
 });
 
-describe('what an update did beside what was foretold', () => {
-  const foretold = stepsIn(
+describe('findDeviations', () => {
+  const planned = stepsIn(
     event('begun', 'create', urn('a'), undefined, { inputs: { size: 1, of: unknown, tags: [unknown, 'x'] } }),
     event('begun', 'update', urn('b'), { inputs: { size: 1 } }, { inputs: { size: 2 } }),
     event('begun', 'same', urn('c'), {}, {}),
@@ -108,14 +108,14 @@ describe('what an update did beside what was foretold', () => {
     ['another value', [event('ended', 'create', urn('a'), undefined, { inputs: { size: 9, of: 'id-7', tags: [3, 'x'] } })], [urn('a')]],
     ['one value more', [event('ended', 'create', urn('a'), undefined, { inputs: { size: 1, of: 'id-7', tags: [3, 'x'], more: 1 } })], [urn('a')]],
     ['another operation', [event('ended', 'delete', urn('b'), { inputs: { size: 1 } })], [urn('b')]],
-    ['something that nobody foretold', [event('ended', 'update', urn('c'), {}, {}), event('ended', 'create', urn('d'), undefined, {})], [urn('c'), urn('d')]],
-    ['no look at what is there', [event('ended', 'read', urn('e'), undefined, {}), event('ended', 'update', root, {}, {})], []],
-  ])('is %s', (_, events, expected) => {
-    expect(findDeviations(foretold, endedIn(...events))).toEqual(expected);
+    ['an unplanned change', [event('ended', 'update', urn('c'), {}, {}), event('ended', 'create', urn('d'), undefined, {})], [urn('c'), urn('d')]],
+    ['reads are ignored', [event('ended', 'read', urn('e'), undefined, {}), event('ended', 'update', root, {}, {})], []],
+  ])('%s', (_, events, expected) => {
+    expect(findDeviations(planned, endedIn(...events))).toEqual(expected);
   });
 });
 
-describe('what is done of an update that broke off', () => {
+describe('the progress of an interrupted update', () => {
   const resource = (of: string, held: Held = {}) => stateAt(rootNode({ urn: of, id: 'i', custom: true, inputs: {}, outputs: {}, ...held } as unknown as Json));
   const state = (...resources: readonly ReturnType<typeof resource>[]): ExportedState => ({
     resources: resources.flatMap((one) => one ?? []),
@@ -133,23 +133,23 @@ describe('what is done of an update that broke off', () => {
   it.each([
     ['a create that is in the state', created, state(resource(urn('a'), { inputs: { size: 1 } })), true],
     ['a create that is not', created, state(), false],
-    ['a create whose operation was cut off', created, { ...state(resource(urn('a'), { inputs: { size: 1 } })), pending: new Set([urn('a')]) }, false],
+    ['an interrupted create', created, { ...state(resource(urn('a'), { inputs: { size: 1 } })), pending: new Set([urn('a')]) }, false],
     ['an update that the state shows', updated, state(resource(urn('a'), { inputs: { size: 2 }, outputs: { size: 2 } })), true],
     ['an update that it does not', updated, state(resource(urn('a'), { inputs: { size: 1 }, outputs: { size: 1 } })), false],
     ['a deletion', deleted, state(), true],
     ['a deletion that has not been', deleted, state(resource(urn('a'))), false],
-    ['a replacement that is whole', replaced, state(resource(urn('a'), { id: 'j', inputs: { key: 2 } })), true],
+    ['a complete replacement', replaced, state(resource(urn('a'), { id: 'j', inputs: { key: 2 } })), true],
     [
       'half a replacement, the old one still there',
       replaced,
       state(resource(urn('a'), { id: 'j', inputs: { key: 2 } }), resource(urn('a'), { delete: true })),
       false,
     ],
-  ])('by the state: %s', (_, foretold, now, is) => {
-    expect(updateProgress(foretold, [], now)).toEqual(is ? { done: [urn('a')], notDone: [] } : { done: [], notDone: [urn('a')] });
+  ])('comes from the state: %s', (_, planned, now, is) => {
+    expect(updateProgress(planned, [], now)).toEqual(is ? { done: [urn('a')], notDone: [] } : { done: [], notDone: [urn('a')] });
   });
 
-  it('by what the update said, where the state cannot be read or tells no difference', () => {
+  it('comes from events if the state is unreadable or inconclusive', () => {
     const told = endedIn(event('ended', 'create', urn('a'), undefined, { inputs: { size: 1 } }));
     expect(updateProgress(created, told, undefined)).toMatchObject({ done: [urn('a')] });
     expect(updateProgress(created, [], undefined)).toMatchObject({ notDone: [urn('a')] });
@@ -159,7 +159,7 @@ describe('what is done of an update that broke off', () => {
     expect(updateProgress(same, endedIn(event('ended', 'update', urn('a'), {}, {})), there)).toMatchObject({ done: [urn('a')] });
   });
 
-  it('takes from an export what is managed: neither the stack, nor providers, nor what was left behind', () => {
+  it('excludes the root stack, providers and deposed copies from managed resources', () => {
     const of = (name: string, more: object = {}) => ({ urn: urn(name), type: 'aws:s3/bucket:Bucket', custom: true, ...more });
     const resources = [{ urn: root }, { urn: urn('default', 'pulumi:providers:aws') }, of('a'), of('b', { delete: true })];
     const exported = parseExportedState({
@@ -172,8 +172,8 @@ describe('what is done of an update that broke off', () => {
   });
 });
 
-describe('no output of Pulumi, cut anywhere,', () => {
-  it('makes a reader fail but as one that cannot be read', () => {
+describe('truncated Pulumi output', () => {
+  it('never throws anything but UnreadableError', () => {
     for (const name of ['preview-replace.ndjson', 'preview-replace.json', 'up.json']) {
       const bytes = recording(name);
       for (let end = 1; end < bytes.length; end += 997) {

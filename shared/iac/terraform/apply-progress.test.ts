@@ -3,7 +3,7 @@ import { parseJson } from '../../drift/readers/parsing/parse-json.ts';
 import type { StackAction, StackChange } from '../../model/iac/tool-work.ts';
 import { applyProgress } from './apply-progress.ts';
 
-/** A change of a plan, with what the plan knows of both sides. */
+/** A planned change with its known values. */
 interface Planned {
   readonly actions: readonly StackAction[];
   readonly before?: object;
@@ -16,7 +16,7 @@ interface Planned {
 const json = (value: unknown) => parseJson(Buffer.from(JSON.stringify(value)));
 const address = 'aws_eip.one';
 
-/** What became of one planned change, given the objects in the state afterwards, by address. */
+/** Classifies one planned change against the state after the apply. */
 function became(
   planned: Planned,
   state: Readonly<Record<string, { readonly values?: object; readonly tainted?: true; readonly deposed?: string }>>,
@@ -52,7 +52,7 @@ function became(
 const old = { values: { id: 'a', size: 1 } };
 const renewed = { values: { id: 'b', size: 2 } };
 
-describe('a change of an apply that broke off is done', () => {
+describe('applyProgress', () => {
   it.each<readonly [string, boolean, Parameters<typeof became>]>([
     ['created and there', true, [{ actions: ['create'], after: {} }, { [address]: old }]],
     ['created and tainted', false, [{ actions: ['create'], after: {} }, { [address]: { ...old, tainted: true } }]],
@@ -70,7 +70,7 @@ describe('a change of an apply that broke off is done', () => {
     ],
     ['updated, as before', false, [{ actions: ['update'], before: old.values, after: { id: 'a', size: 2 } }, { [address]: old }]],
     [
-      'updated to what nobody knew',
+      'updated to an unknown value',
       true,
       [{ actions: ['update'], before: old.values, after: { id: 'a' }, unknown: { size: true } }, { [address]: { values: { id: 'a', size: 7 } } }],
     ],
@@ -96,26 +96,26 @@ describe('a change of an apply that broke off is done', () => {
         ['create'],
       ],
     ],
-    ['of what was left behind, and gone', true, [{ actions: ['delete'], before: old.values, deposed: '7838e396' }, { [address]: renewed }]],
+    ['a deposed object that is deleted', true, [{ actions: ['delete'], before: old.values, deposed: '7838e396' }, { [address]: renewed }]],
     [
-      'of what was left behind, and there',
+      'a deposed object that remains',
       false,
       [
         { actions: ['delete'], before: old.values, deposed: '7838e396' },
         { [address]: renewed, [`${address} left`]: { ...old, deposed: '7838e396' } },
       ],
     ],
-  ])('when it is %s: %s', (_, done, given) => {
+  ])('%s: done is %s', (_, done, given) => {
     expect(became(...given).done).toBe(done);
   });
 
-  it('or reported and in no state: then it may be there, and is named', () => {
+  it('lists reported changes that are missing from the state', () => {
     expect(became({ actions: ['create'], after: {} }, {}, ['create'])).toEqual({ done: false, unrecorded: true });
     expect(became({ actions: ['create'], after: {} }, {}, [])).toEqual({ done: false, unrecorded: false });
     expect(became({ actions: ['delete', 'create'], before: old.values, after: {} }, {}, ['delete'])).toEqual({ done: false, unrecorded: false });
   });
 
-  it('and reads and outputs are neither done nor not', () => {
+  it('ignores reads and outputs', () => {
     const changes: StackChange[] = [
       { address: 'data.aws_ami.a', type: 'aws_ami', actions: ['read'], paths: [] },
       { address: 'output.url', type: 'output', actions: ['create'], paths: [] },

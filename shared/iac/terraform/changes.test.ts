@@ -38,7 +38,7 @@ const row = (change: object, more: object = {}): object => ({
 });
 
 describe('the change set of a recorded plan', () => {
-  it('has one change for each object that something is done to, in the order in which it is done (R4.9)', () => {
+  it('has one change per changed object, with actions in order (R4.9)', () => {
     const told = changesIn('terraform/plan-mixed.json').map(({ address, actions, previousAddress }) => [address, actions.join(' '), previousAddress]);
     expect(told).toEqual([
       ['data.terraform_remote_state.late', 'read', undefined],
@@ -66,18 +66,18 @@ describe('the change set of a recorded plan', () => {
     expect(of('terraform_data.legacy')?.after).toBeUndefined();
   });
 
-  it.each(['terraform/plan-noop.json', 'terraform-drift/plan-noop.json'])('of nothing to do is empty: %s', (name) => {
+  it.each(['terraform/plan-noop.json', 'terraform-drift/plan-noop.json'])('is empty for a no-op plan: %s', (name) => {
     expect(changesIn(name)).toEqual([]);
   });
 
-  it('says nothing of what only drifted, and repairs it by what it would do', () => {
+  it('contains the changes that revert drift, not the drift itself', () => {
     expect(changesIn('terraform-drift/plan-refresh-only.json').filter(({ type }) => type !== 'output')).toEqual([]);
     const repair = changesIn('opentofu-drift/plan-drift.json').map(({ address, actions }) => `${actions.join(' ')} ${address}`);
     expect(repair).toContain('update restapi_object.secretive');
     expect(repair).toContain('create restapi_object.pool[1]');
   });
 
-  it('holds no planted secret, in whatever a policy shows (I1)', () => {
+  it('contains no planted secret under any policy (I1)', () => {
     for (const name of [
       'terraform/plan-create.json',
       'terraform/plan-mixed.json',
@@ -103,36 +103,36 @@ describe('the change set of a recorded plan', () => {
 });
 
 describe('a change', () => {
-  it('counts as another when a secret in it is another: fingerprints are of the whole resource', () => {
+  it('has a different fingerprint when a secret changes', () => {
     const of = (secret: string) =>
       planOf(row({ actions: ['update'], before: { a: 1 }, after: { a: 2, secret }, after_unknown: {}, after_sensitive: { secret: true } }))[0];
     expect(of('one')?.after).not.toEqual(of('two')?.after);
     expect(of('one')?.before).toEqual(of('two')?.before);
   });
 
-  it('tells what the provider decides from what is known to be nothing', () => {
+  it('distinguishes unknown from null', () => {
     const of = (unknown: object, after: object) => planOf(row({ actions: ['update'], before: { id: 'x' }, after, after_unknown: unknown }))[0]?.after;
     expect(of({ id: true }, {})).not.toEqual(of({}, {}));
     expect(of({ id: true, tags: {} }, {})).toEqual(of({ id: true, list: [false] }, {}));
   });
 
-  it('of a deposed object is one of its own', () => {
+  it('is listed separately for a deposed object', () => {
     const changes = planOf(row({ actions: ['delete'], before: { id: 'x' }, after: null, after_unknown: false }, { deposed: '7838e396' }));
     expect(changes).toMatchObject([{ address: 'aws_eip.one (deposed 7838e396)', actions: ['delete'] }]);
   });
 
-  it('may be an import with an update behind it, or a replacement that leaves the old one alone', () => {
+  it('supports import with update, and replacement with forget', () => {
     const change = { before: { a: 1 }, after: { a: 2 }, after_unknown: {} };
     expect(planOf(row({ ...change, actions: ['update'], importing: { id: 'i' } }))[0]?.actions).toEqual(['import', 'update']);
     expect(planOf(row({ ...change, actions: ['create', 'forget'] }))[0]?.actions).toEqual(['create', 'forget']);
   });
 
-  it('moved and updated at once has both', () => {
+  it('supports move with update', () => {
     const change = row({ actions: ['update'], before: { a: 1 }, after: { a: 2 }, after_unknown: {} }, { previous_address: 'aws_eip.old' });
     expect(planOf(change)).toMatchObject([{ actions: ['update'], previousAddress: 'aws_eip.old' }]);
   });
 
-  it('of an output is one, too: it is applied', () => {
+  it('is listed for an output', () => {
     const outputs = {
       output_changes: { url: { actions: ['update'], before: 'a', after: 'b', after_unknown: false }, kept: { actions: ['no-op'], before: 1, after: 1 } },
     };
@@ -142,7 +142,7 @@ describe('a change', () => {
   });
 });
 
-describe('what is not known', () => {
+describe('unsupported plans', () => {
   const notUnderstood = (make: () => unknown): UnsupportedPlanError => {
     try {
       make();
@@ -153,11 +153,11 @@ describe('what is not known', () => {
     return expect.fail('it was understood');
   };
 
-  it.each([['teleport'], ['delete', 'update'], [], ['create', 'create']])('is refused with its address: %j', (...actions) => {
+  it.each([['teleport'], ['delete', 'update'], [], ['create', 'create']])('an unknown action is rejected with its address: %j', (...actions) => {
     expect(notUnderstood(() => planOf(row({ actions, before: null, after: null })))).toMatchObject({ address: 'aws_eip.one' });
   });
 
-  it('is refused when it is work that stands elsewhere in the plan', () => {
+  it('deferred changes and action invocations are rejected', () => {
     const none = row({ actions: ['no-op'], before: {}, after: {} });
     const deferred = { deferred_changes: [{ reason: 'unknown', resource_change: { address: 'aws_eip.late' } }] };
     expect(notUnderstood(() => planOf(none, deferred)).address).toBe('aws_eip.late');
@@ -167,13 +167,13 @@ describe('what is not known', () => {
   });
 
   it.each(['{"format_version":"2.0","planned_values":{}}', '{"format_version":"1.2"}', '[]', '{}'])(
-    'is refused when it is no plan, and not quoted: %s',
+    'an invalid plan is rejected without being quoted: %s',
     (text) => {
       expect(() => changesOfPlan(parseJson(Buffer.from(text)), context)).toThrow(UnreadableError);
     },
   );
 
-  it('and what is opened for the time of a run alone is nothing that changes', () => {
+  it('ephemeral resources are ignored', () => {
     expect(planOf(row({ actions: ['open'], before: null, after: null }, { mode: 'ephemeral' }))).toEqual([]);
   });
 });

@@ -12,7 +12,7 @@ const change = (address: string, actions: readonly StackAction[], more: Partial<
 const mac = (text: string, key = 'k') => ({ key, mac: text });
 
 describe('two change sets', () => {
-  it('are the same whatever the order of their addresses, and with what stays as it is left out (R4.9)', () => {
+  it('match regardless of address order and no-ops (R4.9)', () => {
     const approved = [change('a', ['update']), change('b', ['create'])];
     const fresh = [change('b', ['create']), change('c', ['none']), change('a', ['update'])];
     expect(compareChanges(approved, fresh)).toEqual({ actions: [], values: [] });
@@ -31,29 +31,29 @@ describe('two change sets', () => {
     expect(compareChanges([], [change('a', ['none'], { previousAddress: 'b' })]).actions).toEqual(['a']);
   });
 
-  it('count the first of an address that is there twice (R4.9)', () => {
+  it('use the first of duplicate addresses (R4.9)', () => {
     expect(compareChanges([change('a', ['create']), change('a', ['delete'])], [change('a', ['create'])]).actions).toEqual([]);
   });
 
-  it('differ by what is there, or would be, although the same is done to it (R4.10, R4.13)', () => {
+  it('differ by old or new values with the same actions (R4.10, R4.13)', () => {
     const approved = [change('a', ['update'], { before: mac('1'), after: mac('2') }), change('b', ['update'], { before: mac('1'), after: mac('2') })];
     const drifted = [change('a', ['update'], { before: mac('9'), after: mac('2') }), change('b', ['update'], { before: mac('1'), after: mac('9') })];
     expect(compareChanges(approved, drifted)).toEqual({ actions: [], values: ['a', 'b'] });
   });
 
-  it('see drift in an attribute that the configuration ignores, where the resource is changed for another one (R4.14)', () => {
+  it('differ by drift in an ignored attribute of a changed resource (R4.14)', () => {
     const approved = [change('a', ['update'], { before: mac('as it was'), after: mac('with a new size') })];
     const edited = [change('a', ['update'], { before: mac('edited'), after: mac('edited, with a new size') })];
     expect(compareChanges(approved, edited).values).toEqual(['a']);
   });
 
-  it('are not told apart by fingerprints of two keys', () => {
+  it('do not differ by fingerprints from different keys', () => {
     expect(compareChanges([change('a', ['update'], { before: mac('1', 'old') })], [change('a', ['update'], { before: mac('2', 'new') })]).values).toEqual([]);
   });
 });
 
-describe('a fresh plan beside an approved one', () => {
-  it('may do less, and nothing more or else', () => {
+describe('unapprovedAddresses', () => {
+  it('allows only a subset of the approved changes', () => {
     const approved = [change('a', ['create']), change('b', ['update'], { before: mac('1') })];
     expect(unapprovedAddresses(approved, [change('a', ['create'])])).toEqual([]);
     expect(unapprovedAddresses(approved, [change('c', ['delete'])])).toEqual(['c']);
@@ -62,13 +62,13 @@ describe('a fresh plan beside an approved one', () => {
   });
 });
 
-describe('what is known to be made here', () => {
-  it('is what was not there before: nothing that was changed, replaced or imported, and no output', () => {
+describe('created resources', () => {
+  it('exclude updates, replacements, imports and outputs', () => {
     const changes = [change('a', ['create']), change('b', ['update']), change('c', ['delete', 'create']), change('d', ['import'])];
     expect(createdAddresses([...changes, change('output.x', ['create'], { type: 'output' })])).toEqual(['a']);
   });
 
-  it('is held against a removal: all else that it would delete or forget is beside it', () => {
+  it('limit what a destroy may delete or forget', () => {
     const removal = [change('a', ['delete']), change('b', ['forget']), change('a (deposed 0a1b2c3d)', ['delete']), change('data.x.a', ['read'])];
     expect(unownedAddresses(['a'], [...removal, change('output.x', ['delete'], { type: 'output' })], String)).toEqual(['a (deposed 0a1b2c3d)', 'b']);
   });

@@ -13,11 +13,11 @@ describe('the version of a tool', () => {
     ['pulumi', 'v3.228.9', 'too-old'],
     ['pulumi', 'unknown', 'unknown'],
     ['pulumi', undefined, 'unknown'],
-  ] as const)('%s %s is used, or says what is wrong with it', (tool, version, fault) => {
+  ] as const)('is validated: %s %s', (tool, version, fault) => {
     expect(versionFault(tool, version, undefined)).toBe(fault);
   });
 
-  it('is exactly the one that a line pins, however new another is', () => {
+  it('must equal the pinned version', () => {
     expect(versionFault('terraform', '1.11.4', '1.11.4')).toBeUndefined();
     expect(versionFault('pulumi', 'v3.259.0', '3.259.0')).toBeUndefined();
     expect(versionFault('terraform', '1.12.0', '1.11.4')).toBe('wrong');

@@ -7,7 +7,7 @@ const key = fc.oneof(fc.string({ minLength: 1 }), fc.constantFrom('a.b', '"', '\
 const way: fc.Arbitrary<AttributePath> = fc.array(fc.oneof(key, fc.nat(99)), { minLength: 1, maxLength: 6 });
 
 describe('a path', () => {
-  it('is written so that the way can be read from it, whatever its keys hold', () => {
+  it('round-trips with any keys', () => {
     fc.assert(
       fc.property(way, (steps) => {
         expect(parseAttributePath(formatAttributePath(steps))).toEqual(steps);
@@ -15,12 +15,12 @@ describe('a path', () => {
     );
   });
 
-  it.each(['', '.', 'a.', '.a', 'a..b', 'a[', 'a[x]', 'a["b]', 'a["\\x"]', 'a]'])('is none: %s', (text) => {
+  it.each(['', '.', 'a.', '.a', 'a..b', 'a[', 'a[x]', 'a["b]', 'a["\\x"]', 'a]'])('is invalid: %s', (text) => {
     expect(parseAttributePath(text)).toBeUndefined();
   });
 });
 
-describe('a list of what may be shown', () => {
+describe('a show pattern', () => {
   it('names a type and a path in it', () => {
     for (const text of ['aws_instance#tags.Name', 'aws:s3/bucket:Bucket#versioning[0]["a.b"]', 'kubernetes:networking.k8s.io/v1:Ingress#spec']) {
       const shown = parseShowPattern(text);
@@ -30,7 +30,7 @@ describe('a list of what may be shown', () => {
       expect(parseShowPattern(text)).toBeUndefined();
   });
 
-  it('covers what lies below a path of that type, and nothing above it, beside it, or of another type', () => {
+  it('covers only that type’s path and its descendants', () => {
     const list = [{ type: 'aws_instance', way: ['tags', 'a'] }];
     expect(
       [
