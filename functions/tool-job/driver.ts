@@ -11,15 +11,15 @@ export interface DriverContext {
   readonly root: string;
   /** Private folder (mode 0700) outside the checkout, for variable files and saved plans. */
   readonly folder: string;
-  /** `staying`: local files outlive the job. `passing`: the machine is ephemeral, as in CodeBuild. */
-  readonly machine: 'staying' | 'passing';
+  /** Whether local files outlive the job. In CodeBuild they do not. */
+  readonly machine: 'persistent' | 'temporary';
   /** Runs a program in `root` with `work.environment` instead of Lockkeeper's environment. Stops it on cancellation or timeout. */
   readonly run: RunTool;
   /** When the job began, RFC 3339. */
   readonly began: string;
   readonly sleep: (ms: number) => Promise<void>;
   /** Collects tool output and masks secrets in it. */
-  readonly words: ToolLog;
+  readonly log: ToolLog;
   /** Adds a warning to the run's report. */
   readonly warn: (warning: ToolWarning) => void;
 }

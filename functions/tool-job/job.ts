@@ -2,19 +2,31 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { decryptObject, sha256Of } from '../../shared/iac/jobs/encrypted-object.ts';
 import { unapprovedAddresses, unownedAddresses } from '../../shared/iac/values/compare-changes.ts';
-import type { EncryptedObjectRef, StackPlan, ToolFailure, ToolOutcome, ToolWarning, ToolWork } from '../../shared/model/iac/tool-work.ts';
+import type { EncryptedObjectRef, StackPlan, Tool, ToolFailure, ToolOutcome, ToolWarning, ToolWork } from '../../shared/model/iac/tool-work.ts';
 import { checkFetchedModules, checkOut, withGapNamed } from './checkout/check-out.ts';
 import type { SourceTree } from './checkout/tree.ts';
-import type { ApplyResult, DriverContext, PlanToApply, ToolDriver } from './driver.ts';
-import { createDriver } from './drivers.ts';
+import type { ApplyResult, DriverContext, DriverFactory, PlanToApply, ToolDriver } from './driver.ts';
 import { installTool } from './install/install.ts';
 import { versionsToInstall, versionWarning } from './install/versions.ts';
 import type { PrivateFolder } from './private-folder.ts';
 import { publicDiagnostic } from './public-diagnostic.ts';
+import { pulumiDriver } from './pulumi/driver.ts';
 import { createProcessRunner } from './run-tool.ts';
 import { pathInSource } from './source.ts';
+import { terraformDriver } from './terraform/driver.ts';
+import { terragruntDriver } from './terraform/terragrunt.ts';
 import { ToolFailed } from './tool-failed.ts';
-import { createToolLog, type ToolLog } from './tool-log.ts';
+import type { ToolLog } from './tool-log.ts';
+import { createToolLog } from './tool-log.ts';
+
+const drivers: Readonly<Record<Tool, DriverFactory>> = {
+  terraform: terraformDriver,
+  tofu: terraformDriver,
+  terragrunt: terragruntDriver,
+  pulumi: pulumiDriver,
+};
+
+export const createDriver = (job: DriverContext): ToolDriver => drivers[job.work.tool](job);
 
 export interface JobRuntime {
   readonly folder: PrivateFolder;
@@ -36,20 +48,20 @@ export interface JobRuntime {
 
 /** Runs the work and returns its outcome. Never throws, and always removes the job's folder. */
 export async function executeWork(work: ToolWork, runtime: JobRuntime): Promise<ToolOutcome> {
-  const words = createToolLog(work);
+  const log = createToolLog(work);
   const warnings: ToolWarning[] = [];
   const warned = (): Pick<ToolOutcome, 'warnings'> => (warnings.length === 0 ? {} : { warnings });
   try {
-    const done = await prepareAndRun(work, runtime, words, (warning) => warnings.push(warning));
-    return { format: 1, words: words.text(), ...warned(), ...done };
+    const done = await prepareAndRun(work, runtime, log, (warning) => warnings.push(warning));
+    return { format: 1, words: log.text(), ...warned(), ...done };
   } catch (error) {
     const failed =
       error instanceof ToolFailed
         ? error
         : new ToolFailed({ cause: causeOf(work), message: 'The tool job failed unexpectedly. See the tool output for details.' });
-    if (!(error instanceof ToolFailed)) words.append(error instanceof Error ? (error.stack ?? error.message) : 'A value that is not an Error was thrown.');
-    const diagnostics = failed.failure.diagnostics.map((one) => publicDiagnostic(one, work.root.path, words));
-    return { format: 1, words: words.text(), ...warned(), ...withoutSecrets(work, failed.failure), diagnostics };
+    if (!(error instanceof ToolFailed)) log.append(error instanceof Error ? (error.stack ?? error.message) : 'A value that is not an Error was thrown.');
+    const diagnostics = failed.failure.diagnostics.map((one) => publicDiagnostic(one, work.root.path, log));
+    return { format: 1, words: log.text(), ...warned(), ...withoutSecrets(work, failed.failure), diagnostics };
   } finally {
     runtime.folder.remove();
   }
@@ -65,7 +77,7 @@ const causeOf = (work: ToolWork): 'plan-failed' | 'apply-failed' => (work.do ===
 
 type WorkResult = { readonly did: 'planned'; readonly plan: StackPlan } | ({ readonly did: 'applied'; readonly plan?: StackPlan } & ApplyResult);
 
-async function prepareAndRun(work: ToolWork, runtime: JobRuntime, words: ToolLog, warn: DriverContext['warn']): Promise<WorkResult> {
+async function prepareAndRun(work: ToolWork, runtime: JobRuntime, log: ToolLog, warn: DriverContext['warn']): Promise<WorkResult> {
   const { folder, began, ending, graceMs, sleep, fetchesTool, runs = createProcessRunner } = runtime;
   const [source, home, tmp, own] = ['source', 'home', 'tmp', 'own'].map((name) => join(folder.path, name)) as [string, string, string, string];
   for (const directory of [home, tmp, own]) mkdirSync(directory, { mode: 0o700 });
@@ -76,12 +88,12 @@ async function prepareAndRun(work: ToolWork, runtime: JobRuntime, words: ToolLog
   const path = await resolveToolPath(work, runtime, tree, approved);
   const environment = { ...work.environment, PATH: path, HOME: home, TMPDIR: tmp };
   const run = runs({ cwd: root, environment, ending, graceMs, guard: folder.guard });
-  const job: DriverContext = { work, source, root, folder: own, machine: fetchesTool ? 'passing' : 'staying', began, words, warn, run, sleep };
-  return runDriver(job, tree, approved).catch((error: unknown) => Promise.reject(withGapNamed(error, tree, words.text())));
+  const job: DriverContext = { work, source, root, folder: own, machine: fetchesTool ? 'temporary' : 'persistent', began, log, warn, run, sleep };
+  return runDriver(job, tree, approved).catch((error: unknown) => Promise.reject(withGapNamed(error, tree, log.text())));
 }
 
 async function runDriver(job: DriverContext, tree: SourceTree, approved: PlanToApply | undefined): Promise<WorkResult> {
-  const { work, root, words, warn } = job;
+  const { work, root, log, warn } = job;
   const driver = createDriver(job);
   const version = await driver.version();
   const mismatch = versionWarning(tree, work, version);
@@ -91,7 +103,7 @@ async function runDriver(job: DriverContext, tree: SourceTree, approved: PlanToA
   if (approved !== undefined) return { did: 'applied', ...(await driver.apply(approved)) };
   const plan = await driver.plan(version);
   if (work.do === 'plan') return { did: 'planned', plan };
-  rejectUnapprovedChanges(work, plan, words);
+  rejectUnapprovedChanges(work, plan, log);
   rejectSecretAddresses(work, plan);
   return { did: 'applied', plan, ...(await applyFreshPlan(driver, plan)) };
 }
@@ -106,9 +118,9 @@ async function resolveToolPath(work: ToolWork, { folder, path, ending, fetchesTo
 }
 
 /** Without an approved plan file, a fresh plan may contain only approved changes and, if `only` is set, may delete only those resources. */
-function rejectUnapprovedChanges({ approved, only }: ToolWork, plan: StackPlan, words: ToolLog): void {
+function rejectUnapprovedChanges({ approved, only }: ToolWork, plan: StackPlan, log: ToolLog): void {
   const unapproved = approved === undefined ? [] : unapprovedAddresses(approved.changes, plan.changes);
-  const rejected = [...unapproved, ...(only === undefined ? [] : unownedAddresses(only, plan.changes, words.mask))];
+  const rejected = [...unapproved, ...(only === undefined ? [] : unownedAddresses(only, plan.changes, log.mask))];
   if (rejected.length === 0) return;
   const diagnostics = rejected.map((address) => ({ severity: 'error', kind: 'not-approved', address }) as const);
   throw new ToolFailed({

@@ -15,7 +15,7 @@ import { packedFiles } from '../../shared/platform/tar-file.ts';
 import { encryptionKey } from '../../shared/secrets/keys.ts';
 import { startBucket } from '../../test/contract/buckets.ts';
 import { mixed, type Play, recordedTool } from '../../test/support/tools/terraform/play.ts';
-import { workOn } from './stage.fixture.ts';
+import { workOn } from './job.fixture.ts';
 
 const credentials = { AWS_REGION: 'eu-central-1', AWS_ACCESS_KEY_ID: 'id', AWS_SECRET_ACCESS_KEY: 'CANARY-of-the-job' };
 const keys = { sealing: encryptionKey('k'.repeat(40), randomBytes) };
@@ -35,7 +35,7 @@ const objectsOf = () => {
 interface Job {
   readonly process: ChildProcess;
   /** Its stdout and stderr. */
-  said(): string;
+  output(): string;
   readonly ended: Promise<number | null>;
 }
 
@@ -48,14 +48,14 @@ function start(box: Mailbox, folder: string, bin: string, node: readonly string[
     env: { ...env, ...cache },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
-  let said = '';
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (said += chunk.toString('utf8')));
+  let output = '';
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (output += chunk.toString('utf8')));
   const ended = new Promise<number | null>((resolve) => child.on('close', (code) => resolve(code)));
   onTestFinished(async () => {
     child.kill('SIGKILL');
     await ended;
   });
-  return { process: child, said: () => said, ended };
+  return { process: child, output: () => output, ended };
 }
 
 let count = 0;
@@ -104,7 +104,7 @@ describe('the tool job process', () => {
     expect(await job.ended).toBe(0);
     const outcome = await readResult(end, box);
     expect(outcome, JSON.stringify(outcome)).toMatchObject({ did: 'planned', plan: { version: '1.11.4' } });
-    expect([job.said(), second.said()]).toEqual(['', '']);
+    expect([job.output(), second.output()]).toEqual(['', '']);
     for (const letter of ['hello', 'input', 'result'] as const) {
       const body = (await objects.get(mailboxKey(box, letter)))?.body ?? '';
       expect(body.length).toBeGreaterThan(0);

@@ -11,10 +11,10 @@ import { callFailed, collectEvents } from './terraform/call-result.ts';
 import type { ToolFailed } from './tool-failed.ts';
 import { createToolLog } from './tool-log.ts';
 
-const words = createToolLog({ mask: ['CANARY-known'], variables: {}, secretVariables: [] });
+const log = createToolLog({ mask: ['CANARY-known'], variables: {}, secretVariables: [] });
 const exited = (stderr: string): ProcessOutput => ({ end: 'exited', exit: 1, stdout: Buffer.of(), stderr });
 const sentences = ({ failure }: ToolFailed): string =>
-  diagnosticSentences(failure.diagnostics.map((one) => publicDiagnostic(one, 'infra/net', words))).join(' ');
+  diagnosticSentences(failure.diagnostics.map((one) => publicDiagnostic(one, 'infra/net', log))).join(' ');
 
 test.each([
   ['Unsupported argument', '../modules/q.tf', 'Configuration error (Unsupported argument) at infra/modules/q.tf:3'],
@@ -27,9 +27,9 @@ test.each([
   const { end, diagnostics } = await collectEvents(async (take) => {
     take(JSON.stringify({ type: 'diagnostic', diagnostic }));
     return exited('');
-  }, words);
+  }, log);
   expect(sentences(callFailed(end, 'plan-failed', 'terraform plan', diagnostics))).toBe(`${expected} in a.b["[REDACTED]"].`);
-  expect(words.text()).toContain(`on ${filename} line 3`);
+  expect(log.text()).toContain(`on ${filename} line 3`);
 });
 
 test.each([
@@ -59,10 +59,10 @@ test.each([
     mkdirSync(dirname(join(root, file)), { recursive: true });
     writeFileSync(join(root, file), '');
   }
-  const [place, message] = [{ root, source: root, words } as DriverContext, text.replaceAll('ROOT', root)];
+  const [place, message] = [{ root, source: root, log } as DriverContext, text.replaceAll('ROOT', root)];
   const failing = { what: 'pulumi preview', cause: 'plan-failed' } as const;
   expect(sentences(pulumiFailed(place, exited(message), failing))).toBe(expected);
-  expect(sentences(pulumiFailed(place, exited(''), { ...failing, said: [{ severity: 'error', urn: undefined, message }] }))).toBe(expected);
+  expect(sentences(pulumiFailed(place, exited(''), { ...failing, messages: [{ severity: 'error', urn: undefined, message }] }))).toBe(expected);
 });
 
 test('the http backend’s report of our own lock record is not taken for the holder', () => {

@@ -72,8 +72,8 @@ test('a cancelled job whose backend hangs hands over its unsaved state before th
   const run = createProcessRunner({ cwd: root, environment, ending: ending.signal, graceMs: 45_000, readBackMs: 600_000, guard });
   ending.abort('stopped');
   const call = () => run({ program: 'sh', args: ['-c', tool('')], readsBack: true, lines: () => vi.advanceTimersByTime(90_000) });
-  const words = createToolLog({ mask: [], variables: {}, secretVariables: [] });
-  const { unsavedState = '' } = await pushErroredState({ root, words, sleep: async (_ms: number) => {} } as DriverContext, { call });
+  const log = createToolLog({ mask: [], variables: {}, secretVariables: [] });
+  const { unsavedState = '' } = await pushErroredState({ root, log, sleep: async (_ms: number) => {} } as DriverContext, { call });
   expect(gunzipSync(Buffer.from(unsavedState, 'base64')).toString()).toBe('CANARY-state');
   expect(await run({ program: 'true', args: [], readsBack: true })).toEqual({ end: 'timed-out' });
 });

@@ -1,21 +1,21 @@
 import { describe, expect, it } from 'vitest';
 import { createToolLog } from './tool-log.ts';
 
-const words = () => createToolLog({ mask: ['CANARY-masked'], variables: { key: 'CANARY-variable', plain: 'eu-central-1' }, secretVariables: ['key'] });
+const newLog = () => createToolLog({ mask: ['CANARY-masked'], variables: { key: 'CANARY-variable', plain: 'eu-central-1' }, secretVariables: ['key'] });
 
 describe('the tool log', () => {
   it('masks secrets registered before or after the text (I1)', () => {
-    const said = words();
-    said.append('CANARY-masked and CANARY-variable and CANARY-later in eu-central-1');
-    said.addSecret({ deep: ['CANARY-later'] });
-    expect(said.text()).toBe('[REDACTED] and [REDACTED] and [REDACTED] in eu-central-1');
-    expect(said.mask('CANARY-later')).not.toContain('CANARY');
+    const log = newLog();
+    log.append('CANARY-masked and CANARY-variable and CANARY-later in eu-central-1');
+    log.addSecret({ deep: ['CANARY-later'] });
+    expect(log.text()).toBe('[REDACTED] and [REDACTED] and [REDACTED] in eu-central-1');
+    expect(log.mask('CANARY-later')).not.toContain('CANARY');
   });
 
   it('keeps the start and end of long output', () => {
-    const said = words();
-    for (let count = 0; count < 100_000; count += 1) said.append(`line ${count}`);
-    const told = said.text().split('\n');
+    const log = newLog();
+    for (let count = 0; count < 100_000; count += 1) log.append(`line ${count}`);
+    const told = log.text().split('\n');
     expect([told[0], told.at(-1)]).toEqual(['line 0', 'line 99999']);
     expect(told.join('\n').length).toBeLessThan(400 * 1024);
     const numbers = told.flatMap((line) => /^line (\d+)$/.exec(line)?.[1] ?? []).map(Number);
@@ -24,10 +24,10 @@ describe('the tool log', () => {
   });
 
   it('accepts a single very long line', () => {
-    const said = words();
-    said.append('x'.repeat(50 * 1024 * 1024));
-    said.append('the end');
-    expect(said.text().endsWith('the end')).toBe(true);
-    expect(said.text().length).toBeLessThan(400 * 1024);
+    const log = newLog();
+    log.append('x'.repeat(50 * 1024 * 1024));
+    log.append('the end');
+    expect(log.text().endsWith('the end')).toBe(true);
+    expect(log.text().length).toBeLessThan(400 * 1024);
   });
 });

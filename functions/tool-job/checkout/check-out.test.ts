@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { packCheckout, submoduleGap } from '../../../shared/platform/checkout/checkout.ts';
 import { git, scratchFolder, writeFiles } from '../../../test/support/tools/git/repository.ts';
-import { openJobFixture, workOn } from '../stage.fixture.ts';
+import { openJobFixture, workOn } from '../job.fixture.ts';
 import { ToolFailed } from '../tool-failed.ts';
 import { checkFetchedModules, checkOut, withGapNamed } from './check-out.ts';
 import type { SourceTree } from './tree.ts';

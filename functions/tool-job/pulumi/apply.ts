@@ -37,7 +37,7 @@ export async function update(job: DriverContext, options: UpdateOptions): Promis
   const args = destroys ? destroyArgs(stack) : upArgs(stack, { ...(file === undefined ? {} : { plan: file }), refresh, skipPreview });
   const end = await pulumi(job, args, { lines: reader.take });
   const output = reader.snapshot();
-  for (const { op, urn } of output.done) job.words.append(`${op} ${urn}`);
+  for (const { op, urn } of output.done) job.log.append(`${op} ${urn}`);
   const succeededCleanly = end.end === 'exited' && end.exit === 0 && !output.unread && output.summary?.failed === false;
   if (!succeededCleanly) throw await updateFailed(job, planned, end, output);
   const state = await exportState(job);
@@ -55,7 +55,7 @@ export async function update(job: DriverContext, options: UpdateOptions): Promis
 /** If Pulumi rejected the plan before writing anything, reports a stale plan instead of a partial apply. */
 async function updateFailed(job: DriverContext, { steps }: SavedPreview, end: ToolExit, output: UpdateOutput): Promise<ToolFailed> {
   const what = job.work.destroys === true ? 'pulumi destroy' : 'pulumi up';
-  const diagnostics = diagnosticsOf(output.said);
+  const diagnostics = diagnosticsOf(output.messages);
   const refused = diagnostics.some(({ kind }) => kind === 'violates-plan' || kind === 'expected-change-not-seen');
   if (refused && !output.wrote)
     return new ToolFailed({ cause: 'state-moved', message: 'Pulumi rejected the saved plan as out of date. Nothing was applied.', diagnostics });
@@ -67,7 +67,7 @@ async function updateFailed(job: DriverContext, { steps }: SavedPreview, end: To
       diagnostics,
       ...more,
     });
-  return callFailed(job, end, { what, cause: 'apply-failed', said: output.said, more });
+  return callFailed(job, end, { what, cause: 'apply-failed', messages: output.messages, more });
 }
 
 /** @throws ToolFailed `apply-failed`, `not-understood` */
@@ -80,6 +80,6 @@ export async function readOutputs(job: DriverContext): Promise<Record<string, St
   };
   const [shown, plaintext] = [await read(false), await read(true)];
   const found = parseOrFail('pulumi stack output', () => outputsIn(shown, plaintext));
-  for (const { value, sensitive } of Object.values(found)) if (sensitive) job.words.addSecret(value);
+  for (const { value, sensitive } of Object.values(found)) if (sensitive) job.log.addSecret(value);
   return found;
 }

@@ -14,22 +14,22 @@ export interface FailureOptions {
   /** Used unless the output shows a more specific cause. */
   readonly cause: ToolFailureCause;
   /** Diagnostic messages that Pulumi emitted before it failed. */
-  readonly said?: readonly PulumiMessage[];
+  readonly messages?: readonly PulumiMessage[];
   readonly more?: Pick<ToolFailure, 'done' | 'notDone' | 'planned' | 'drift'>;
 }
 
 /** Runs Pulumi in the stack's folder and appends its stderr to the tool output. */
 export async function pulumi(job: DriverContext, args: readonly string[], more: Partial<ToolCall> = {}): Promise<ToolExit> {
   const end = await job.run({ program: 'pulumi', args, ...more, environment: { ...pulumiEnvironment, ...more.environment } });
-  if (end.end === 'exited' && end.stderr !== '') job.words.append(end.stderr);
+  if (end.end === 'exited' && end.stderr !== '') job.log.append(end.stderr);
   return end;
 }
 
 /** Appends a Pulumi diagnostic to the tool output. */
 export const logMessage =
-  ({ words }: DriverContext) =>
+  ({ log }: DriverContext) =>
   ({ severity, message }: PulumiMessage): void =>
-    words.append(`${severity}: ${message.trimEnd()}`);
+    log.append(`${severity}: ${message.trimEnd()}`);
 
 /** @throws ToolFailed unless the command exited with status 0. */
 export function requireSuccess(job: DriverContext, end: ToolExit, options: FailureOptions): ProcessOutput {
@@ -38,8 +38,8 @@ export function requireSuccess(job: DriverContext, end: ToolExit, options: Failu
 }
 
 /** Builds the error for a failed Pulumi command. */
-export function callFailed(job: DriverContext, end: ToolExit, { what, cause, said = [], more = {} }: FailureOptions): ToolFailed {
-  const fromEvents = diagnosticsOf(said, (text) => sourcePosition(job, text));
+export function callFailed(job: DriverContext, end: ToolExit, { what, cause, messages = [], more = {} }: FailureOptions): ToolFailed {
+  const fromEvents = diagnosticsOf(messages, (text) => sourcePosition(job, text));
   if (end.end === 'missing') return new ToolFailed({ cause: 'tool-missing', message: 'pulumi was not found. Install it and add it to the PATH.' });
   if (end.end === 'too-large')
     return new ToolFailed({ cause: 'output-too-large', message: `The output of ${what} is too large. Split the stack.`, diagnostics: fromEvents, ...more });
@@ -47,7 +47,7 @@ export function callFailed(job: DriverContext, end: ToolExit, { what, cause, sai
     return new ToolFailed({ cause: 'timed-out', message: `${what} reached its time limit and was interrupted.`, diagnostics: fromEvents, ...more });
   if (end.end !== 'exited') return new ToolFailed({ cause: 'stopped', message: `${what} was cancelled.`, diagnostics: fromEvents, ...more });
   const errors = fromEvents.some(({ severity }) => severity === 'error');
-  const text = [end.stderr, ...said.map(({ message }) => message)].join('\n');
+  const text = [end.stderr, ...messages.map(({ message }) => message)].join('\n');
   const reported = errors ? fromEvents : [...fromEvents, diagnosticOfExit(end.exit, end.stderr)];
   // Compilers and runtimes print the position as ordinary output, and the error then only says that the program failed.
   const first = reported.some(({ file }) => file !== undefined) ? undefined : reported.find(({ severity }) => severity === 'error');
@@ -60,7 +60,7 @@ export function callFailed(job: DriverContext, end: ToolExit, { what, cause, sai
 }
 
 const maskLock = (job: DriverContext, lock: ToolFailure['lock']): NonNullable<ToolFailure['lock']> =>
-  Object.fromEntries(Object.entries(lock ?? {}).map(([name, text]) => [name, job.words.mask(text)]));
+  Object.fromEntries(Object.entries(lock ?? {}).map(([name, text]) => [name, job.log.mask(text)]));
 
 /** @throws ToolFailed `not-understood` if `read` cannot parse the command's output. */
 export function parseOrFail<T>(what: string, read: () => T): T {

@@ -3,7 +3,7 @@ import type { DriftRecord } from '../../../shared/drift/format/record.ts';
 import { urnParts } from '../../../shared/drift/format/urn.ts';
 import { inputBytes } from '../../../shared/drift/readers/parsing/input.ts';
 import { buildReading, type Finding, type ReaderContext } from '../../../shared/drift/readers/parsing/reading.ts';
-import { parseShowPattern } from '../../../shared/drift/readers/parsing/show.ts';
+import { readerContext } from '../reader-context.ts';
 import { UnreadableError } from '../../../shared/drift/readers/parsing/unreadable.ts';
 import { readPulumiStream } from '../../../shared/drift/readers/pulumi-stream.ts';
 import { refreshArgs, streamingEnvironment } from '../../../shared/iac/pulumi/commands.ts';
@@ -44,22 +44,12 @@ async function previewRefresh(job: DriverContext, args: readonly string[]): Prom
     return readPulumiStream(inputBytes(end.stdout), contextOf(job)).records;
   } catch (thrown) {
     if (!(thrown instanceof UnreadableError)) throw thrown;
-    job.words.append(`pulumi refresh --preview-only: ${thrown.says}`);
+    job.log.append(`pulumi refresh --preview-only: ${thrown.says}`);
     return undefined;
   }
 }
 
-function contextOf({ work, began }: DriverContext): ReaderContext {
-  const { path, stack } = work.root;
-  const member = stack === undefined ? path : `${path}#${stack}`;
-  return {
-    member,
-    observedAt: began,
-    show: work.show.flatMap((text) => parseShowPattern(text) ?? []),
-    key: { id: work.fingerprintKey.id, key: Buffer.from(work.fingerprintKey.key, 'base64') },
-    graph: { root: member, has: () => false },
-  };
-}
+const contextOf = (job: DriverContext): ReaderContext => ({ ...readerContext(job), graph: { has: () => false } });
 
 /** Fallback when live resources cannot be read: lists the state's resources as `recorded`, never as in sync. */
 export function recordedDrift(job: DriverContext, state: ExportedState): readonly DriftRecord[] {

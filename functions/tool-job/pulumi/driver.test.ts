@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { demo, openPulumiFixture, recording } from './bench.fixture.ts';
+import { demo, openPulumiFixture, recording } from './driver.fixture.ts';
 
 console.log('No real pulumi is run here: a fake plays what Pulumi 3.259.0 was recorded to write.');
 
@@ -86,8 +86,8 @@ describe('the Pulumi driver', () => {
     });
     expect(fixture.backend().world()).toEqual({});
     expect(JSON.stringify([plan.changes, failed])).not.toContain('CANARY');
-    expect(fixture.words()).toContain('violates plan');
-    expect(fixture.words()).not.toContain('CANARY-rotated-2');
+    expect(fixture.log()).toContain('violates plan');
+    expect(fixture.log()).not.toContain('CANARY-rotated-2');
   });
 
   it('reports drift without values after the preview, and does not revert it (R2.15)', async () => {
@@ -173,7 +173,11 @@ describe('the Pulumi driver', () => {
     fixture.mischief({ plays: { refresh } });
     for (const more of [{ drift: true }, { drift: true, refresh: true }, { drift: true, lock: false }] as const) {
       const failed = await fixture.failure(fixture.plan(more));
-      expect(failed).toMatchObject({ cause: 'plan-failed', message: 'Cannot check for drift: Pulumi could not read the live resources.', planned: { changes: [] } });
+      expect(failed).toMatchObject({
+        cause: 'plan-failed',
+        message: 'Cannot check for drift: Pulumi could not read the live resources.',
+        planned: { changes: [] },
+      });
       expect(failed.drift?.map(({ status, read, fellBackFrom }) => [status, read, fellBackFrom])).toEqual(Array(3).fill(['recorded', 'state', 'refresh']));
     }
   });
@@ -306,7 +310,10 @@ describe('the Pulumi driver', () => {
     fixture.program(three);
     const plan = await fixture.plan();
     fixture.mischief({ locked: 'file:///x/.pulumi/locks/organization/shop/dev/1f0a.json: created by ada@laptop (pid 7) at 2026-11-30T20:00:00Z' });
-    expect(await fixture.failure(fixture.apply(plan))).toMatchObject({ cause: 'busy', lock: { who: 'ada@laptop', since: '2026-11-30T20:00:00.000Z', id: '1f0a' } });
+    expect(await fixture.failure(fixture.apply(plan))).toMatchObject({
+      cause: 'busy',
+      lock: { who: 'ada@laptop', since: '2026-11-30T20:00:00.000Z', id: '1f0a' },
+    });
     fixture.mischief({ plays: { up: { stderr: 'error: [409] Conflict: Another update is currently in progress.\n', exit: 255 } } });
     expect(await fixture.failure(fixture.apply(plan))).toMatchObject({ cause: 'busy', lock: {} });
   });
@@ -341,15 +348,15 @@ describe('the Pulumi driver', () => {
     ['a stack that no line names', { root: { path: 'infra', varFiles: [] } }, {}, { cause: 'source-unusable' }],
     ['another passphrase', {}, { passphrase: 'x' }, { cause: 'plan-failed', diagnostics: [{ kind: 'wrong-passphrase' }] }],
     ['no backend', { environment: {} }, {}, { cause: 'init-failed', diagnostics: [{ kind: 'not-logged-in' }] }],
-    ['a version that is too old', {}, { version: '3.228.9' }, { cause: 'tool-too-old', message: 'pulumi 3.229.0 or newer is required, but 3.228.9 is installed.' }],
+    [
+      'a version that is too old',
+      {},
+      { version: '3.228.9' },
+      { cause: 'tool-too-old', message: 'pulumi 3.229.0 or newer is required, but 3.228.9 is installed.' },
+    ],
     ['another version than the line pins', { version: '3.259.1' }, {}, { cause: 'wrong-version' }],
     ['a preview that is not JSON', {}, { plays: { preview: { stdout: 'Previewing update (dev)\n', exit: 0 } } }, { cause: 'not-understood' }],
-    [
-      'a truncated preview',
-      {},
-      { plays: { preview: { stdout: recording('preview-replace.ndjson').slice(0, 20_000), exit: 0 } } },
-      { cause: 'not-understood' },
-    ],
+    ['a truncated preview', {}, { plays: { preview: { stdout: recording('preview-replace.ndjson').slice(0, 20_000), exit: 0 } } }, { cause: 'not-understood' }],
     [
       'an operation that is not known',
       {},
@@ -374,8 +381,8 @@ describe('the Pulumi driver', () => {
     const plan = await fixture.plan(secrets('CANARY-rotated-1'));
     const failed = await fixture.failure(fixture.apply(plan, secrets('CANARY-rotated-2')));
     expect(failed).toMatchObject({ cause: 'state-moved', diagnostics: [{ kind: 'violates-plan', path: 'password' }] });
-    expect(fixture.words()).toContain('violates plan: properties changed');
-    expect(fixture.words()).not.toContain('CANARY');
+    expect(fixture.log()).toContain('violates plan: properties changed');
+    expect(fixture.log()).not.toContain('CANARY');
   });
 
   it('keeps an unmarked copy of a state secret out of the diff and shown values (I1)', async () => {
@@ -397,8 +404,8 @@ describe('the Pulumi driver', () => {
     fixture.program({ resources: { a: bucket({ password: { 'fn::secret': 'CANARY-state' }, token: '${config.token}', size: 1 }) } });
     fixture.mischief({ fails: { 'update:a': 'PUT with CANARY-state, CANARY-config and CANARY-environment was refused' } });
     const failed = await fixture.failure(fixture.planAndApply(given));
-    expect(fixture.words()).toContain('was refused');
-    expect(`${fixture.words()} ${JSON.stringify(failed)}`).not.toContain('CANARY');
+    expect(fixture.log()).toContain('was refused');
+    expect(`${fixture.log()} ${JSON.stringify(failed)}`).not.toContain('CANARY');
   });
 
   it('passes configuration values unchanged, including newlines', async () => {

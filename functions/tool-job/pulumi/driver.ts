@@ -3,8 +3,8 @@ import { knownOutputs, outputNamesOfPreview } from '../../../shared/iac/pulumi/o
 import { compareChanges } from '../../../shared/iac/values/compare-changes.ts';
 import type { StackChange, StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import type { ApplyResult, DriverContext, PlanToApply, ToolDriver } from '../driver.ts';
-import { rejectMissingOutputs } from '../missing-outputs.ts';
 import { ToolFailed } from '../tool-failed.ts';
+import { rejectMissingOutputs } from '../validate.ts';
 import { readOutputs, update } from './apply.ts';
 import { liveDrift, recordedDrift } from './drift.ts';
 import { preview, type SavedPreview, savedPlan } from './plan.ts';

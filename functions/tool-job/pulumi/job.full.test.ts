@@ -5,8 +5,8 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { type Mischief, openBackend } from '../../../test/support/tools/pulumi/stack.ts';
-import { openJobFixture, workOn } from '../stage.fixture.ts';
-import { demo } from './bench.fixture.ts';
+import { openJobFixture, workOn } from '../job.fixture.ts';
+import { demo } from './driver.fixture.ts';
 
 /** Whole jobs with the fake Pulumi as a child process. */
 

@@ -45,15 +45,15 @@ export async function preview(job: DriverContext, { refresh, save }: { readonly 
   const end = file !== undefined && savesNone ? await call(undefined) : first;
   const what = job.work.destroys === true ? 'pulumi destroy --preview-only' : 'pulumi preview';
   const output = outputOf(job, end, what);
-  if (end.end !== 'exited' || end.exit !== 0) throw callFailed(job, end, { what, cause: 'plan-failed', said: output?.said ?? [] });
+  if (end.end !== 'exited' || end.exit !== 0) throw callFailed(job, end, { what, cause: 'plan-failed', messages: output?.messages ?? [] });
   const printsValues = job.work.diff === true || job.work.show.length > 0;
   if (printsValues && output?.steps.some(({ op }) => op !== 'same')) await hideStateSecrets(job);
   return parseOrFail(what, () => {
     const saved = savesNone ? {} : { file };
     const { key, id } = job.work.fingerprintKey;
-    const display = { key: { id, key: Buffer.from(key, 'base64') }, show: job.work.show, mask: job.words.mask };
+    const display = { key: { id, key: Buffer.from(key, 'base64') }, show: job.work.show, mask: job.log.mask };
     const found = buildPreview(output ?? parsePreviewOutput(Buffer.of()), display, saved.file === undefined ? undefined : readPlanFile(saved.file));
-    const diff = job.work.diff ? { diff: fullDiff(found.changes, valuesOfSteps(found.steps, output?.rootEnd), job.words.mask) } : {};
+    const diff = job.work.diff ? { diff: fullDiff(found.changes, valuesOfSteps(found.steps, output?.rootEnd), job.log.mask) } : {};
     return { ...found, ...diff, ...saved };
   });
 }
@@ -73,7 +73,7 @@ function outputOf(job: DriverContext, end: ToolExit, what: string): PreviewOutpu
 }
 
 function logMessages(job: DriverContext, output: PreviewOutput): PreviewOutput {
-  output.said.forEach(logMessage(job));
+  output.messages.forEach(logMessage(job));
   return output;
 }
 

@@ -1,25 +1,17 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { configSetArgs, installArgs, versionArgs } from '../../../shared/iac/pulumi/commands.ts';
-import { minimumVersions, versionFault } from '../../../shared/iac/values/version.ts';
+import { validateVersion } from '../validate.ts';
 import type { DriverContext } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';
 import { callFailed, pulumi, requireSuccess } from './call.ts';
 
 /** @throws ToolFailed `tool-missing`, `tool-too-old`, `wrong-version` */
 export async function versionOf(job: DriverContext): Promise<string> {
-  const { work } = job;
   const end = await pulumi(job, versionArgs);
   if (end.end !== 'exited') throw callFailed(job, end, { what: 'pulumi version', cause: 'tool-missing' });
   const found = /^v?(\d+\.\d+\.\d+\S*)\s*$/.exec(end.stdout.toString('utf8'))?.[1];
-  const fault = versionFault('pulumi', found, work.version);
-  if (fault === 'wrong') throw new ToolFailed({ cause: 'wrong-version', message: `The line requires pulumi ${work.version}, but ${found} is installed.` });
-  if (fault !== undefined)
-    throw new ToolFailed({
-      cause: 'tool-too-old',
-      message: `pulumi ${minimumVersions.pulumi} or newer is required, but ${found ?? 'an unknown version'} is installed.`,
-    });
-  return found ?? '';
+  return validateVersion(job, found);
 }
 
 /** Returns the Pulumi stack name: `dev` or `organization/project/dev`. */
@@ -41,7 +33,7 @@ export async function prepare(job: DriverContext): Promise<void> {
     throw new ToolFailed({ cause: 'source-unusable', message: `There is no Pulumi project in ${work.root.path}.` });
   const installed = await pulumi(job, installArgs);
   // Package managers explain a failure on either stream.
-  if (installed.end === 'exited') job.words.append(installed.stdout.toString('utf8'));
+  if (installed.end === 'exited') job.log.append(installed.stdout.toString('utf8'));
   requireSuccess(job, installed, { what: 'pulumi install', cause: 'init-failed' });
   for (const [name, value] of Object.entries(work.variables)) {
     const args = configSetArgs(stack, name, work.secretVariables.includes(name) || Boolean(work.structured?.[name]?.secrets?.length));

@@ -42,5 +42,5 @@ export async function withSecretsHidden(job: DriverContext, thrown: unknown): Pr
 /** Registers the state's secrets for masking: a program or a provider can copy one into a property that is not marked. */
 export async function hideStateSecrets(job: DriverContext): Promise<void> {
   const document = await exportDocument(job, true);
-  if (document !== undefined) markState(rootNode(document), { mark: (value) => job.words.addSecret(value) });
+  if (document !== undefined) markState(rootNode(document), { mark: (value) => job.log.addSecret(value) });
 }

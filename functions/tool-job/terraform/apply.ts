@@ -34,7 +34,7 @@ export async function applyPlan(job: DriverContext, calls: Calls, { file, change
   const now = await calls.showState();
   const done = applyProgress(changes, json, now?.json, result.finished);
   if (!isSuccess(result.end)) {
-    const failed = callFailed(result.end, 'apply-failed', `${tool} apply`, result.diagnostics, job.words);
+    const failed = callFailed(result.end, 'apply-failed', `${tool} apply`, result.diagnostics, job.log);
     throw ['busy', 'state-moved'].includes(failed.failure.cause) ? failed : partialApplyError({ ...failed.failure, ...unsaved }, done, after);
   }
   if (now === undefined) {

@@ -16,33 +16,33 @@ export interface StreamResult {
 const maxDiagnostics = 1000;
 
 /** Runs a command and processes its events as they arrive, to bound memory use. */
-export async function collectEvents(run: (take: (line: string) => void) => Promise<ToolExit>, words: ToolLog): Promise<StreamResult> {
+export async function collectEvents(run: (take: (line: string) => void) => Promise<ToolExit>, log: ToolLog): Promise<StreamResult> {
   const diagnostics: ToolDiagnostic[] = [];
   const finished = new Map<string, StackAction[]>();
   const end = await run((line) => {
     const event = parseEvent(line);
-    if (event === undefined) return words.append(line);
-    if (event.event === 'said') return words.append(event.message);
+    if (event === undefined) return log.append(line);
+    if (event.event === 'message') return log.append(event.message);
     if (event.event === 'diagnostic') {
-      words.append(diagnosticText(event.diagnostic));
+      log.append(diagnosticText(event.diagnostic));
       if (diagnostics.length < maxDiagnostics) diagnostics.push(event.diagnostic);
       return;
     }
-    words.append(`${event.address}: ${event.action} ${event.event}`);
+    log.append(`${event.address}: ${event.action} ${event.event}`);
     if (event.event === 'done') finished.set(event.address, [...(finished.get(event.address) ?? []), event.action]);
   });
-  if (end.end === 'exited') words.append(end.stderr);
+  if (end.end === 'exited') log.append(end.stderr);
   return { end, diagnostics, finished };
 }
 
 /** Builds the error for a failed command. @param what the command, such as `terraform plan`. */
-export function callFailed(end: ToolExit, defaultCause: ToolFailureCause, what: string, events: readonly ToolDiagnostic[] = [], words?: ToolLog): ToolFailed {
+export function callFailed(end: ToolExit, defaultCause: ToolFailureCause, what: string, events: readonly ToolDiagnostic[] = [], log?: ToolLog): ToolFailed {
   const diagnostics = [...events, ...(end.end === 'exited' ? diagnosticsInText(end.stderr) : [])];
   const reported = summarizeDiagnostics(diagnostics);
   if (end.end !== 'exited') return endedEarly(end.end, what, reported);
   const lock = parseLockHolder(diagnostics);
   if (lock !== undefined) {
-    const masked = Object.fromEntries(Object.entries(lock).map(([name, text]) => [name, words?.mask(text) ?? text]));
+    const masked = Object.fromEntries(Object.entries(lock).map(([name, text]) => [name, log?.mask(text) ?? text]));
     return new ToolFailed({ cause: 'busy', message: 'The state is locked by another operation.', diagnostics: reported, lock: masked });
   }
   if (isStale(diagnostics))

@@ -31,7 +31,7 @@ export interface Calls {
 
 /** @param dataDir `TF_DATA_DIR`, which becomes part of `path.module` in fetched modules. */
 export function terraformCalls(job: DriverContext, version: string, dataDir: string): Calls {
-  const { work, root, run, words } = job;
+  const { work, root, run, log } = job;
   const { tool: program } = work;
   const data = resolve(root, dataDir);
   const environment = { ...terraformEnvironment(work.root), TF_DATA_DIR: dataDir };
@@ -42,10 +42,10 @@ export function terraformCalls(job: DriverContext, version: string, dataDir: str
   return {
     data,
     call,
-    stream: (args) => collectEvents((lines) => run({ program, args, environment, lines }), words),
+    stream: (args) => collectEvents((lines) => run({ program, args, environment, lines }), log),
     async pullState(defaultCause) {
       const end = await call(statePullArgs);
-      if (end.end === 'exited' && end.exit !== 0) words.append(end.stderr);
+      if (end.end === 'exited' && end.exit !== 0) log.append(end.stderr);
       if (!isSuccess(end)) throw callFailed(end, defaultCause, `${program} state pull`);
       return markIn(end);
     },

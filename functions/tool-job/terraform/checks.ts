@@ -6,11 +6,11 @@ import type { ToolDiagnostic } from './events.ts';
 const maxListed = 3;
 
 /** A failed `check` block does not stop the tool. Its `error_message` can hold values, so the warning gives only its position. */
-export function warnOfFailedChecks({ work, words, warn }: DriverContext, diagnostics: readonly ToolDiagnostic[]): void {
+export function warnOfFailedChecks({ work, log, warn }: DriverContext, diagnostics: readonly ToolDiagnostic[]): void {
   const failed = summarizeDiagnostics(diagnostics.filter(({ summary }) => summary === 'Check block assertion failed'));
   if (failed.length === 0) return;
   const places = [
-    ...new Set(failed.map((one) => publicDiagnostic(one, work.root.path, words)).map(({ file, line }) => (file ? `${file}:${line}` : work.root.path))),
+    ...new Set(failed.map((one) => publicDiagnostic(one, work.root.path, log)).map(({ file, line }) => (file ? `${file}:${line}` : work.root.path))),
   ];
   const more = places.length > maxListed ? ` and ${places.length - maxListed} more` : '';
   warn({

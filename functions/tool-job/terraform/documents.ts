@@ -1,11 +1,8 @@
-import { anyGraph } from '../../../shared/drift/format/placement.ts';
 import type { DriftFields } from '../../../shared/drift/format/record.ts';
 import { inputBytes } from '../../../shared/drift/readers/parsing/input.ts';
 import type { Json } from '../../../shared/drift/readers/parsing/json.ts';
 import { hasValue, optionalChild, rootNode } from '../../../shared/drift/readers/parsing/json-node.ts';
 import { parseJson } from '../../../shared/drift/readers/parsing/parse-json.ts';
-import type { ReaderContext } from '../../../shared/drift/readers/parsing/reading.ts';
-import { parseShowPattern } from '../../../shared/drift/readers/parsing/show.ts';
 import { UnreadableError } from '../../../shared/drift/readers/parsing/unreadable.ts';
 import { markState, objectsOfState } from '../../../shared/drift/readers/terraform.ts';
 import { markPlan, readTerraformPlan } from '../../../shared/drift/readers/terraform-plan.ts';
@@ -15,6 +12,7 @@ import { changesOfPlan, valuesOfPlan } from '../../../shared/iac/terraform/chang
 import { UnsupportedPlanError } from '../../../shared/iac/values/unsupported-plan.ts';
 import type { StackChange, StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import type { DriverContext } from '../driver.ts';
+import { readerContext } from '../reader-context.ts';
 import { ToolFailed } from '../tool-failed.ts';
 
 /** Parsed `show -json` output for a plan. */
@@ -28,16 +26,16 @@ export interface PlanDocument {
 export function readPlan(bytes: Uint8Array, job: DriverContext): PlanDocument {
   return parseOrFail(() => {
     const json = parseJson(inputBytes(bytes));
-    markPlan(rootNode(json), { mark: job.words.addSecret });
-    const { key, show } = contextOf(job);
+    markPlan(rootNode(json), { mark: job.log.addSecret });
+    const { key, show } = readerContext(job);
     const engine = job.work.tool === 'tofu' ? 'tofu' : 'terraform';
-    return { json, changes: changesOfPlan(json, { key, show, mask: job.words.mask }), drift: readTerraformPlan(json, contextOf(job), { engine }).records };
+    return { json, changes: changesOfPlan(json, { key, show, mask: job.log.mask }), drift: readTerraformPlan(json, readerContext(job), { engine }).records };
   });
 }
 
 /** The complete diff of a plan that `readPlan` has read, if the job was asked for it. */
-export const diffOf = ({ work, words }: DriverContext, json: Json, changes: readonly StackChange[]): Pick<StackPlan, 'diff'> =>
-  work.diff ? { diff: fullDiff(changes, valuesOfPlan(json), words.mask) } : {};
+export const diffOf = ({ work, log }: DriverContext, json: Json, changes: readonly StackChange[]): Pick<StackPlan, 'diff'> =>
+  work.diff ? { diff: fullDiff(changes, valuesOfPlan(json), log.mask) } : {};
 
 /** Parsed `show -json` output for a state. */
 export interface StateDocument {
@@ -52,24 +50,11 @@ export function readState(bytes: Uint8Array, job: DriverContext, fellBackFrom?: 
   return parseOrFail(() => {
     const json = parseJson(inputBytes(bytes));
     const values = optionalChild(rootNode(json), 'values');
-    if (hasValue(values)) markState(values, { mark: job.words.addSecret });
-    const { records } = readTerraformState(json, contextOf(job), { engine: job.work.tool === 'tofu' ? 'tofu' : 'terraform' });
+    if (hasValue(values)) markState(values, { mark: job.log.addSecret });
+    const { records } = readTerraformState(json, readerContext(job), { engine: job.work.tool === 'tofu' ? 'tofu' : 'terraform' });
     const drift = records.map((record): DriftFields => (fellBackFrom === undefined ? record : { ...record, fellBackFrom }));
     return { json, drift, resources: hasValue(values) ? objectsOfState(values).map(({ address }) => address) : [] };
   });
-}
-
-/** The job does not know the line's name, so records use the stack's folder as their member. The worker replaces it. */
-function contextOf({ work, began }: DriverContext): ReaderContext & { readonly key: NonNullable<ReaderContext['key']> } {
-  const { id, key } = work.fingerprintKey;
-  const member = work.root.stack === undefined ? work.root.path : `${work.root.path}#${work.root.stack}`;
-  return {
-    member,
-    observedAt: began,
-    show: work.show.flatMap((text) => parseShowPattern(text) ?? []),
-    key: { id, key: Buffer.from(key, 'base64') },
-    graph: anyGraph,
-  };
 }
 
 /** Converts parse errors to `ToolFailed`. Messages give positions in the document, never values. */

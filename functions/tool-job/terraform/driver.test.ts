@@ -6,8 +6,8 @@ import { dirname, join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { StackPlan, ToolWarning, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import type { ApplyResult, DriverContext } from '../driver.ts';
+import { workOn } from '../job.fixture.ts';
 import type { ProcessOutput, ToolCall } from '../run-tool.ts';
-import { workOn } from '../stage.fixture.ts';
 import { createToolLog } from '../tool-log.ts';
 import { terraformDriver } from './driver.ts';
 import { type PlanFile, packBundle, unpackBundle } from './plan-bundle.ts';
@@ -48,10 +48,10 @@ function openJob(more: Partial<ToolWork> = {}, answers: Readonly<Record<string, 
     work,
     run,
     warn,
-    machine: 'passing',
+    machine: 'temporary',
     began: '2026-01-01T00:00:00Z',
     sleep: async () => {},
-    words: createToolLog(work),
+    log: createToolLog(work),
   };
   const driver = terraformDriver(place);
   async function plan(): Promise<StackPlan> {

@@ -9,13 +9,13 @@ import { requireDurableState } from './durable-state.ts';
 
 interface Root {
   readonly backend?: object;
-  readonly machine?: 'staying' | 'passing';
+  readonly machine?: 'persistent' | 'temporary';
   readonly workspace?: string;
   readonly environment?: Readonly<Record<string, string>>;
 }
 
 /** Returns the rejection message for a backend in a job under `/private`, if any. */
-function said({ backend, machine = 'staying', workspace, environment = {} }: Root): string | undefined {
+function rejection({ backend, machine = 'persistent', workspace, environment = {} }: Root): string | undefined {
   const data = mkdtempSync(join(tmpdir(), 'lockkeeper-data-'));
   onTestFinished(() => rmSync(data, { recursive: true, force: true }));
   mkdirSync(data, { recursive: true });
@@ -37,17 +37,17 @@ const kept = { path: '/home/ada/queue.tfstate', workspace_dir: '/home/ada/queue'
 test.each<[string, Root, string | undefined]>([
   ['no backend at all', {}, 'the root module declares no backend'],
   ['one elsewhere', { backend: { type: 's3', config: { bucket: 'b' }, hash: 1 } }, undefined],
-  ['one elsewhere, in a build', { backend: { type: 'cloud', config: {}, hash: 1 }, machine: 'passing' }, undefined],
+  ['one elsewhere, in a build', { backend: { type: 'cloud', config: {}, hash: 1 }, machine: 'temporary' }, undefined],
   ['a file in the folder', { backend: local() }, 'without an absolute `path`'],
   ['a relative file', { backend: local({ path: '../state.tfstate' }) }, 'without an absolute `path`'],
   ['a file in the private copy', { backend: local({ path: '/private/job/own/state' }) }, 'without an absolute `path`'],
   ['a file that stays', { backend: local(kept) }, undefined],
-  ['a file that stays, in a build', { backend: local(kept), machine: 'passing' }, 'the job runs on a temporary machine'],
+  ['a file that stays, in a build', { backend: local(kept), machine: 'temporary' }, 'the job runs on a temporary machine'],
   ['workspaces below the folder', { backend: local({ path: kept.path }), workspace: 'pr-7' }, 'without an absolute `workspace_dir`'],
   ['a workspace of the environment', { backend: local({ path: kept.path }), environment: { TF_WORKSPACE: 'pr-7' } }, 'without an absolute `workspace_dir`'],
   ['workspaces that stay', { backend: local(kept), workspace: 'pr-7' }, undefined],
 ])('%s', (_name, root, why) => {
-  const told = said(root);
+  const told = rejection(root);
   if (why === undefined) expect(told).toBeUndefined();
   else expect(told).toContain(why);
 });

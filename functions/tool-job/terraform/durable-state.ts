@@ -25,7 +25,7 @@ export function requireDurableState(job: Pick<DriverContext, 'work' | 'source' |
 
 function stateLossReason({ work, source, machine }: Pick<DriverContext, 'work' | 'source' | 'machine'>, backend: Backend): string | undefined {
   if (backend.type !== 'local') return undefined;
-  if (machine === 'passing') return 'its backend is `local`, and the job runs on a temporary machine';
+  if (machine === 'temporary') return 'its backend is `local`, and the job runs on a temporary machine';
   const name = workspaceOf({ work }) === undefined ? 'path' : 'workspace_dir';
   const path = backend.config?.[name];
   const isDurable = typeof path === 'string' && isAbsolute(path) && relative(dirname(source), path).startsWith('..');

@@ -20,7 +20,7 @@ export const removeErroredState = ({ root }: DriverContext): void => rmSync(join
  * Uploads `errored.tfstate` with `state push`, which fails if the backend's state has changed.
  * @returns the state if the push fails, so that the outcome preserves it when the job's folder is deleted.
  */
-export async function pushErroredState({ root, words, sleep, work }: DriverContext, { call }: Pick<Calls, 'call'>): Promise<Pick<ToolFailure, 'unsavedState'>> {
+export async function pushErroredState({ root, log, sleep, work }: DriverContext, { call }: Pick<Calls, 'call'>): Promise<Pick<ToolFailure, 'unsavedState'>> {
   const file = join(root, erroredStateFile);
   if (!existsSync(file)) return {};
   const unsavedState = gzipSync(readFileSync(file)).toString('base64');
@@ -28,9 +28,9 @@ export async function pushErroredState({ root, words, sleep, work }: DriverConte
     await sleep(pause);
     const end = await call(statePushArgs(erroredStateFile), { readsBack: true });
     if (end.end !== 'exited') break;
-    words.append(end.stderr);
+    log.append(end.stderr);
     if (!isSuccess(end)) continue;
-    words.append(`Saved by ${work.tool} state push.`);
+    log.append(`Saved by ${work.tool} state push.`);
     return {};
   }
   return { unsavedState };

@@ -18,7 +18,7 @@ export interface ToolDiagnostic {
 export type ToolEvent =
   | { readonly event: 'diagnostic'; readonly diagnostic: ToolDiagnostic }
   | { readonly event: 'begun' | 'done' | 'broken'; readonly address: string; readonly action: StackAction }
-  | { readonly event: 'said'; readonly message: string };
+  | { readonly event: 'message'; readonly message: string };
 
 /** Returns undefined for lines that are not JSON events, such as plain text from a provider. */
 export function parseEvent(line: string): ToolEvent | undefined {
@@ -27,7 +27,7 @@ export function parseEvent(line: string): ToolEvent | undefined {
   const type = textOf(value, 'type');
   if (type === 'diagnostic') return parseDiagnostic(value);
   const step = type === undefined ? undefined : steps[type];
-  return (step === undefined ? undefined : parseStep(step, value)) ?? { event: 'said', message: textOf(value, '@message') ?? '' };
+  return (step === undefined ? undefined : parseStep(step, value)) ?? { event: 'message', message: textOf(value, '@message') ?? '' };
 }
 
 const steps: Readonly<Record<string, 'begun' | 'done' | 'broken'>> = { apply_start: 'begun', apply_complete: 'done', apply_errored: 'broken' };

@@ -1,17 +1,19 @@
-import { readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { hasValue, membersIn, optionalChild, rootNode } from '../../../shared/drift/readers/parsing/json-node.ts';
 import { sha256Of } from '../../../shared/iac/jobs/encrypted-object.ts';
 import { planArgs, showArgs } from '../../../shared/iac/terraform/commands.ts';
 import { outputNamesOfPlan, outputsOfPlan } from '../../../shared/iac/terraform/outputs.ts';
 import type { StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import type { DriverContext } from '../driver.ts';
-import { rejectMissingOutputs } from '../missing-outputs.ts';
 import { ToolFailed } from '../tool-failed.ts';
-import { callFailed, type StreamResult } from './call-result.ts';
-import { type Calls, isSuccess } from './calls.ts';
+import { rejectMissingOutputs } from '../validate.ts';
+import type { StreamResult } from './call-result.ts';
+import { callFailed } from './call-result.ts';
+import type { Calls } from './calls.ts';
+import { isSuccess } from './calls.ts';
 import { warnOfFailedChecks } from './checks.ts';
-import { diffOf, type PlanDocument, readPlan } from './documents.ts';
-import { rejectRemoteExecution } from './hcp.ts';
+import type { PlanDocument } from './documents.ts';
+import { diffOf, readPlan } from './documents.ts';
 import type { SavePlan } from './saved-plan.ts';
 import { variableFiles } from './variable-files.ts';
 
@@ -48,7 +50,7 @@ export async function createPlan(job: DriverContext, calls: Calls, file: string,
 export async function showPlan(job: DriverContext, { call }: Calls, file: string, defaultCause: 'plan-failed' | 'apply-failed'): Promise<PlanDocument> {
   const end = await call(showArgs(file));
   if (end.end === 'too-large') throw new ToolFailed({ cause: 'output-too-large', message: 'The JSON form of the plan is larger than 32 MB: split the stack.' });
-  if (end.end === 'exited' && end.exit !== 0) job.words.append(end.stderr);
+  if (end.end === 'exited' && end.exit !== 0) job.log.append(end.stderr);
   if (!isSuccess(end)) throw callFailed(end, defaultCause, `${job.work.tool} show`);
   return readPlan(end.stdout, job);
 }
@@ -64,11 +66,28 @@ function rejectUndeclaredVariables({ variables, root }: DriverContext['work'], p
   throw new ToolFailed({ cause: 'plan-failed', message: `The root ${root.path} declares no variable ${undeclared.join(', ')}; it declares ${known}.` });
 }
 
-async function planFailed({ work: { tool }, words }: DriverContext, calls: Calls, result: StreamResult): Promise<ToolFailed> {
-  const failed = callFailed(result.end, 'plan-failed', `${tool} plan`, result.diagnostics, words);
+async function planFailed({ work: { tool }, log }: DriverContext, calls: Calls, result: StreamResult): Promise<ToolFailed> {
+  const failed = callFailed(result.end, 'plan-failed', `${tool} plan`, result.diagnostics, log);
   if (result.end.end !== 'exited') return failed;
   // The state can be read without providers. Reading it also masks its secrets, which an error may have quoted.
   const drift = (await calls.showState('plan'))?.drift;
   if (failed.failure.cause !== 'plan-failed') return failed;
   return new ToolFailed({ ...failed.failure, ...(drift === undefined ? {} : { drift }) });
+}
+
+/**
+ * With remote execution, `backend "remote"` refuses to save a plan and `cloud` saves only the id of a run, so an approval would cover neither
+ * the plan nor its files. A stack that was applied that way can still be destroyed.
+ *
+ * @throws ToolFailed `plan-failed`
+ */
+export function rejectRemoteExecution({ work }: DriverContext, { diagnostics, end }: StreamResult, planFile: string): void {
+  const errors = [...diagnostics.map(({ summary }) => summary), end.end === 'exited' ? end.stderr : ''];
+  const isRefused = errors.some((text) => text.includes('Saving a generated plan is currently not supported'));
+  const isPointer = existsSync(planFile) && readFileSync(planFile).subarray(0, 64).includes('"remote_plan_format"');
+  if (!isRefused && (!isPointer || work.destroys)) return;
+  throw new ToolFailed({
+    cause: 'plan-failed',
+    message: `The HCP Terraform workspace of ${work.root.path} uses remote execution, which returns no plan file to approve. Set its execution mode to Local.`,
+  });
 }

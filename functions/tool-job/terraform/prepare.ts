@@ -1,18 +1,21 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Backend, isHcp, missingLockSetting } from '../../../shared/iac/terraform/backend.ts';
+import type { Backend } from '../../../shared/iac/terraform/backend.ts';
+import { isHcp, missingLockSetting } from '../../../shared/iac/terraform/backend.ts';
 import { initArgs, terraformEnvironment, versionArgs, versionIn } from '../../../shared/iac/terraform/commands.ts';
 import { isConfigurationFile } from '../../../shared/iac/terraform/declarations.ts';
-import { minimumVersions, versionFault } from '../../../shared/iac/values/version.ts';
 import { optionalText } from '../../../shared/platform/terraform-files.ts';
 import type { DriverContext } from '../driver.ts';
 import type { ToolExit } from '../run-tool.ts';
 import { ToolFailed } from '../tool-failed.ts';
+import { validateVersion } from '../validate.ts';
 import { callFailed } from './call-result.ts';
-import { type CallOptions, type Calls, isSuccess } from './calls.ts';
+import type { CallOptions, Calls } from './calls.ts';
+import { isSuccess } from './calls.ts';
 import { requireDurableState } from './durable-state.ts';
 import { lineFile, privateJson } from './variable-files.ts';
-import { noWorkspace, openWorkspace, type WorkspaceStatus, workspaceOf } from './workspace.ts';
+import type { WorkspaceStatus } from './workspace.ts';
+import { noWorkspace, openWorkspace, workspaceOf } from './workspace.ts';
 
 /** @throws ToolFailed `tool-missing`, `tool-too-old`, `wrong-version` */
 export async function detectVersion(job: DriverContext): Promise<string> {
@@ -21,15 +24,6 @@ export async function detectVersion(job: DriverContext): Promise<string> {
   if (end.end === 'missing') throw new ToolFailed({ cause: 'tool-missing', message: `${tool} was not found. Install it and add it to the PATH.` });
   if (end.end !== 'exited') throw callFailed(end, 'plan-failed', `${tool} version`);
   return validateVersion(job, versionIn(end.stdout.toString('utf8')));
-}
-
-/** @throws ToolFailed `tool-too-old`, `wrong-version` */
-export function validateVersion({ work: { tool, version: pinned } }: DriverContext, found: string | undefined): string {
-  const fault = versionFault(tool, found, pinned);
-  if (fault === 'wrong') throw new ToolFailed({ cause: 'wrong-version', message: `The line requires ${tool} ${pinned}, but ${found} is installed.` });
-  if (fault === undefined) return found ?? '';
-  const installed = fault === 'unknown' ? 'an unknown version' : found;
-  throw new ToolFailed({ cause: 'tool-too-old', message: `${tool} ${minimumVersions[tool]} or newer is required, but ${installed} is installed.` });
 }
 
 export interface PreparedRoot {
@@ -72,12 +66,12 @@ async function init(job: DriverContext, { call }: Calls, options: CallOptions): 
     typeof part === 'string' ? lineFile(job, part) : privateJson(job, `backend-${index}.json`, part),
   );
   const end = await call([...initArgs, ...files.map((file) => `-backend-config=${file}`)], options);
-  if (end.end === 'exited') for (const text of [end.stdout.toString('utf8'), end.stderr]) job.words.append(text);
+  if (end.end === 'exited') for (const text of [end.stdout.toString('utf8'), end.stderr]) job.log.append(text);
   return end;
 }
 
-function initFailed({ work: { tool }, words }: DriverContext, end: ToolExit): ToolFailed {
-  const { failure } = callFailed(end, 'init-failed', `${tool} init`, [], words);
+function initFailed({ work: { tool }, log }: DriverContext, end: ToolExit): ToolFailed {
+  const { failure } = callFailed(end, 'init-failed', `${tool} init`, [], log);
   const remedies: readonly (readonly [RegExp, string])[] = [
     [/checksums previously recorded/, `The lock file has no matching checksum: run \`${tool} providers lock -platform=linux_amd64\` and commit it.`],
     [/Failed to download module|Error accessing remote module registry/, 'If the module is private, add its credentials to `stacks.secrets` in the policy.'],

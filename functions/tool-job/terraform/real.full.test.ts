@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { compareChanges } from '../../../shared/iac/values/compare-changes.ts';
 import type { StackPlan, Tool, ToolFailure, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
-import { openJobFixture, type JobFixture, workOn } from '../stage.fixture.ts';
+import { type JobFixture, openJobFixture, workOn } from '../job.fixture.ts';
 
 /** The tests run with each installed tool. recorded.full.test.ts covers cases that real tools cannot produce. */
 const there = (['terraform', 'tofu'] as const).filter((tool) => {
@@ -329,6 +329,8 @@ describe.each(there)('a job with the real %s', (tool) => {
     const { fixture, work } = stackOf(tool);
     expect(failed(await fixture.job(await work('', { version: '1.5.7' })))).toMatchObject({ cause: 'wrong-version' });
     expect(failed(await fixture.job(await work('', { root: { path: 'nowhere', varFiles: [] } })))).toMatchObject({ cause: 'source-unusable' });
-    expect(failed(await fixture.job(await work('', { root: { path: 'docs', varFiles: [] } }, { 'docs/a.md': 'x' })))).toMatchObject({ cause: 'source-unusable' });
+    expect(failed(await fixture.job(await work('', { root: { path: 'docs', varFiles: [] } }, { 'docs/a.md': 'x' })))).toMatchObject({
+      cause: 'source-unusable',
+    });
   });
 });

@@ -4,7 +4,7 @@ import { gunzipSync } from 'node:zlib';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { ToolFailure, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { type Called, mixed, type Play, recordedTool, version } from '../../../test/support/tools/terraform/play.ts';
-import { openJobFixture, type JobFixture, workOn } from '../stage.fixture.ts';
+import { type JobFixture, openJobFixture, workOn } from '../job.fixture.ts';
 
 const recording = (name: string) => readFileSync(join(import.meta.dirname, '../../../test/recordings', name), 'utf8');
 

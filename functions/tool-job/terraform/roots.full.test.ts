@@ -11,7 +11,7 @@ import { zipSync } from 'fflate';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { sha256Of } from '../../../shared/iac/jobs/encrypted-object.ts';
 import type { StackPlan, Tool, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
-import { openJobFixture, workOn } from '../stage.fixture.ts';
+import { openJobFixture, workOn } from '../job.fixture.ts';
 
 const quiet = { PATH: process.env['PATH'] ?? '', CHECKPOINT_DISABLE: '1' };
 const mirror = process.env['PROVIDER_MIRROR'];
@@ -28,7 +28,11 @@ function openRoot(tool: Tool) {
     return outcome.did === 'planned' ? outcome.plan : expect.fail(JSON.stringify(outcome));
   }
   const apply = async (planned: StackPlan, more: Partial<ToolWork> = {}): Promise<ToolOutcome> =>
-    job({ ...more, do: 'apply', approved: { plan: await fixture.saved(planned), changes: planned.changes, ...(planned.state ? { state: planned.state } : {}) } });
+    job({
+      ...more,
+      do: 'apply',
+      approved: { plan: await fixture.saved(planned), changes: planned.changes, ...(planned.state ? { state: planned.state } : {}) },
+    });
   function providersFrom(path: string): Record<string, string> {
     writeFileSync(join(fixture.folder, 'rc'), `provider_installation {\n filesystem_mirror { path = "${path}" }\n}`);
     return { TF_CLI_CONFIG_FILE: join(fixture.folder, 'rc') };

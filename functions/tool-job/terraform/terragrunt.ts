@@ -4,10 +4,10 @@ import { engineOutput, terragruntArgs, terragruntEnvironment, terragruntVersionI
 import type { DriverContext, ToolDriver } from '../driver.ts';
 import type { RunTool, ToolExit } from '../run-tool.ts';
 import { ToolFailed } from '../tool-failed.ts';
+import { validateVersion } from '../validate.ts';
 import { callFailed } from './call-result.ts';
 import { isSuccess } from './calls.ts';
 import { terraformDriver } from './driver.ts';
-import { validateVersion } from './prepare.ts';
 
 /** One Terragrunt unit: the Terraform driver, with every command sent through `terragrunt run`. */
 export function terragruntDriver(job: DriverContext): ToolDriver {
@@ -30,14 +30,14 @@ export function terragruntDriver(job: DriverContext): ToolDriver {
 }
 
 async function engineContext(job: DriverContext): Promise<DriverContext> {
-  const { run, root, source, words } = job;
+  const { run, root, source, log } = job;
   const { version: _ofTerragrunt, ...work } = job.work;
   if (!['terragrunt.hcl', 'terragrunt.hcl.json'].some((name) => existsSync(join(root, name))))
     throw new ToolFailed({ cause: 'source-unusable', message: `There is no terragrunt.hcl in ${work.root.path}. Set \`path\` to a single Terragrunt unit.` });
   // get_repo_root() and its relatives ask git for the top folder.
   if (!existsSync(join(source, '.git'))) await run({ program: 'git', args: ['init', '--quiet', source] });
   const end = await run({ program: 'terragrunt', args: ['info', 'print'], environment: terragruntEnvironment });
-  if (end.end === 'exited') words.append(end.stderr);
+  if (end.end === 'exited') log.append(end.stderr);
   const unit = isSuccess(end) ? unitIn(end.stdout.toString('utf8')) : undefined;
   if (unit === undefined) throw callFailed(end, 'init-failed', 'terragrunt info print');
   if (!unit.folder.includes('.terragrunt-cache')) await rejectUnevaluatedUnit(job, end);
@@ -45,11 +45,11 @@ async function engineContext(job: DriverContext): Promise<DriverContext> {
 }
 
 /** If it cannot evaluate the unit, `info print` exits 0 with the unit's own folder, and gives the reason only in its debug log. */
-async function rejectUnevaluatedUnit({ run, work, words }: DriverContext, printed: ToolExit): Promise<void> {
+async function rejectUnevaluatedUnit({ run, work, log }: DriverContext, printed: ToolExit): Promise<void> {
   const end = await run({ program: 'terragrunt', args: ['info', 'print'], environment: { ...terragruntEnvironment, TG_LOG_LEVEL: 'debug' } });
   const reason = end.end === 'exited' ? end.stderr.split('Fetching info with error:')[1] : undefined;
   if (reason === undefined) return;
-  words.append(reason);
+  log.append(reason);
   if (!reason.includes('detected no outputs')) throw callFailed(printed, 'init-failed', `Reading the Terragrunt configuration of ${work.root.path}`);
   throw new ToolFailed({
     cause: 'plan-failed',
@@ -59,12 +59,12 @@ async function rejectUnevaluatedUnit({ run, work, words }: DriverContext, printe
 
 const applyFirst = 'Apply the dependency first, or name its line in `depends_on`.';
 
-function throughTerragrunt({ run, work, words }: DriverContext): RunTool {
+function throughTerragrunt({ run, work, log }: DriverContext): RunTool {
   return async (call) => {
     const end = await run({ ...call, program: 'terragrunt', args: terragruntArgs(call.args), environment: { ...call.environment, ...terragruntEnvironment } });
     if (end.end !== 'exited') return end;
     if (call.args[0] === 'version' && end.exit !== 0) {
-      words.append(end.stderr);
+      log.append(end.stderr);
       throw callFailed(end, 'init-failed', 'terragrunt run');
     }
     // A saved plan would write the mock values to real resources.

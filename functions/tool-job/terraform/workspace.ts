@@ -20,11 +20,11 @@ export const noWorkspace: CallOptions = { environment: { TF_WORKSPACE: '' } };
 
 /** @throws ToolFailed `init-failed`, `busy` */
 export async function openWorkspace(job: DriverContext, calls: Calls, name: string): Promise<WorkspaceStatus> {
-  const { work, words } = job;
+  const { work, log } = job;
   async function run(what: string, args: readonly string[], options: CallOptions): Promise<string> {
     const end = await calls.call(args, options);
-    if (end.end === 'exited') words.append(end.stderr);
-    if (!isSuccess(end)) throw callFailed(end, 'init-failed', `${work.tool} ${what}`, [], words);
+    if (end.end === 'exited') log.append(end.stderr);
+    if (!isSuccess(end)) throw callFailed(end, 'init-failed', `${work.tool} ${what}`, [], log);
     return end.stdout.toString('utf8');
   }
   if (workspacesIn(await run('workspace list', workspaceListArgs, noWorkspace)).includes(name)) return 'existing';
@@ -41,11 +41,11 @@ export async function openWorkspace(job: DriverContext, calls: Calls, name: stri
 }
 
 /** Deletes the line's workspace. Without `-force` the tool refuses one that still tracks resources. A failure is only a warning. */
-export async function deleteWorkspace({ work, words, warn }: DriverContext, { call }: Calls): Promise<void> {
+export async function deleteWorkspace({ work, log, warn }: DriverContext, { call }: Calls): Promise<void> {
   const name = work.root.stack;
   if (name === undefined) return;
   const end = await call(['workspace', 'delete', '-no-color', name], { environment: { TF_WORKSPACE: 'default' }, readsBack: true });
-  if (end.end === 'exited') words.append(end.stderr);
+  if (end.end === 'exited') log.append(end.stderr);
   if (isSuccess(end)) return;
   warn({ code: 'WORKSPACE_KEPT', message: `Workspace ${name} could not be deleted. Run \`${work.tool} workspace delete ${name}\` in ${work.root.path}.` });
 }

@@ -1,8 +1,7 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Attribute, DriftFields, DriftRecord } from './record.ts';
-import { holdsSensitive, isSensitiveKey, isSensitivePath } from './sensitive-key.ts';
+import { holdsSensitive, isSensitiveKey, isSensitivePath, sensitivePlaceholder, withoutSensitive } from './sensitive-key.ts';
 import { type BrokenRule, fieldOrder, findBrokenRule } from './validate-record.ts';
-import { sensitivePlaceholder, withoutSensitive } from './without-sensitive.ts';
 
 /** An invalid drift record. The message identifies the record and the rule but includes no attribute values. */
 export class DriftRecordError extends LockkeeperError {

@@ -73,7 +73,7 @@ export function changeOf(one: ResourceActions, display: DisplayOptions): StackCh
   const { address, actions, previousAddress, step } = one;
   const { key } = display;
   const { before, after, paths } = sidesOf(one);
-  const replacePaths = pathsOf(step.replaceWays);
+  const replacePaths = pathsOf(step.replacePaths);
   return {
     address,
     type: step.type,
@@ -88,15 +88,15 @@ export function changeOf(one: ResourceActions, display: DisplayOptions): StackCh
 }
 
 /** Internal `__` properties, such as a dynamic provider's serialized code, are listed only if nothing else changed. */
-function pathsOf(ways: readonly AttributePath[]): string[] {
-  const visible = ways.filter(([first]) => !String(first).startsWith('__'));
-  return [...new Set((visible.length > 0 ? visible : ways).map(formatAttributePath))].sort();
+function pathsOf(paths: readonly AttributePath[]): string[] {
+  const visible = paths.filter(([first]) => !String(first).startsWith('__'));
+  return [...new Set((visible.length > 0 ? visible : paths).map(formatAttributePath))].sort();
 }
 
 /** Creates and deletes list no paths. */
-function changedPaths({ ways }: PulumiStep, before: PulumiState | undefined, after: PulumiState | undefined): readonly AttributePath[] {
+function changedPaths({ paths }: PulumiStep, before: PulumiState | undefined, after: PulumiState | undefined): readonly AttributePath[] {
   if (after === undefined || before === undefined) return [];
-  if (ways.length > 0) return ways;
+  if (paths.length > 0) return paths;
   const inputChanges = differences(before.inputs, after.inputs);
   // If the inputs are unchanged, this is a drift repair, so compare them with the live values.
   return (inputChanges.length > 0 ? inputChanges : driftedInputs(before, after)).map(({ way }) => way);

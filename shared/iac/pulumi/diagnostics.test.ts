@@ -3,13 +3,13 @@ import { causeOf, diagnosticOfExit, diagnosticsOf, parseLockHolder } from './dia
 import { parsePreviewOutput } from './preview.ts';
 import { recording } from './pulumi.fixture.ts';
 
-const saidIn = (name: string) => diagnosticsOf(parsePreviewOutput(recording(name)).said);
+const diagnosticsIn = (name: string) => diagnosticsOf(parsePreviewOutput(recording(name)).messages);
 const demo = 'urn:pulumi:dev::drift-demo::';
 
 describe('Pulumi diagnostics', () => {
   it('expose only kind, resource and path, because plan violations print old secrets (I1)', () => {
     expect(recording('up-secret-moved.json').toString()).toContain('CANARY-rotated-1-aaa');
-    expect(saidIn('up-secret-moved.json')).toEqual([
+    expect(diagnosticsIn('up-secret-moved.json')).toEqual([
       { severity: 'error', kind: 'violates-plan', address: `${demo}pulumi:providers:pulumi-nodejs::default`, path: 'drift-demo:password' },
     ]);
   });
@@ -18,7 +18,7 @@ describe('Pulumi diagnostics', () => {
     ['up-violates-plan.json', { severity: 'error', kind: 'violates-plan', address: `${demo}pulumi-nodejs:dynamic:Obj::beta.v2`, path: 'size' }],
     ['up-plan-already-applied.json', { severity: 'error', kind: 'expected-change-not-seen', address: `${demo}pulumi-nodejs:dynamic:Obj::beta.v2` }],
   ])('are extracted from %s', (name, expected) => {
-    expect(saidIn(name)).toEqual([expected]);
+    expect(diagnosticsIn(name)).toEqual([expected]);
   });
 
   it('take only the first property path, never one inside a value', () => {

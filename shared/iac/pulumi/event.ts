@@ -29,9 +29,9 @@ export interface PulumiStep {
   readonly old: PulumiState | undefined;
   readonly now: PulumiState | undefined;
   /** Changed property paths, if Pulumi reports them. */
-  readonly ways: readonly AttributePath[];
+  readonly paths: readonly AttributePath[];
   /** The changed paths that force a replacement. */
-  readonly replaceWays: readonly AttributePath[];
+  readonly replacePaths: readonly AttributePath[];
 }
 
 /** A diagnostic from Pulumi or the program. The message may contain secrets. */
@@ -51,10 +51,10 @@ export interface Summary {
 export type PulumiEvent =
   | { readonly kind: 'begun' | 'ended'; readonly step: PulumiStep; readonly planning: boolean }
   | { readonly kind: 'failed'; readonly urn: string; readonly planning: boolean }
-  | { readonly kind: 'said'; readonly said: PulumiMessage }
+  | { readonly kind: 'message'; readonly message: PulumiMessage }
   | { readonly kind: 'summary'; readonly summary: Summary; readonly planning: boolean }
   /** A whole preview as one document. It has no end events. */
-  | { readonly kind: 'document'; readonly steps: readonly PulumiStep[]; readonly said: readonly PulumiMessage[]; readonly summary: Summary | undefined };
+  | { readonly kind: 'document'; readonly steps: readonly PulumiStep[]; readonly messages: readonly PulumiMessage[]; readonly summary: Summary | undefined };
 
 /**
  * Parses one JSON value of Pulumi's output. Returns undefined for irrelevant events.
@@ -72,8 +72,8 @@ export function parsePulumiEvent(value: Json): PulumiEvent | undefined {
   if (kind === 'resOutputsEvent') return { kind: 'ended', step: stepAt(childNode(body, 'metadata'), fieldNames.event), planning };
   if (kind === 'resOpFailedEvent') return { kind: 'failed', urn: resourceAt(childNode(childNode(body, 'metadata'), 'urn')).urn, planning };
   if (kind === 'summaryEvent') return { kind: 'summary', summary: summaryAt(body, 'resourceChanges'), planning: flagIn(childNode(body, 'isPreview')) };
-  const said = kind === 'diagnosticEvent' ? messageAt(body) : undefined;
-  return said === undefined ? undefined : { kind: 'said', said };
+  const message = kind === 'diagnosticEvent' ? messageAt(body) : undefined;
+  return message === undefined ? undefined : { kind: 'message', message };
 }
 
 /** Events and documents use different field names for a step. */
@@ -94,8 +94,8 @@ function stepAt(node: JsonNode, name: (typeof fieldNames)[keyof typeof fieldName
     type,
     old: stateAt(childNode(node, name.old)),
     now: stateAt(childNode(node, name.now)),
-    ways: parsePaths(detailed.length > 0 ? detailed.map(([path]) => path) : [...named, ...replacing]),
-    replaceWays: parsePaths([...forcing, ...replacing]),
+    paths: parsePaths(detailed.length > 0 ? detailed.map(([path]) => path) : [...named, ...replacing]),
+    replacePaths: parsePaths([...forcing, ...replacing]),
   };
 }
 
@@ -106,7 +106,7 @@ function documentAt(root: JsonNode): PulumiEvent {
   return {
     kind: 'document',
     steps: itemsIn(childNode(root, 'steps')).map((step) => stepAt(step, fieldNames.document)),
-    said: itemsIn(childNode(root, 'diagnostics')).flatMap((one) => messageAt(one) ?? []),
+    messages: itemsIn(childNode(root, 'diagnostics')).flatMap((one) => messageAt(one) ?? []),
     summary: hasValue(summary) ? summaryAt(root, 'changeSummary') : undefined,
   };
 }

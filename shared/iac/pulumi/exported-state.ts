@@ -26,7 +26,7 @@ export function parseExportedState(document: Json): ExportedState {
 
 /** URNs of all current resources except the root stack and providers. */
 export const managedUrns = ({ resources }: ExportedState): string[] => [
-  ...new Set(resources.filter(({ urn, leftBehind }) => !leftBehind && isManaged(urn)).map(({ urn }) => urn)),
+  ...new Set(resources.filter(({ urn, deposed }) => !deposed && isManaged(urn)).map(({ urn }) => urn)),
 ];
 
 function isManaged(urn: string): boolean {
@@ -73,8 +73,8 @@ function isDoneInState({ actions, step }: ResourceActions, { resources, pending 
   const removed = step.old;
   const writes = actions.some((action) => action === 'create' || action === 'update' || action === 'import');
   if (!writes) return !all.some(({ id }) => removed === undefined || id === removed.id);
-  const now = all.find(({ leftBehind }) => !leftBehind);
-  if (now === undefined || all.some(({ leftBehind }) => leftBehind)) return false;
+  const now = all.find(({ deposed }) => !deposed);
+  if (now === undefined || all.some(({ deposed }) => deposed)) return false;
   const reached = matchesPlanned(step.now?.inputs, now.inputs);
   const changed = removed === undefined || !jsonEquals(removed.inputs, now.inputs) || !jsonEquals(removed.outputs, now.outputs);
   return reached && (reported || changed);

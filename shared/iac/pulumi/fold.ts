@@ -73,7 +73,7 @@ function deletesDeposedCopy(step: PulumiStep, all: readonly PulumiStep[]): boole
   if (!deleteOps.has(step.op)) return false;
   const made = all.find(({ op }) => createOps.has(op) && op !== 'create');
   if (step.op === 'delete-replaced') return made === undefined || (step.old !== undefined && made.old !== undefined && step.old.id !== made.old.id);
-  return step.old?.leftBehind === true;
+  return step.old?.deposed === true;
 }
 
 const deposedAddressOf = ({ urn, old }: PulumiStep): string =>

@@ -1,11 +1,13 @@
 import { inputBytes } from '../../drift/readers/parsing/input.ts';
 import type { Json, JsonMap } from '../../drift/readers/parsing/json.ts';
+import { childNode, itemsIn, mapIn, membersIn, rootNode, textOf, tokenPattern } from '../../drift/readers/parsing/json-node.ts';
 import { UnreadableError } from '../../drift/readers/parsing/unreadable.ts';
 import type { StackChange } from '../../model/iac/tool-work.ts';
-import { changesOf, type DisplayOptions, rootType } from './change.ts';
-import { type PulumiMessage, type PulumiStep, parsePulumiEvent, type Summary } from './event.ts';
+import type { DisplayOptions } from './change.ts';
+import { changesOf, rootType } from './change.ts';
+import type { PulumiMessage, PulumiStep, Summary } from './event.ts';
+import { parsePulumiEvent } from './event.ts';
 import { splitJsonValues } from './json-splitter.ts';
-import { savedSteps } from './saved-plan.ts';
 
 export interface Preview {
   readonly changes: readonly StackChange[];
@@ -19,7 +21,7 @@ export interface Preview {
 export interface PreviewOutput {
   readonly steps: readonly PulumiStep[];
   readonly rootEnd: PulumiStep | undefined;
-  readonly said: readonly PulumiMessage[];
+  readonly messages: readonly PulumiMessage[];
   readonly summary: Summary | undefined;
   /** The output was a single document, which omits the steps of replacements. */
   readonly document: boolean;
@@ -32,7 +34,7 @@ export interface PreviewOutput {
  */
 export function parsePreviewOutput(output: Uint8Array): PreviewOutput {
   const begun: PulumiStep[] = [];
-  const said: PulumiMessage[] = [];
+  const messages: PulumiMessage[] = [];
   const refreshing = new Set<string>();
   let [rootEnd, summary, document]: [PulumiStep | undefined, Summary | undefined, boolean] = [undefined, undefined, false];
   for (const value of splitJsonValues(inputBytes(output))) take(value);
@@ -41,7 +43,7 @@ export function parsePreviewOutput(output: Uint8Array): PreviewOutput {
     const event = parsePulumiEvent(value);
     if (event?.kind === 'document') {
       begun.push(...event.steps.filter(({ op }) => op !== 'refresh'));
-      said.push(...event.said);
+      messages.push(...event.messages);
       summary = event.summary;
       document = true;
     } else if (event?.kind === 'begun') {
@@ -50,14 +52,14 @@ export function parsePreviewOutput(output: Uint8Array): PreviewOutput {
     } else if (event?.kind === 'ended') {
       const refreshed = refreshing.delete(event.step.urn);
       if (!refreshed && event.step.type === rootType) rootEnd = event.step;
-    } else if (event?.kind === 'said') said.push(event.said);
+    } else if (event?.kind === 'message') messages.push(event.message);
     else if (event?.kind === 'summary') {
       if (summary !== undefined) throw new UnreadableError('duplicate summary');
       summary = event.summary;
     }
   }
 
-  return { steps: begun, rootEnd, said, summary, document };
+  return { steps: begun, rootEnd, messages, summary, document };
 }
 
 /**
@@ -89,4 +91,20 @@ function expandReplacements(steps: readonly PulumiStep[], saved: Json | undefine
     const parts = plans?.get(step.urn) ?? [];
     return [step, ...parts.filter((op) => op !== 'replace').map((op): PulumiStep => ({ ...step, op }))];
   });
+}
+
+/**
+ * Returns the operations that a `--save-plan` file allows, by URN. The file holds desired inputs and no live state, so `up --plan` does not
+ * detect drift.
+ * @throws UnreadableError
+ */
+export function savedSteps(plan: Json): ReadonlyMap<string, readonly string[]> {
+  const root = rootNode(plan);
+  mapIn(childNode(root, 'manifest'));
+  return new Map(
+    membersIn(childNode(root, 'resourcePlans')).map(([urn, one]) => [
+      urn,
+      itemsIn(childNode(one, 'steps')).map((step) => textOf(step, tokenPattern, 'an operation')),
+    ]),
+  );
 }

@@ -16,7 +16,7 @@ export interface PulumiState {
   /** Properties returned by the provider. */
   readonly outputs: JsonMap;
   /** A copy that a replacement left behind, to be deleted. */
-  readonly leftBehind: boolean;
+  readonly deposed: boolean;
   /** `retainOnDelete`: a delete only removes the resource from the state. */
   readonly retained: boolean;
 }
@@ -32,7 +32,7 @@ export function stateAt(node: JsonNode): PulumiState | undefined {
     custom: memberOf(state, 'custom') === true,
     inputs: propertiesAt(optionalChild(node, 'inputs')),
     outputs: propertiesAt(optionalChild(node, 'outputs')),
-    leftBehind: memberOf(state, 'delete') === true,
+    deposed: memberOf(state, 'delete') === true,
     retained: memberOf(state, 'retainOnDelete') === true,
   };
 }

@@ -31,7 +31,7 @@ describe('the update reader', () => {
   it.each(['up-violates-plan.json', 'up-secret-moved.json', 'up-plan-already-applied.json'])(
     'reports no writes for an update rejected in its preview: %s',
     (name) => {
-      expect(read(recording(name))).toMatchObject({ wrote: false, done: [], said: [{ severity: 'error' }] });
+      expect(read(recording(name))).toMatchObject({ wrote: false, done: [], messages: [{ severity: 'error' }] });
     },
   );
 

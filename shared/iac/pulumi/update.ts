@@ -10,7 +10,7 @@ export interface UpdateOutput {
   readonly failed: ReadonlySet<string>;
   /** Whether any write may have started. */
   readonly wrote: boolean;
-  readonly said: readonly PulumiMessage[];
+  readonly messages: readonly PulumiMessage[];
   readonly summary: Summary | undefined;
   /** Part of the output could not be parsed, so the state must be checked for changes. */
   readonly unread: boolean;
@@ -27,18 +27,18 @@ const readOnlyOps: ReadonlySet<string> = new Set(['same', 'read', 'read-replacem
 /** Further errors and warnings appear only in the tool output. */
 const maxMessages = 1000;
 
-export function createUpdateReader(onMessage: (said: PulumiMessage) => void): UpdateReader {
+export function createUpdateReader(onMessage: (message: PulumiMessage) => void): UpdateReader {
   const done: PulumiStep[] = [];
   const refreshed: PulumiStep[] = [];
   const open = new Map<string, PulumiStep>();
   const failed = new Set<string>();
-  const said: PulumiMessage[] = [];
+  const messages: PulumiMessage[] = [];
   let [summary, wrote, unread]: [Summary | undefined, boolean, boolean] = [undefined, false, false];
   const values = createJsonSplitter((value) => {
     const event = parsePulumiEvent(value);
     if (event === undefined) return;
-    if (event.kind === 'said') addMessage(event.said);
-    else if (event.kind === 'document') event.said.forEach(addMessage);
+    if (event.kind === 'message') addMessage(event.message);
+    else if (event.kind === 'document') event.messages.forEach(addMessage);
     else if (event.planning) return;
     else if (event.kind === 'begun') {
       open.set(keyOf(event.step), event.step);
@@ -57,7 +57,7 @@ export function createUpdateReader(onMessage: (said: PulumiMessage) => void): Up
 
   function addMessage(one: PulumiMessage): void {
     onMessage(one);
-    if (one.severity !== 'info' && said.length < maxMessages) said.push(one);
+    if (one.severity !== 'info' && messages.length < maxMessages) messages.push(one);
   }
 
   function take(line: string): void {
@@ -73,7 +73,7 @@ export function createUpdateReader(onMessage: (said: PulumiMessage) => void): Up
   function snapshot(): UpdateOutput {
     const incomplete = unread || (summary !== undefined && countsMore(summary, [...done, ...refreshed]));
     const begun = [...open.values()].filter(({ op }) => !readOnlyOps.has(op)).map(({ urn }) => urn);
-    return { done, failed: new Set([...failed, ...begun]), wrote: wrote || incomplete, said, summary, unread: incomplete };
+    return { done, failed: new Set([...failed, ...begun]), wrote: wrote || incomplete, messages, summary, unread: incomplete };
   }
 
   return { take, snapshot };

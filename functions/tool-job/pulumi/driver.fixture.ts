@@ -22,7 +22,7 @@ export interface PulumiFixture {
   mischief(more: Mischief): void;
   edit(name: string, outputs: Properties | undefined): void;
   /** The last job's tool output. */
-  words(): string;
+  log(): string;
   plan(more?: Partial<ToolWork>): Promise<StackPlan>;
   /** A job that applies what another has planned. */
   apply(plan: StackPlan, more?: Partial<ToolWork>): Promise<ApplyResult>;
@@ -43,22 +43,22 @@ export function openPulumiFixture(): PulumiFixture {
   const calls: string[] = [];
   let jobs = 0;
 
-  let words = createToolLog(usual);
+  let log = createToolLog(usual);
 
   function job(more: Partial<ToolWork> = {}): ToolDriver {
     const work = { ...usual, environment: { PULUMI_BACKEND_URL: pathToFileURL(states).href }, ...more };
     const own = join(folder, `job-${++jobs}`);
     mkdirSync(own);
-    words = createToolLog(work);
+    log = createToolLog(work);
     const place: DriverContext = {
-      machine: 'staying',
+      machine: 'persistent',
       work,
       sleep: async () => undefined,
       source,
       root: source,
       folder: own,
       began: '2026-11-30T20:00:00.000Z',
-      words,
+      log,
       warn: () => undefined,
       run: inThisProcess({ folder: source, environment: work.environment, calls }),
     };
@@ -74,7 +74,7 @@ export function openPulumiFixture(): PulumiFixture {
       const { [name]: held, ...rest } = backend().world();
       backend().setWorld(outputs === undefined ? rest : { ...rest, [name]: { ...held, ...outputs } });
     },
-    words: () => words.text(),
+    log: () => log.text(),
     async plan(more) {
       const driver = job(more);
       const version = await driver.version();
