@@ -13,8 +13,7 @@ import { createToolLog } from './tool-log.ts';
 
 const log = createToolLog({ mask: ['CANARY-known'], variables: {}, secretVariables: [] });
 const exited = (stderr: string): ProcessOutput => ({ end: 'exited', exit: 1, stdout: Buffer.of(), stderr });
-const sentences = ({ failure }: ToolFailed): string =>
-  diagnosticSentences(failure.diagnostics.map((one) => publicDiagnostic(one, 'infra/net', log))).join(' ');
+const sentences = ({ failure }: ToolFailed): string => diagnosticSentences(failure.diagnostics.map((one) => publicDiagnostic(one, 'infra/net', log))).join(' ');
 
 test.each([
   ['Unsupported argument', '../modules/q.tf', 'Configuration error (Unsupported argument) at infra/modules/q.tf:3'],

@@ -149,7 +149,9 @@ describe('a caller who can record decisions', () => {
     const since = now();
     harness.sim.control.edit('github.role', { login: 'alex', role: 'write' });
     expect(await refusalOf(harness, run, throughAws('alex'))).toMatch(/alex needs the maintain or admin role/);
-    expect(await refusalOf(harness, run, { ...throughAws('robin'), principal: 'arn:aws:iam::123456789012:user/stranger' })).toMatch(/does not map \S+stranger to a GitHub user/);
+    expect(await refusalOf(harness, run, { ...throughAws('robin'), principal: 'arn:aws:iam::123456789012:user/stranger' })).toMatch(
+      /does not map \S+stranger to a GitHub user/,
+    );
     expect(await refusalOf(harness, run, { ...throughAws('Robin'), principal: throughAws('alex').principal as string })).toMatch(/to alex, not to Robin/);
     expect(writes(since)).toEqual([]);
     expect((await harness.runOf(pull.sha, () => true)).phase).toBe('awaiting');

@@ -3,12 +3,12 @@ import type { DriftRecord } from '../../../shared/drift/format/record.ts';
 import { urnParts } from '../../../shared/drift/format/urn.ts';
 import { inputBytes } from '../../../shared/drift/readers/parsing/input.ts';
 import { buildReading, type Finding, type ReaderContext } from '../../../shared/drift/readers/parsing/reading.ts';
-import { readerContext } from '../reader-context.ts';
 import { UnreadableError } from '../../../shared/drift/readers/parsing/unreadable.ts';
 import { readPulumiStream } from '../../../shared/drift/readers/pulumi-stream.ts';
 import { refreshArgs, streamingEnvironment } from '../../../shared/iac/pulumi/commands.ts';
 import { type ExportedState, managedUrns } from '../../../shared/iac/pulumi/exported-state.ts';
 import type { DriverContext } from '../driver.ts';
+import { readerContext } from '../reader-context.ts';
 import { callFailed, pulumi } from './call.ts';
 import { stackOf } from './prepare.ts';
 

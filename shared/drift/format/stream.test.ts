@@ -39,7 +39,8 @@ const refusedAt = (text: string): unknown => {
 
 describe('a complete stream (R3.25)', () => {
   it('yields sorted records, with later lines replacing earlier ones', () => {
-    const text = start('a', 'b') + recordLine('b') + recordLine('a') + recordLine('b', { status: 'missing' }) + settle(record('a'), record('b', { status: 'missing' }));
+    const text =
+      start('a', 'b') + recordLine('b') + recordLine('a') + recordLine('b', { status: 'missing' }) + settle(record('a'), record('b', { status: 'missing' }));
     expect(fold(text)).toEqual({ found: ['a refresh in-sync', 'b refresh missing'], doubts: [] });
   });
 

@@ -90,7 +90,11 @@ describe('an event stream (R2.12, R2.14)', () => {
     ['two summaries', [summary({}), summary({})], 'on line 2'],
     ['a summary of something else', [pre('a'), post('a', 'same', {}, {}), summary({ create: 1 })], 'on line 3'],
     ['an end of another operation', [pre('a'), post('a', 'replace', {}, {}), summary({})], '/resOutputsEvent/metadata/op, on line 2'],
-    ['an end without a beginning', [post('a', 'same', {}, {}), summary({ same: 1 })], 'without a start event for this resource, at /resOutputsEvent/metadata/urn, on line 1'],
+    [
+      'an end without a beginning',
+      [post('a', 'same', {}, {}), summary({ same: 1 })],
+      'without a start event for this resource, at /resOutputsEvent/metadata/urn, on line 1',
+    ],
     ['two ends', [pre('a'), post('a', 'same', {}, {}), post('a', 'update', {}, { x: 1 }), summary({ same: 1, update: 1 })], 'on line 3'],
     ['an invalid URN', [{ resourcePreEvent: { metadata: { op: 'refresh', urn: 'CANARY' } } }, summary({})], '/resourcePreEvent/metadata/urn, on line 1'],
     ['an event of two kinds', [{ newEvent: {}, otherEvent: {} }, summary({})], 'on line 1'],

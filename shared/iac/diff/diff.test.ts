@@ -11,7 +11,7 @@ import { forcesText } from '../../render/text/labels.ts';
 import { sideText } from '../../render/text/side.ts';
 import { maxLineBytes } from '../../store/ledger/ledger-line.ts';
 import { valuesOfSteps } from '../pulumi/change.ts';
-import { event, preview, stream, summary, telling, urn } from '../pulumi/pulumi.fixture.ts';
+import { display, event, preview, stream, summary, urn } from '../pulumi/pulumi.fixture.ts';
 import { changesOfPlan, valuesOfPlan } from '../terraform/changes.ts';
 import { fullDiff } from './full-diff.ts';
 
@@ -25,7 +25,7 @@ function read(bytes: Uint8Array, show: readonly string[]) {
   const masking = createMasking();
   masking.mark('CANARY-of-the-job');
   markPlan(rootNode(json), masking);
-  const changes = changesOfPlan(json, { key: telling.key, show: show.flatMap((text) => parseShowPattern(text) ?? []), mask: masking.maskText });
+  const changes = changesOfPlan(json, { key: display.key, show: show.flatMap((text) => parseShowPattern(text) ?? []), mask: masking.maskText });
   return { changes, rows: rowsOf(changes), diff: fullDiff(changes, valuesOfPlan(json), masking.maskText) };
 }
 
