@@ -41,7 +41,7 @@ export interface JobFixtureOptions {
 }
 
 export function openJobFixture({ times = {} }: JobFixtureOptions = {}): JobFixture {
-  const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-stage-'));
+  const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-jobs-'));
   const tmp = join(folder, 'jobs');
   mkdirSync(tmp);
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));

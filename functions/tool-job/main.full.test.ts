@@ -77,7 +77,7 @@ async function started(play: Play, more: Partial<ToolWork> = {}, node: readonly 
   const end = { objects, keys };
   const job = start(box, jobs, tool.bin, node);
   const hello = await until(async () => readHello(end, box));
-  if (hello === 'closed') return expect.fail('nobody said hello');
+  if (hello === 'closed') return expect.fail('no process claimed the mailbox');
   return { folder, jobs, tool, objects, work, box, end, job, hello };
 }
 

@@ -15,12 +15,12 @@ describe('the tool log', () => {
   it('keeps the start and end of long output', () => {
     const log = newLog();
     for (let count = 0; count < 100_000; count += 1) log.append(`line ${count}`);
-    const told = log.text().split('\n');
-    expect([told[0], told.at(-1)]).toEqual(['line 0', 'line 99999']);
-    expect(told.join('\n').length).toBeLessThan(400 * 1024);
-    const numbers = told.flatMap((line) => /^line (\d+)$/.exec(line)?.[1] ?? []).map(Number);
+    const lines = log.text().split('\n');
+    expect([lines[0], lines.at(-1)]).toEqual(['line 0', 'line 99999']);
+    expect(lines.join('\n').length).toBeLessThan(400 * 1024);
+    const numbers = lines.flatMap((line) => /^line (\d+)$/.exec(line)?.[1] ?? []).map(Number);
     expect(numbers).toEqual([...numbers].sort((a, b) => a - b));
-    expect(told.filter((line) => line.startsWith('…'))).toEqual([`… ${100_000 - numbers.length} more …`]);
+    expect(lines.filter((line) => line.startsWith('…'))).toEqual([`… ${100_000 - numbers.length} more …`]);
   });
 
   it('accepts a single very long line', () => {

@@ -7,12 +7,12 @@ import { DynamoDBDocumentClient, ScanCommand, type ScanCommandOutput } from '@aw
 import type { LoggedRequest } from '../../infra/simulator/wire/log.ts';
 import type { World } from '../../infra/simulator/world/world.ts';
 import type { Kept } from './demo/keep.ts';
-import type { StoryResult } from './demo/result.ts';
+import type { DemoResult } from './demo/result.ts';
 
 /** Runs `npm start -- --json --keep` as a child process and reads its state through its endpoints. */
 export interface DemoProcess {
   readonly process: ChildProcess;
-  readonly document: StoryResult & { readonly kept: Kept };
+  readonly document: DemoResult & { readonly kept: Kept };
   printed(): { readonly out: string; readonly err: string };
   /** Sends Ctrl-C and resolves with the exit code. */
   interrupt(): Promise<number | null>;
@@ -30,19 +30,19 @@ const program = new URL('start.ts', import.meta.url).pathname;
 export async function startDemo(...flags: string[]): Promise<DemoProcess> {
   const child = spawn(process.execPath, [program, '--json', '--keep', ...flags], { stdio: ['ignore', 'pipe', 'pipe'] });
   let [out, err] = ['', ''];
-  const told = Promise.withResolvers<DemoProcess['document']>();
+  const output = Promise.withResolvers<DemoProcess['document']>();
   child.stderr.on('data', (chunk: Buffer) => {
     err += chunk.toString();
   });
   child.stdout.on('data', (chunk: Buffer) => {
     out += chunk.toString();
-    if (out.endsWith('\n}\n')) told.resolve(JSON.parse(out) as DemoProcess['document']);
+    if (out.endsWith('\n}\n')) output.resolve(JSON.parse(out) as DemoProcess['document']);
   });
   const ended = new Promise<number | null>((resolve) => child.on('close', resolve));
-  void ended.then((code) => told.reject(new Error(`the demo exited with code ${code}: ${err}`)));
+  void ended.then((code) => output.reject(new Error(`the demo exited with code ${code}: ${err}`)));
   return {
     process: child,
-    document: await told.promise,
+    document: await output.promise,
     printed: () => ({ out, err }),
     interrupt() {
       child.kill('SIGINT');
@@ -96,10 +96,10 @@ export async function depthsOf({ aws }: Kept): Promise<Record<string, number>> {
   return depths;
 }
 
-export const cloudOf = (kept: Kept): Promise<World> => asked(`${kept.control}/state`);
-export const requestsOf = (kept: Kept): Promise<LoggedRequest[]> => asked(`${kept.control}/requests`);
+export const cloudOf = (kept: Kept): Promise<World> => fetchJson(`${kept.control}/state`);
+export const requestsOf = (kept: Kept): Promise<LoggedRequest[]> => fetchJson(`${kept.control}/requests`);
 
-async function asked<T>(url: string): Promise<T> {
+async function fetchJson<T>(url: string): Promise<T> {
   return (await (await fetch(url)).json()) as T;
 }
 

@@ -163,7 +163,7 @@ describe('a caller who can record decisions', () => {
       const pull = openPull(deployed, 'asked', live('ASKED'));
       await deliverPull(deployed, pull, 'opened');
       const run = await deployed.runOf(pull.sha, (one) => one.phase === 'awaiting');
-      expect(await refusalOf(deployed, run, { name: 'alex', through: 'machine' })).toMatch(/nobody verified/);
+      expect(await refusalOf(deployed, run, { name: 'alex', through: 'machine' })).toMatch(/unverified local user/);
       expect((await deployed.runOf(pull.sha, () => true)).phase).toBe('awaiting');
     } finally {
       await deployed.stop();

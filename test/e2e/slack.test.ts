@@ -49,8 +49,10 @@ describe('a Slack approval request', () => {
     const run = await asked('second');
     await newestCard(harness, 2);
     expect(await press(harness, { user: 'U0STRANGER', button: 'Approve' })).toBe(200);
-    const told = await advanceUntil(harness.stack, 'the stranger is told', () => harness.sim.state().slack.whispers.find(({ user }) => user === 'U0STRANGER'));
-    expect(told.text).toContain('slack: U0STRANGER');
+    const reply = await advanceUntil(harness.stack, 'the reply to the unmapped user', () =>
+      harness.sim.state().slack.whispers.find(({ user }) => user === 'U0STRANGER'),
+    );
+    expect(reply.text).toContain('slack: U0STRANGER');
     expect(
       await deliverTo(harness, {
         headers: { 'x-slack-request-timestamp': String(Math.floor(Date.now() / 1000)), 'x-slack-signature': `v0=${'0'.repeat(64)}` },

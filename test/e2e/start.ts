@@ -4,7 +4,7 @@ import { type DemoContext, openDemo } from './demo/context.ts';
 import { keepOpen, playground } from './demo/keep.ts';
 import { type DemoOptions, readOptions, usage } from './demo/options.ts';
 import { type Printer, silent, textPrinter } from './demo/output/printer.ts';
-import type { StoryResult } from './demo/result.ts';
+import type { DemoResult } from './demo/result.ts';
 import { play } from './demo/run-demo.ts';
 
 /** The conventional exit code after SIGINT. */
@@ -40,7 +40,7 @@ async function main(options: DemoOptions): Promise<number> {
 }
 
 /** Prints the summary and, with `--keep`, waits for Ctrl-C. */
-async function finish(result: StoryResult, { json, keep }: DemoOptions, context: DemoContext, printer: Narrator, stopped: Promise<void>): Promise<number> {
+async function finish(result: DemoResult, { json, keep }: DemoOptions, context: DemoContext, printer: Narrator, stopped: Promise<void>): Promise<number> {
   const kept = keep && result.ok ? await playground(context) : undefined;
   if (json) context.log.print(`${JSON.stringify(kept ? { ...result, kept } : result, undefined, 2)}\n`);
   else printer.end(result);

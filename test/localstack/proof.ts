@@ -1,4 +1,4 @@
-import type { StoryResult } from '../e2e/demo/result.ts';
+import type { DemoResult } from '../e2e/demo/result.ts';
 
 /** A timed step, such as the deployment. */
 export interface TimedStep {
@@ -18,7 +18,7 @@ export interface Transcript {
   /** Number of resources by CloudFormation type. */
   readonly resources: Readonly<Record<string, number>>;
   readonly outputs: Readonly<Record<string, string>>;
-  readonly result: StoryResult;
+  readonly result: DemoResult;
 }
 
 /** Renders `docs/deploy-proof.md`. */
@@ -69,7 +69,7 @@ ${result.proven.map((sentence) => `- ${sentence}`).join('\n')}
 `;
 }
 
-function chapterText({ title, seconds, steps, runs }: StoryResult['chapters'][number]): string {
+function chapterText({ title, seconds, steps, runs }: DemoResult['chapters'][number]): string {
   const ends =
     runs.length === 0 ? '' : `\n\nRun outcomes: ${runs.map(({ status, note }) => (note === undefined ? status : `${status} (${note})`)).join(', ')}.`;
   return `### ${title} (${seconds.toFixed(1)} s)\n\n${steps.map(({ outside, lockkeeper }) => `- ${outside}\n  → ${lockkeeper}`).join('\n')}${ends}`;

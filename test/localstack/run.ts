@@ -3,7 +3,7 @@ import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startSim } from '../../infra/simulator/sim.ts';
 import { textPrinter } from '../e2e/demo/output/printer.ts';
-import type { StoryResult } from '../e2e/demo/result.ts';
+import type { DemoResult } from '../e2e/demo/result.ts';
 import { play } from '../e2e/demo/run-demo.ts';
 import { bootstrap, type CdkOptions, type Deployed, deploy, destroy, stackName } from './cdk.ts';
 import { doctor } from './chapters/doctor.ts';
@@ -81,7 +81,7 @@ function createTimer(timings: TimedStep[], print: (text: string) => void): Timer
 }
 
 /** Configures the deployment and runs the chapters. */
-async function runDemo(options: RunOptions, clients: Clients, deployed: Deployed, timed: Timer): Promise<StoryResult> {
+async function runDemo(options: RunOptions, clients: Clients, deployed: Deployed, timed: Timer): Promise<DemoResult> {
   const { endpoint, folder, print } = options;
   const sim = await startSim();
   const checkout = checkoutOf(endpoint, sim);
@@ -132,7 +132,7 @@ async function remove(cdk: CdkOptions, clients: Clients, timed: Timer): Promise<
 const ownKeys = ({ secrets }: Left): string[] => secrets.filter((name) => /\/(fingerprint|sealing)-key$/.test(name));
 const countOf = ({ tables, buckets, secrets }: Left): number => tables.length + buckets.length + secrets.length;
 
-function transcript({ endpoint }: RunOptions, { outputs, template }: Deployed, timings: readonly TimedStep[], result: StoryResult) {
+function transcript({ endpoint }: RunOptions, { outputs, template }: Deployed, timings: readonly TimedStep[], result: DemoResult) {
   const resources: Record<string, number> = {};
   for (const { Type } of Object.values(template.Resources)) resources[Type] = (resources[Type] ?? 0) + 1;
   const versionOf = (file: string) => (JSON.parse(readFileSync(join(root, file), 'utf8')) as { version: string }).version;

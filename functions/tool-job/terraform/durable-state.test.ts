@@ -47,7 +47,7 @@ test.each<[string, Root, string | undefined]>([
   ['a workspace of the environment', { backend: local({ path: kept.path }), environment: { TF_WORKSPACE: 'pr-7' } }, 'without an absolute `workspace_dir`'],
   ['workspaces that stay', { backend: local(kept), workspace: 'pr-7' }, undefined],
 ])('%s', (_name, root, why) => {
-  const told = rejection(root);
-  if (why === undefined) expect(told).toBeUndefined();
-  else expect(told).toContain(why);
+  const message = rejection(root);
+  if (why === undefined) expect(message).toBeUndefined();
+  else expect(message).toContain(why);
 });

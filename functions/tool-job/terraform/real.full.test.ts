@@ -56,7 +56,7 @@ const failed = (outcome: ToolOutcome): ToolFailure & { readonly words: string } 
   return outcome as ToolFailure & { readonly words: string };
 };
 
-const told = ({ changes }: StackPlan): string[] => changes.map(({ address, actions }) => `${actions.join('+')} ${address}`);
+const actionsOf = ({ changes }: StackPlan): string[] => changes.map(({ address, actions }) => `${actions.join('+')} ${address}`);
 
 /** Starts a tool that holds the state lock until released. */
 async function lockHolder(tool: Tool, fixture: JobFixture, backend: string): Promise<{ release(): Promise<void> }> {
@@ -83,7 +83,7 @@ describe.each(there)('a job with the real %s', (tool) => {
     const { fixture, plan, apply } = stackOf(tool);
     const main = 'resource "terraform_data" "a" { input = "one" }\noutput "made" { value = terraform_data.a.id }\noutput "said" { value = "one" }';
     const first = await plan(main);
-    expect(told(first)).toEqual(['create output.made', 'create output.said', 'create terraform_data.a']);
+    expect(actionsOf(first)).toEqual(['create output.made', 'create output.said', 'create terraform_data.a']);
     expect(first.outputs).toEqual({ said: { value: 'one', sensitive: false } });
     const applied = await apply(main, first);
     expect(applied, applied.words).toMatchObject({ did: 'applied', differs: [], resources: ['terraform_data.a'], outputs: { said: { value: 'one' } } });
@@ -117,7 +117,7 @@ describe.each(there)('a job with the real %s', (tool) => {
       block('taken'),
     ].join('');
     const saved = await plan(next);
-    expect(told(saved)).toEqual([
+    expect(actionsOf(saved)).toEqual([
       'delete+create terraform_data.down',
       'delete terraform_data.gone',
       'forget terraform_data.left',
@@ -164,7 +164,7 @@ describe.each(there)('a job with the real %s', (tool) => {
     expect(existsSync(state) ? readFileSync(state, 'utf8') : '').toBe('');
     expect((await applied(main, { root })).outputs).toMatchObject({ in: { value: 'feature' } });
     expect(readFileSync(state, 'utf8')).toContain('"terraform_data"');
-    expect(told(await plan(main))).toEqual(['create output.in', 'create terraform_data.a']);
+    expect(actionsOf(await plan(main))).toEqual(['create output.in', 'create terraform_data.a']);
   });
 
   it('destroys with a saved plan', async () => {
@@ -172,7 +172,7 @@ describe.each(there)('a job with the real %s', (tool) => {
     const main = 'resource "terraform_data" "a" {}\noutput "o" { value = 1 }';
     await applied(main);
     const removal = await plan(main, { destroys: true });
-    expect(told(removal)).toEqual(['delete output.o', 'delete terraform_data.a']);
+    expect(actionsOf(removal)).toEqual(['delete output.o', 'delete terraform_data.a']);
     expect(await apply(main, removal, { destroys: true })).toMatchObject({ did: 'applied', differs: [], resources: [], outputs: {} });
   });
 
@@ -245,7 +245,7 @@ describe.each(there)('a job with the real %s', (tool) => {
     });
     expect(outcome.diagnostics).toEqual([{ severity: 'error', kind: 'provisioner', address: 'terraform_data.bad', file: 'stack/main.tf', line: 10 }]);
     expect(JSON.stringify({ ...outcome, words: '' })).not.toContain('CANARY');
-    expect(told(await plan(main))).toEqual(['create terraform_data.after', 'delete+create terraform_data.bad']);
+    expect(actionsOf(await plan(main))).toEqual(['create terraform_data.after', 'delete+create terraform_data.bad']);
   });
 
   it('reads progress from the state after the tool is killed', async () => {

@@ -393,8 +393,8 @@ describe('a planted secret (I1)', () => {
     for (const outcome of outcomes) {
       expect(outcome.words.length).toBeGreaterThan(0);
       // Sensitive outputs are meant to be returned, encrypted and marked, for later lines.
-      const told = outcome.did === 'planned' ? { ...outcome, plan: { ...outcome.plan, outputs: {} } } : outcome;
-      expect(JSON.stringify(told)).not.toContain('CANARY');
+      const published = outcome.did === 'planned' ? { ...outcome, plan: { ...outcome.plan, outputs: {} } } : outcome;
+      expect(JSON.stringify(published)).not.toContain('CANARY');
     }
   });
 });

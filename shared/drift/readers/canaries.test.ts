@@ -48,7 +48,7 @@ const everything: readonly ShowPattern[] = [
     'ports',
     'tags',
     'replicas',
-  ].map((attribute) => ({ type, way: [attribute] })),
+  ].map((attribute) => ({ type, segments: [attribute] })),
 );
 
 const modes = [{ show: [] }, { show: everything }, { show: [], key }, { show: everything, key }] as const;
@@ -133,8 +133,8 @@ describe('a canary in every attribute', () => {
       ],
     };
     const show = [
-      { type: 'terraform_data', way: ['input'] },
-      { type: 'terraform_data', way: ['output'] },
+      { type: 'terraform_data', segments: ['input'] },
+      { type: 'terraform_data', segments: ['output'] },
     ];
     const output = outputsOf(bytesOf(document), { show, key } as (typeof modes)[number]);
     expect(search.look('output', output)).toEqual([]);
@@ -150,7 +150,7 @@ describe('a canary in every attribute', () => {
       after_sensitive: {},
     };
     const document = { format_version: '1.2', resource_drift: [{ address: 'x.y', mode: 'managed', type: 'x', change }] };
-    const { records } = read(document, { show: ['data', 'copy', 'pin'].map((name) => ({ type: 'x', way: [name] })) }).reading;
+    const { records } = read(document, { show: ['data', 'copy', 'pin'].map((name) => ({ type: 'x', segments: [name] })) }).reading;
     expect(records[0]?.attributes).toEqual([
       { path: 'copy', sensitive: true },
       { path: 'data', sensitive: true },
@@ -190,8 +190,8 @@ describe('a canary in every attribute', () => {
       configuration: { root_module: { variables: { password: { sensitive: true, default: 'CANARY-of-a-default' }, title: {} } } },
     };
     const show = [
-      { type: 'x', way: ['a'] },
-      { type: 'x', way: ['b'] },
+      { type: 'x', segments: ['a'] },
+      { type: 'x', segments: ['b'] },
     ];
     expect(read(document, { show }).reading.records[0]?.attributes).toEqual([
       { path: 'a', sensitive: true },

@@ -95,7 +95,7 @@ function driftedRow(row: JsonNode, disclosure: Disclosure): Finding {
 
 function differs(change: JsonNode, before: string, after: string): MarkedDifference {
   const path = textIn(childNode(change, 'path'));
-  return { way: parseAttributePath(path) ?? [path], before: childNode(change, before).value, after: childNode(change, after).value };
+  return { segments: parseAttributePath(path) ?? [path], before: childNode(change, before).value, after: childNode(change, after).value };
 }
 
 function drifted(entity: { readonly address: string; readonly resourceType?: string }, changes: readonly MarkedDifference[], disclosure: Disclosure): Finding {

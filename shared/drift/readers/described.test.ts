@@ -207,7 +207,7 @@ describe('choudoufu live-plan combined with a plan (R3.19)', () => {
   });
 
   it('reports drift only for bound resources that the plan changes', () => {
-    const output = read(live, { beside, show: [{ type: 'aws_vpc', way: ['cidr'] }] });
+    const output = read(live, { beside, show: [{ type: 'aws_vpc', segments: ['cidr'] }] });
     expect(lines(output)).toEqual([
       'drifted aws_vpc.b cidr secret!',
       'drifted aws_vpc.c cidr',
@@ -426,7 +426,7 @@ describe('plunge’s stream (R3.19, R3.25)', () => {
   });
 
   it('shows listed values', () => {
-    const [, b] = read(whole, { show: [{ type: 'aws:s3/bucket:Bucket', way: ['acl'] }] }).reading.records;
+    const [, b] = read(whole, { show: [{ type: 'aws:s3/bucket:Bucket', segments: ['acl'] }] }).reading.records;
     expect(b?.attributes?.[0]).toEqual({ path: 'acl', before: 'CANARY-before', after: 'CANARY-after' });
   });
 

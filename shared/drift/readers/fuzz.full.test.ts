@@ -76,17 +76,17 @@ function outcome(input: Uint8Array): 'read' | 'refused' {
 }
 
 /** Lists the paths in a document. */
-function placesOf(value: Json, way: readonly (string | number)[] = []): (readonly (string | number)[])[] {
+function placesOf(value: Json, segments: readonly (string | number)[] = []): (readonly (string | number)[])[] {
   const inside = isList(value)
-    ? value.flatMap((item, index) => placesOf(item, [...way, index]))
+    ? value.flatMap((item, index) => placesOf(item, [...segments, index]))
     : isMap(value)
-      ? Object.entries(value).flatMap(([name, held]) => placesOf(held, [...way, name]))
+      ? Object.entries(value).flatMap(([name, held]) => placesOf(held, [...segments, name]))
       : [];
-  return [way, ...inside];
+  return [segments, ...inside];
 }
 
-function withAt(value: Json, way: readonly (string | number)[], change: (held: Json) => unknown): unknown {
-  const [step, ...rest] = way;
+function withAt(value: Json, segments: readonly (string | number)[], change: (held: Json) => unknown): unknown {
+  const [step, ...rest] = segments;
   if (step === undefined) return change(value);
   if (isList(value)) return value.map((item, index) => (index === step ? withAt(item, rest, change) : item));
   return Object.fromEntries(Object.entries(value as JsonMap).map(([name, held]) => [name, name === step ? withAt(held, rest, change) : held]));
@@ -172,10 +172,10 @@ describe.each(Object.entries(described))('%s, malformed', (kind, document) => {
 
   it('is read correctly or rejected after any mutation', () => {
     const text = JSON.stringify(document);
-    for (const [index, way] of places.entries()) {
-      for (const swap of swaps) outcome(bytesOf(JSON.stringify(withAt(document, way, () => swap)) ?? ''));
-      outcome(bytesOf(JSON.stringify(withAt(document, way, () => undefined)) ?? ''));
-      outcome(bytesOf(JSON.stringify(withAt(document, way, (held) => (isList(held) ? [...held, ...held] : held))) ?? ''));
+    for (const [index, segments] of places.entries()) {
+      for (const swap of swaps) outcome(bytesOf(JSON.stringify(withAt(document, segments, () => swap)) ?? ''));
+      outcome(bytesOf(JSON.stringify(withAt(document, segments, () => undefined)) ?? ''));
+      outcome(bytesOf(JSON.stringify(withAt(document, segments, (held) => (isList(held) ? [...held, ...held] : held))) ?? ''));
       expect(outcome(bytesOf(text.slice(0, Math.floor((text.length * index) / places.length))))).toBe('refused');
     }
   });
@@ -201,8 +201,9 @@ it('a truncated, reordered or duplicated plunge stream is read correctly or reje
       const order = text.toSpliced(first, 1, text[second] ?? '');
       if (outcome(bytesOf(order.join(''))) !== 'read') continue;
       // An expected address without a record must never be in sync.
-      const told = new Set(order.flatMap((one) => /::([abc])"/.exec(one.startsWith('{"type":"drift-record"') ? one : '')?.[1] ?? []));
-      for (const { address, status } of read(order.join('')).reading.records) expect(status).toBe(told.has(address.at(-1) ?? '') ? 'in-sync' : 'not-observed');
+      const reported = new Set(order.flatMap((one) => /::([abc])"/.exec(one.startsWith('{"type":"drift-record"') ? one : '')?.[1] ?? []));
+      for (const { address, status } of read(order.join('')).reading.records)
+        expect(status).toBe(reported.has(address.at(-1) ?? '') ? 'in-sync' : 'not-observed');
     }
   }
 });
@@ -212,7 +213,7 @@ describe('number precision', () => {
     `{"format_version":"1.2","resource_drift":[{"address":"x.y","mode":"managed","type":"x","change":{"actions":["update"],"before":{"n":${before}},"after":{"n":${after}}}}]}`;
 
   it('keeps numbers beyond 2^53 apart, and shows every digit', () => {
-    const { records } = read(drift('9007199254740992', '9007199254740993'), { show: [{ type: 'x', way: ['n'] }] }).reading;
+    const { records } = read(drift('9007199254740992', '9007199254740993'), { show: [{ type: 'x', segments: ['n'] }] }).reading;
     expect(records[0]?.attributes).toEqual([{ path: 'n', before: 9007199254740992, after: '9007199254740993' }]);
     const huge = read(drift('1e999', '2e999')).reading.records[0];
     expect(huge?.attributes).toEqual([{ path: 'n' }]);

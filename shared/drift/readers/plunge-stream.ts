@@ -71,8 +71,8 @@ function normalizeRecord(record: DriftRecord, { member, graph, show }: ReaderCon
 
 function shownOnly(attribute: NonNullable<DriftRecord['attributes']>[number], type: string | undefined, show: readonly ShowPattern[]): typeof attribute {
   const { path, sensitive, before, after } = attribute;
-  const way = parseAttributePath(path);
+  const segments = parseAttributePath(path);
   const values =
-    way !== undefined && mayShow(show, type, way) ? { ...(before === undefined ? {} : { before }), ...(after === undefined ? {} : { after }) } : {};
+    segments !== undefined && mayShow(show, type, segments) ? { ...(before === undefined ? {} : { before }), ...(after === undefined ? {} : { after }) } : {};
   return { path, ...values, ...(sensitive === true ? { sensitive } : {}) };
 }

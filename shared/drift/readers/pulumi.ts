@@ -32,9 +32,9 @@ const secretSignature = '1b47061264138c4ac30d75fd1eb44270';
 export const isSecret = (value: Json | undefined): boolean =>
   value === '[secret]' || (isMap(value) && (memberOf(value, wrapKey) === secretSignature || memberOf(value, 'ciphertext') === '[secret]'));
 
-function isSecretAt(value: Json | undefined, way: AttributePath): boolean {
+function isSecretAt(value: Json | undefined, segments: AttributePath): boolean {
   let found = value;
-  for (const step of way) {
+  for (const step of segments) {
     if (isSecret(found)) return true;
     found = valueAt(found, [step]);
   }
@@ -69,9 +69,12 @@ export const isCustom = (state: JsonNode): boolean => hasValue(state) && memberO
  */
 export function differsIn(old: JsonNode, now: JsonNode, named: readonly [JsonNode, JsonNode]): MarkedDifference[] {
   const [before, after] = [outputsOf(old), outputsOf(now)];
-  const ways = reportedPaths(named);
-  const found = ways.length > 0 ? ways.map((way) => ({ way, before: valueAt(before, way), after: valueAt(after, way) })) : differences(before, after);
-  return found.map((one) => (isSecretAt(before, one.way) || isSecretAt(after, one.way) ? { ...one, sensitive: true } : one));
+  const segmentLists = reportedPaths(named);
+  const found =
+    segmentLists.length > 0
+      ? segmentLists.map((segments) => ({ segments, before: valueAt(before, segments), after: valueAt(after, segments) }))
+      : differences(before, after);
+  return found.map((one) => (isSecretAt(before, one.segments) || isSecretAt(after, one.segments) ? { ...one, sensitive: true } : one));
 }
 
 export function outputsOf(state: JsonNode): JsonMap {

@@ -117,7 +117,7 @@ const noAttributes = { reason: 'cannot-read', detail: 'The tool reports drift bu
 export function differsIn(change: JsonNode, [expected, found]: readonly [string, string] = ['before', 'after']): MarkedDifference[] {
   const marks = ['before_sensitive', 'after_sensitive'].map((name) => childNode(change, name).value);
   return differences(mapIn(childNode(change, expected)), mapIn(childNode(change, found))).map((one) =>
-    marks.some((mark) => isMarked(mark, one.way)) ? { ...one, sensitive: true } : one,
+    marks.some((mark) => isMarked(mark, one.segments)) ? { ...one, sensitive: true } : one,
   );
 }
 

@@ -14,7 +14,7 @@ export interface ResourceValues {
 
 /** One leaf of a resource, unmasked. Null counts as absent. */
 export interface AttributeDiff {
-  readonly way: AttributePath;
+  readonly segments: AttributePath;
   readonly before: Json | undefined;
   readonly after: Json | undefined;
   readonly changed: boolean;
@@ -28,18 +28,18 @@ export interface AttributeDiff {
 export type Mask = (text: string) => string;
 
 /** Flattens a resource to its leaves. A sensitive map or list stays one leaf, because its keys and its length are sensitive too. */
-export function attributeDiffs(values: ResourceValues, way: AttributePath = []): AttributeDiff[] {
-  const [before, after] = [values.before, values.after].map((side) => valueAt(side, way) ?? undefined);
-  const pending = markAt(values.unknown, way);
+export function attributeDiffs(values: ResourceValues, segments: AttributePath = []): AttributeDiff[] {
+  const [before, after] = [values.before, values.after].map((side) => valueAt(side, segments) ?? undefined);
+  const pending = markAt(values.unknown, segments);
   const unknown = pending === true;
   const sides = [before, after].filter((side) => side !== undefined);
-  const isOpaque = way.length > 0 && (unknown || values.sensitive.some((marks) => markAt(marks, way) === true));
+  const isOpaque = segments.length > 0 && (unknown || values.sensitive.some((marks) => markAt(marks, segments) === true));
   const steps = !isOpaque && (sides.every(isMap) || sides.every(isList)) ? [...new Set([...sides, pending].flatMap(stepsOf))] : [];
-  if (steps.length > 0 || way.length === 0) return steps.sort((a, b) => (a < b ? -1 : 1)).flatMap((step) => attributeDiffs(values, [...way, step]));
+  if (steps.length > 0 || segments.length === 0) return steps.sort((a, b) => (a < b ? -1 : 1)).flatMap((step) => attributeDiffs(values, [...segments, step]));
   if (sides.length === 0 && !unknown) return [];
-  const sensitive = values.sensitive.some((marks) => isMarked(marks, way));
-  const rotated = sensitive && (values.changedSecrets ?? []).some((path) => overlaps(path, formatAttributePath(way)));
-  return [{ way, before, after, changed: unknown || rotated || !jsonEquals(before, after), unknown, sensitive }];
+  const sensitive = values.sensitive.some((marks) => isMarked(marks, segments));
+  const rotated = sensitive && (values.changedSecrets ?? []).some((path) => overlaps(path, formatAttributePath(segments)));
+  return [{ segments, before, after, changed: unknown || rotated || !jsonEquals(before, after), unknown, sensitive }];
 }
 
 const stepsOf = (value: Json | undefined): AttributePath => (isList(value) ? [...value.keys()] : isMap(value) ? Object.keys(value) : []);

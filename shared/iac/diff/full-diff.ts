@@ -38,11 +38,11 @@ function attributeRows({ actions, paths, replacePaths = [] }: StackChange, value
   const printed = leaves.filter((leaf) => actions.includes('import') || context.has(blockOf(leaf)));
   const note = (path: string): string => (replacePaths.some((one) => overlaps(one, path)) ? ' # forces replacement' : '');
   const rows = printed.flatMap((leaf) => {
-    const path = formatAttributePath(leaf.way);
+    const path = formatAttributePath(leaf.segments);
     const [first, ...rest] = valueRows(leaf, mask);
     return [`${symbolOf(leaf)} ${mask(path)} = ${first}${leaf.changed ? note(path) : ''}`, ...rest];
   });
-  const changed = printed.filter((leaf) => leaf.changed).map(({ way }) => formatAttributePath(way));
+  const changed = printed.filter((leaf) => leaf.changed).map(({ segments }) => formatAttributePath(segments));
   const unexplained = paths
     .filter((path) => !changed.some((one) => overlaps(one, path)))
     .map((path) => `~ ${mask(path)} = (the tool reports a change, but no value)${note(path)}`);
@@ -53,7 +53,8 @@ function attributeRows({ actions, paths, replacePaths = [] }: StackChange, value
 }
 
 /** The outermost list item that holds a leaf, or else the leaf itself. */
-const blockOf = ({ way }: AttributeDiff): string => formatAttributePath(way.slice(0, way.findIndex((step) => typeof step === 'number') + 1 || undefined));
+const blockOf = ({ segments }: AttributeDiff): string =>
+  formatAttributePath(segments.slice(0, segments.findIndex((step) => typeof step === 'number') + 1 || undefined));
 
 function symbolOf({ changed, before, after, unknown }: AttributeDiff): string {
   if (!changed) return ' ';

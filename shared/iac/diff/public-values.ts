@@ -15,7 +15,7 @@ export function publicValues(
 ): Pick<StackChange, 'shown' | 'withheld'> {
   const leaves = attributeDiffs(values)
     .filter(({ changed }) => changed)
-    .map((leaf) => ({ ...leaf, path: formatAttributePath(leaf.way), listed: mayShow(show, type, leaf.way) }));
+    .map((leaf) => ({ ...leaf, path: formatAttributePath(leaf.segments), listed: mayShow(show, type, leaf.segments) }));
   // If the policy shows only part of a new block, list the other attribute names too, or the block would look complete.
   const expanded = paths.filter((parent) => leaves.some(({ path, listed }) => listed && isWithin(path, parent)));
   const named = leaves
@@ -45,13 +45,17 @@ export function publicValues(
 const longestPath = 4096;
 
 /** Tools do not mark every secret, so also check names, contents and pairs like `{ name: "DB_PASSWORD", value: … }`. */
-function looksSecret({ way, before, after }: AttributeDiff, values: ResourceValues, mask: Mask): boolean {
+function looksSecret({ segments, before, after }: AttributeDiff, values: ResourceValues, mask: Mask): boolean {
   const names =
-    way.at(-1) === 'value' ? [values.before, values.after].flatMap((side) => ['name', 'key'].map((key) => valueAt(side, [...way.slice(0, -1), key]))) : [];
+    segments.at(-1) === 'value'
+      ? [values.before, values.after].flatMap((side) => ['name', 'key'].map((key) => valueAt(side, [...segments.slice(0, -1), key])))
+      : [];
   const holdsSecret = (value: Json | undefined): boolean =>
     value !== undefined && (holdsSensitive(value) || holdsSecretPair(value) || !jsonEquals(value, maskValue(value, mask)));
   return (
-    isSensitivePath(formatAttributePath(way)) || names.some((name) => typeof name === 'string' && isSensitiveKey(name)) || [before, after].some(holdsSecret)
+    isSensitivePath(formatAttributePath(segments)) ||
+    names.some((name) => typeof name === 'string' && isSensitiveKey(name)) ||
+    [before, after].some(holdsSecret)
   );
 }
 

@@ -27,9 +27,9 @@ function ends() {
 async function atWork() {
   const at = ends();
   const job = await at.job('job-1');
-  const said = await readHello(at.worker, box);
-  if (!job || !said || said === 'closed') throw new Error('nobody said hello');
-  await sendInput(at.worker, box, said, applyWork);
+  const claim = await readHello(at.worker, box);
+  if (!job || !claim || claim === 'closed') throw new Error('no process claimed the mailbox');
+  await sendInput(at.worker, box, claim, applyWork);
   return { ...at, own: job };
 }
 

@@ -299,15 +299,15 @@ test('a process that sends no key gets no input (P9)', async () => {
 });
 
 /** Runs a scenario with each fault at each port call. */
-async function sweep(fates: readonly ('before' | 'after' | 'lost' | 'unsent')[], story: (bench: ToolJobBench) => Promise<void>): Promise<string[]> {
-  const told = openToolJobBench();
-  await story(told);
+async function sweep(fates: readonly ('before' | 'after' | 'lost' | 'unsent')[], scenario: (bench: ToolJobBench) => Promise<void>): Promise<string[]> {
+  const baseline = openToolJobBench();
+  await scenario(baseline);
   const wrong: string[] = [];
-  for (const [at, { name }] of told.fate.calls.entries()) {
+  for (const [at, { name }] of baseline.fate.calls.entries()) {
     for (const fate of fates) {
       const bench = openToolJobBench();
       bench.fate.plan(at, fate);
-      await story(bench).catch((error: unknown) => wrong.push(`${fate} ${at} ${name}: ${error instanceof Error ? error.message : error}`));
+      await scenario(bench).catch((error: unknown) => wrong.push(`${fate} ${at} ${name}: ${error instanceof Error ? error.message : error}`));
       wrong.push(...bench.broken.map((why) => `${fate} ${at} ${name}: ${why}`));
     }
   }

@@ -99,7 +99,7 @@ function changedPaths({ paths }: PulumiStep, before: PulumiState | undefined, af
   if (paths.length > 0) return paths;
   const inputChanges = differences(before.inputs, after.inputs);
   // If the inputs are unchanged, this is a drift repair, so compare them with the live values.
-  return (inputChanges.length > 0 ? inputChanges : driftedInputs(before, after)).map(({ way }) => way);
+  return (inputChanges.length > 0 ? inputChanges : driftedInputs(before, after)).map(({ segments }) => segments);
 }
 
 const driftedInputs = (before: PulumiState, after: PulumiState) =>

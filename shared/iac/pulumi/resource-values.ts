@@ -29,13 +29,13 @@ export const markedValues = (before: Json, after: Json): ResourceValues => ({
 });
 
 /** Outputs also hold the provider's defaults. Those stay out unless the tool names them, or they would look like removals. */
-function oldValue(before: PulumiState, wanted: JsonMap, paths: readonly string[], way: AttributePath = []): Json | undefined {
-  const [input, live, next] = [before.inputs, before.outputs, wanted].map((side) => valueAt(side, way));
-  const path = formatAttributePath(way);
-  const isNamed = way.length === 0 || paths.some((one) => isWithin(one, path));
+function oldValue(before: PulumiState, wanted: JsonMap, paths: readonly string[], segments: AttributePath = []): Json | undefined {
+  const [input, live, next] = [before.inputs, before.outputs, wanted].map((side) => valueAt(side, segments));
+  const path = formatAttributePath(segments);
+  const isNamed = segments.length === 0 || paths.some((one) => isWithin(one, path));
   if (live === undefined || !isNamed) return input;
   if (paths.includes(path)) return (typeof live !== 'object' || input === undefined || jsonEquals(input, next)) && !jsonEquals(live, next) ? live : input;
-  const below = (step: AttributePath[number]): Json => oldValue(before, wanted, paths, [...way, step]) ?? null;
+  const below = (step: AttributePath[number]): Json => oldValue(before, wanted, paths, [...segments, step]) ?? null;
   if (isList(live)) return Array.from({ length: Math.max(live.length, isList(input) ? input.length : 0) }, (_, index) => below(index));
   return isMap(live) ? Object.fromEntries(Object.keys({ ...(isMap(input) ? input : {}), ...live }).map((key) => [key, below(key)])) : input;
 }

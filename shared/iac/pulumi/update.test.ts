@@ -150,8 +150,8 @@ describe('the progress of an interrupted update', () => {
   });
 
   it('comes from events if the state is unreadable or inconclusive', () => {
-    const told = endedIn(event('ended', 'create', urn('a'), undefined, { inputs: { size: 1 } }));
-    expect(updateProgress(created, told, undefined)).toMatchObject({ done: [urn('a')] });
+    const reported = endedIn(event('ended', 'create', urn('a'), undefined, { inputs: { size: 1 } }));
+    expect(updateProgress(created, reported, undefined)).toMatchObject({ done: [urn('a')] });
     expect(updateProgress(created, [], undefined)).toMatchObject({ notDone: [urn('a')] });
     const same = stepsIn(event('begun', 'update', urn('a'), { inputs: { password: '[secret]' } }, { inputs: { password: '[secret]' } }));
     const there = state(resource(urn('a'), { inputs: { password: '[secret]' } }));

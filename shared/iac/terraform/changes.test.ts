@@ -39,8 +39,8 @@ const row = (change: object, more: object = {}): object => ({
 
 describe('the change set of a recorded plan', () => {
   it('has one change per changed object, with actions in order (R4.9)', () => {
-    const told = changesIn('terraform/plan-mixed.json').map(({ address, actions, previousAddress }) => [address, actions.join(' '), previousAddress]);
-    expect(told).toEqual([
+    const summary = changesIn('terraform/plan-mixed.json').map(({ address, actions, previousAddress }) => [address, actions.join(' '), previousAddress]);
+    expect(summary).toEqual([
       ['data.terraform_remote_state.late', 'read', undefined],
       ['module.app.terraform_data.service', 'update', undefined],
       ['module.regional["eu"].terraform_data.service', 'update', undefined],

@@ -136,21 +136,23 @@ function onlyRevertsDrift(actions: readonly StackAction[], change: JsonNode, rec
   const [before, after] = [childNode(change, 'before').value, childNode(change, 'after').value];
   if (actions[0] !== 'update' && actions[0] !== 'create') return false;
   const changed = actions[0] === 'update' ? differences(before, after) : differences(recorded, after);
-  return changed.every(({ way }) => isUnknown(childNode(change, 'after_unknown').value, way) || jsonEquals(valueAt(recorded, way), valueAt(after, way)));
+  return changed.every(
+    ({ segments }) => isUnknown(childNode(change, 'after_unknown').value, segments) || jsonEquals(valueAt(recorded, segments), valueAt(after, segments)),
+  );
 }
 
 /** Returns the changed attribute paths. Creates and deletes list none. */
 function pathsOf(change: JsonNode): string[] {
   const [before, after] = [childNode(change, 'before'), childNode(change, 'after')];
   if (!hasValue(before) || !hasValue(after)) return [];
-  return differences(before.value, after.value).map(({ way }) => formatAttributePath(way));
+  return differences(before.value, after.value).map(({ segments }) => formatAttributePath(segments));
 }
 
 function replacePathsOf(change: JsonNode): string[] {
-  const ways = itemsIn(childNode(change, 'replace_paths')).map((path) =>
+  const segmentLists = itemsIn(childNode(change, 'replace_paths')).map((path) =>
     itemsIn(path).map(({ value }): AttributePath[number] => (typeof value === 'number' ? value : String(value))),
   );
-  return [...new Set(ways.map(formatAttributePath))].sort();
+  return [...new Set(segmentLists.map(formatAttributePath))].sort();
 }
 
 /**

@@ -24,7 +24,7 @@ function errorOn(line: string): Omit<FailureSummary, 'needsInit'>[] {
   if (!line.startsWith('{')) return [];
   try {
     const event = JSON.parse(line) as Json;
-    const field = (...way: string[]): Json | undefined => valueAt(event, ['diagnostic', ...way]);
+    const field = (...segments: string[]): Json | undefined => valueAt(event, ['diagnostic', ...segments]);
     if (field('severity') !== 'error') return [];
     const [address, file, row] = [field('address'), field('range', 'filename'), field('range', 'start', 'line')];
     return [

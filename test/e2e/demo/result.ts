@@ -31,7 +31,7 @@ export interface ChapterResult {
 }
 
 /** The output of `--json`. `--keep` adds `kept` (see `keep.ts`). */
-export interface StoryResult {
+export interface DemoResult {
   readonly format: 1;
   readonly ok: boolean;
   readonly problem?: string;

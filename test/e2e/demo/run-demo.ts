@@ -6,13 +6,13 @@ import { checkFinalState } from './final-checks.ts';
 import type { Printer } from './output/printer.ts';
 import { prices } from './prices.ts';
 import { between, dollarsOf, type Meter, sum } from './requests.ts';
-import type { ChapterResult, Step, StoryResult } from './result.ts';
+import type { ChapterResult, DemoResult, Step } from './result.ts';
 
 /** Runs the chapters in order until one fails, then checks the final state. */
-export async function play(context: DemoContext, chapters: readonly Chapter[], printer: Printer): Promise<StoryResult> {
+export async function play(context: DemoContext, chapters: readonly Chapter[], printer: Printer): Promise<DemoResult> {
   const started = performance.now();
   const results: ChapterResult[] = [];
-  const untold: StoryResult['untold'][number][] = [];
+  const untold: DemoResult['untold'][number][] = [];
   for (const [at, chapter] of chapters.entries()) {
     printer.chapter(at + 1, chapters.length, chapter.title);
     const why = await chapter.needs?.();
@@ -59,7 +59,7 @@ async function runChapter(context: DemoContext, { name, title, run: runSteps }: 
     context.log.note(`chapter ${name} failed`, error);
     problem = error instanceof Error ? error.message : String(error);
   }
-  const told = [...runs.values()].map(({ run, note }) => ({
+  const summaries = [...runs.values()].map(({ run, note }) => ({
     id: run.id,
     kind: run.kind ?? 'apply',
     status: run.outcome ?? run.phase,
@@ -71,7 +71,7 @@ async function runChapter(context: DemoContext, { name, title, run: runSteps }: 
     ok: problem === undefined,
     ...(problem === undefined ? {} : { problem }),
     steps,
-    runs: told,
+    runs: summaries,
     providerWrites: writesSince(context, since).length,
     log: [since, mark(context)],
     aws: between(before, await reading(context)),

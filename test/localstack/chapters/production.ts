@@ -57,8 +57,8 @@ export const production = (checkout: Checkout, ada: Person, grace: Person): Chap
     check(own.exit === 2 && own.document.error?.code === 'NOT_AN_APPROVER', 'self-approval is refused', own);
     const withdrawn = await checkout.json(grace, 'withdraw', digest, ...here);
     check(withdrawn.exit === 0, 'she can withdraw that approval', withdrawn);
-    const nobody = await checkout.json(undefined, 'approve', digest, ...here);
-    check(nobody.exit === 2 && nobody.document.error?.code === 'APPROVER_NOT_A_PERSON', 'an unmapped principal cannot approve', nobody);
+    const unmapped = await checkout.json(undefined, 'approve', digest, ...here);
+    check(unmapped.exit === 2 && unmapped.document.error?.code === 'APPROVER_NOT_A_PERSON', 'an unmapped principal cannot approve', unmapped);
     const wrong = await checkout.json(ada, 'approve', 'f'.repeat(12), ...here);
     check(wrong.document.error?.code === 'QUESTION_UNKNOWN', 'an unknown digest is refused', wrong);
     nothing('the refused approvals write nothing');

@@ -43,8 +43,8 @@ export const terminal = (checkout: Checkout, ada: Person, grace: Person): Chapte
       `Refused with STACK_EXISTS. ${second.document.error.hint}`,
     );
 
-    const nobody = await checkout.json(undefined, 'apply', ...here);
-    check(nobody.exit === 2 && nobody.document.error?.code === 'APPROVER_NOT_A_PERSON', 'an unmapped principal is refused', nobody);
+    const unmapped = await checkout.json(undefined, 'apply', ...here);
+    check(unmapped.exit === 2 && unmapped.document.error?.code === 'APPROVER_NOT_A_PERSON', 'an unmapped principal is refused', unmapped);
     checkout.write({ [planFile]: variablePlan('dirty') });
     const dirty = await checkout.json(ada, 'apply', ...here);
     check(dirty.exit === 2 && dirty.document.error?.code === 'COMMIT_NOT_PUSHED', 'a dirty plan file is refused', dirty);

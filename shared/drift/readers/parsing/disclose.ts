@@ -25,18 +25,18 @@ export interface MarkedDifference extends Difference {
 export function attributesOf(differs: readonly MarkedDifference[], type: string | undefined, disclosure: Disclosure): Attribute[] {
   const byPath = new Map<string, Attribute>();
   for (const one of differs) {
-    const path = formatAttributePath(one.way);
+    const path = formatAttributePath(one.segments);
     if (!byPath.has(path)) byPath.set(path, { path, ...valuesOf(one, type, disclosure) });
   }
   return [...byPath.values()];
 }
 
-function valuesOf({ way, before, after, sensitive }: MarkedDifference, type: string | undefined, disclosure: Disclosure): Omit<Attribute, 'path'> {
+function valuesOf({ segments, before, after, sensitive }: MarkedDifference, type: string | undefined, disclosure: Disclosure): Omit<Attribute, 'path'> {
   const { show, key } = disclosure;
   const fingerprints = fingerprintsOf(before, after, key);
   const rest = fingerprints === undefined ? {} : { fingerprints };
   if (sensitive === true) return { sensitive, ...rest };
-  if (!mayShow(show, type, way) || tooDeep(before) || tooDeep(after)) return rest;
+  if (!mayShow(show, type, segments) || tooDeep(before) || tooDeep(after)) return rest;
   return { ...(before === undefined ? {} : { before: toPlainJson(before) }), ...(after === undefined ? {} : { after: toPlainJson(after) }) };
 }
 

@@ -4,12 +4,12 @@ import { type AttributePath, formatAttributePath, parseAttributePath } from './p
 import { formatShowPattern, mayShow, parseShowPattern } from './show.ts';
 
 const key = fc.oneof(fc.string({ minLength: 1 }), fc.constantFrom('a.b', '"', '\\', '[0]', '0', '__proto__', 'constructor', 'ünï'));
-const way: fc.Arbitrary<AttributePath> = fc.array(fc.oneof(key, fc.nat(99)), { minLength: 1, maxLength: 6 });
+const segments: fc.Arbitrary<AttributePath> = fc.array(fc.oneof(key, fc.nat(99)), { minLength: 1, maxLength: 6 });
 
 describe('a path', () => {
   it('round-trips with any keys', () => {
     fc.assert(
-      fc.property(way, (steps) => {
+      fc.property(segments, (steps) => {
         expect(parseAttributePath(formatAttributePath(steps))).toEqual(steps);
       }),
     );
@@ -31,7 +31,7 @@ describe('a show pattern', () => {
   });
 
   it('covers only that type’s path and its descendants', () => {
-    const list = [{ type: 'aws_instance', way: ['tags', 'a'] }];
+    const list = [{ type: 'aws_instance', segments: ['tags', 'a'] }];
     expect(
       [
         ['tags', 'a'],

@@ -4,8 +4,8 @@ import { isList, isMap, type Json, jsonEquals, memberOf } from './json.ts';
 export type AttributePath = readonly (string | number)[];
 
 /** Formats a path as `a.b`, `a["b.c"]` or `a[0]`. */
-export function formatAttributePath(way: AttributePath): string {
-  return way
+export function formatAttributePath(segments: AttributePath): string {
+  return segments
     .map((step, index) => {
       if (typeof step === 'number') return `[${step}]`;
       if (!/^[A-Za-z_$][\w$-]*$/.test(step)) return `[${JSON.stringify(step)}]`;
@@ -16,20 +16,20 @@ export function formatAttributePath(way: AttributePath): string {
 
 /** Returns undefined for an invalid path. */
 export function parseAttributePath(path: string): AttributePath | undefined {
-  const way: (string | number)[] = [];
+  const segments: (string | number)[] = [];
   const step = /(?:^|(?<=.)\.)([^.[\]"]+)|\[(\d{1,9})\]|\[("(?:[^"\\]|\\.)*")\]/sy;
   while (step.lastIndex < path.length) {
     const found = step.exec(path);
     if (found === null) return undefined;
     const [, plain, position, quoted] = found;
-    if (quoted === undefined) way.push(position === undefined ? (plain ?? '') : Number(position));
+    if (quoted === undefined) segments.push(position === undefined ? (plain ?? '') : Number(position));
     else {
       const key = keyIn(quoted);
       if (key === undefined) return undefined;
-      way.push(key);
+      segments.push(key);
     }
   }
-  return way.length === 0 ? undefined : way;
+  return segments.length === 0 ? undefined : segments;
 }
 
 function keyIn(quoted: string): string | undefined {
@@ -40,9 +40,9 @@ function keyIn(quoted: string): string | undefined {
   }
 }
 
-export function valueAt(value: Json | undefined, way: AttributePath): Json | undefined {
+export function valueAt(value: Json | undefined, segments: AttributePath): Json | undefined {
   let found = value;
-  for (const step of way) {
+  for (const step of segments) {
     if (typeof step === 'number' && isList(found)) found = found[step];
     else if (isMap(found)) found = memberOf(found, String(step));
     else return undefined;
@@ -50,21 +50,21 @@ export function valueAt(value: Json | undefined, way: AttributePath): Json | und
   return found;
 }
 
-/** A difference between two values, at the deepest path (`way`) where they can be compared. */
+/** A difference between two values, at the deepest path (`segments`) where they can be compared. */
 export interface Difference {
-  readonly way: AttributePath;
+  readonly segments: AttributePath;
   readonly before: Json | undefined;
   readonly after: Json | undefined;
 }
 
-export function differences(before: Json | undefined, after: Json | undefined, way: AttributePath = []): Difference[] {
+export function differences(before: Json | undefined, after: Json | undefined, segments: AttributePath = []): Difference[] {
   if (isMap(before) && isMap(after)) {
     const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])];
-    return keys.flatMap((key) => differences(memberOf(before, key), memberOf(after, key), [...way, key]));
+    return keys.flatMap((key) => differences(memberOf(before, key), memberOf(after, key), [...segments, key]));
   }
   if (isList(before) && isList(after)) {
     const length = Math.max(before.length, after.length);
-    return Array.from({ length }).flatMap((_, index) => differences(before[index], after[index], [...way, index]));
+    return Array.from({ length }).flatMap((_, index) => differences(before[index], after[index], [...segments, index]));
   }
-  return jsonEquals(before, after) ? [] : [{ way, before, after }];
+  return jsonEquals(before, after) ? [] : [{ segments, before, after }];
 }

@@ -3,8 +3,8 @@ import { type AttributePath, formatAttributePath, parseAttributePath } from './p
 /** Attributes whose values may be shown: a resource type and a path, including everything below the path. `*` matches any characters. */
 export interface ShowPattern {
   readonly type: string;
-  readonly way: AttributePath;
-  /** Steps of `way` in which `*` is a wildcard. In a quoted key, as in `routes["/*"]`, it is not. */
+  readonly segments: AttributePath;
+  /** Steps of `segments` in which `*` is a wildcard. In a quoted key, as in `routes["/*"]`, it is not. */
   readonly wildcards?: readonly string[];
 }
 
@@ -12,24 +12,24 @@ export interface ShowPattern {
 export function parseShowPattern(text: string): ShowPattern | undefined {
   const [type = '', path, ...more] = (text === '*' ? '*#*' : text).split('#');
   if (path === undefined || more.length > 0 || !/^[^\s\p{Cc}]+$/u.test(type)) return undefined;
-  const way = parseAttributePath(path.replace(/"(?:[^"\\]|\\.)*"|\[\*\]/g, (part) => (part === '[*]' ? '.*' : part)));
-  if (way === undefined) return undefined;
-  const wildcards = way.map(String).filter((step) => step.includes('*') && !path.includes(JSON.stringify(step)));
-  return { type, way, ...(wildcards.length === 0 ? {} : { wildcards }) };
+  const segments = parseAttributePath(path.replace(/"(?:[^"\\]|\\.)*"|\[\*\]/g, (part) => (part === '[*]' ? '.*' : part)));
+  if (segments === undefined) return undefined;
+  const wildcards = segments.map(String).filter((step) => step.includes('*') && !path.includes(JSON.stringify(step)));
+  return { type, segments, ...(wildcards.length === 0 ? {} : { wildcards }) };
 }
 
-export const formatShowPattern = ({ type, way }: ShowPattern): string => `${type}#${formatAttributePath(way)}`;
+export const formatShowPattern = ({ type, segments }: ShowPattern): string => `${type}#${formatAttributePath(segments)}`;
 
 /** Whether an entry applies to resources of this type. */
 export const coversType = (entry: ShowPattern, type: string | undefined): boolean => type !== undefined && matches(entry.type, type);
 
 /** Whether `list` allows showing the value at this path, directly or through an ancestor. */
-export const mayShow = (list: readonly ShowPattern[], type: string | undefined, way: AttributePath): boolean =>
-  list.some((entry) => coversType(entry, type) && coversPath(entry, way));
+export const mayShow = (list: readonly ShowPattern[], type: string | undefined, segments: AttributePath): boolean =>
+  list.some((entry) => coversType(entry, type) && coversPath(entry, segments));
 
-const coversPath = ({ way: listed, wildcards = [] }: ShowPattern, way: AttributePath): boolean =>
-  listed.length <= way.length &&
-  listed.map(String).every((step, index) => (wildcards.includes(step) ? matches(step, String(way[index])) : step === String(way[index])));
+const coversPath = ({ segments: listed, wildcards = [] }: ShowPattern, segments: AttributePath): boolean =>
+  listed.length <= segments.length &&
+  listed.map(String).every((step, index) => (wildcards.includes(step) ? matches(step, String(segments[index])) : step === String(segments[index])));
 
 function matches(pattern: string, text: string): boolean {
   const [first = '', ...middle] = pattern.split('*');

@@ -1,5 +1,5 @@
 import pc from 'picocolors';
-import type { StoryResult } from '../result.ts';
+import type { DemoResult } from '../result.ts';
 import { progressBar } from './progress-bar.ts';
 import { summaryTable } from './summary-table.ts';
 
@@ -9,7 +9,7 @@ export interface Printer {
   skipped(why: string): void;
   step(outside: string, lockkeeper: string): void;
   wait<T>(what: string, expectedMs: number, coming: Promise<T>): Promise<T>;
-  end(result: StoryResult): void;
+  end(result: DemoResult): void;
 }
 
 export interface Screen {

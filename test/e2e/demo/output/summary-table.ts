@@ -1,7 +1,7 @@
 import type pc from 'picocolors';
 import type { Kind } from '../prices.ts';
 import type { Requests } from '../requests.ts';
-import type { StoryResult } from '../result.ts';
+import type { DemoResult } from '../result.ts';
 
 type Paint = ReturnType<typeof pc.createColors>;
 
@@ -18,7 +18,7 @@ const columns: readonly { readonly head: string; readonly kinds: readonly Kind[]
 const words = 3;
 
 /** Formats the runs, provider writes, AWS requests and duration of each chapter, and the total cost. */
-export function summaryTable({ chapters, total, cost, proven }: StoryResult, paint: Paint): string[] {
+export function summaryTable({ chapters, total, cost, proven }: DemoResult, paint: Paint): string[] {
   const head = ['', 'chapter', 'run outcomes', 'writes', ...columns.map((column) => column.head), 's'];
   const rows = chapters.map((chapter) => [
     chapter.ok ? '✓' : '✗',

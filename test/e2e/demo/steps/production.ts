@@ -20,8 +20,8 @@ export const production: Chapter = {
     const digest = digestOf(asked);
     check(shown?.conclusion === 'action_required', 'the check requests approval', shown?.conclusion);
     check((await context.harness.objects.get(`plans/${digest}.json`)) !== undefined, 'the plan is stored under its digest');
-    const told = commentsOf(context, pull).filter(({ body }) => body.includes(digest.slice(0, 12)));
-    check(told.length === 1, 'the approval request is posted on the merged pull request', told.length);
+    const requests = commentsOf(context, pull).filter(({ body }) => body.includes(digest.slice(0, 12)));
+    check(requests.length === 1, 'the approval request is posted on the merged pull request', requests.length);
     page.step(`The run waits for approval without a lease; #${pull.number} and the check show this command`, `lockkeeper approve ${digest.slice(0, 12)}`);
 
     await approve(context, asked);
