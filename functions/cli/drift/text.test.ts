@@ -40,7 +40,7 @@ describe('the resources of a stack, as a list', () => {
     const [, hint = ''] = /--show '([^']+)'/.exec(list('terraform-drift/plan-drift.json')) ?? [];
     expect(hint).toMatch(/^(?:restapi_object|local_file)#/);
     const shown: ShowPattern[] = ['api_data', 'api_response', 'data', 'content'].flatMap((name) =>
-      ['restapi_object', 'local_file'].map((type) => ({ type, way: [name] })),
+      ['restapi_object', 'local_file'].map((type) => ({ type, segments: [name] })),
     );
     expect(list('terraform-drift/plan-drift.json', shown)).not.toContain(hint);
     expect(list('terraform-drift/plan-drift.json', shown)).not.toContain('CANARY');

@@ -122,9 +122,9 @@ function blockName({ node, records }: Block): string {
 function showWords(records: readonly DriftRecord[], isOfTool: boolean, paint: Painter): string[] {
   for (const { resourceType: type, attributes = [] } of records) {
     const hidden = attributes.find(({ before, after, sensitive }) => before === undefined && after === undefined && sensitive !== true);
-    const way = hidden === undefined ? undefined : parseAttributePath(hidden.path);
-    if (type === undefined || way === undefined) continue;
-    const listed = plain(formatShowPattern({ type, way }));
+    const segments = hidden === undefined ? undefined : parseAttributePath(hidden.path);
+    if (type === undefined || segments === undefined) continue;
+    const listed = plain(formatShowPattern({ type, segments }));
     const where = isOfTool ? `you list alone, as with --show '${listed}'` : `lockkeeper.yaml lists in drift.show alone, as ${listed}`;
     return ['', paint('same', `Values are shown of what ${where}.`)];
   }

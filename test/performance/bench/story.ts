@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import type { StoryResult } from '../../e2e/demo/result.ts';
+import type { DemoResult } from '../../e2e/demo/result.ts';
 import { type Row, told } from './row.ts';
 
 /** Counts the demo's AWS requests by operation. */
@@ -22,12 +22,12 @@ const operations = (byOperation: Readonly<Record<string, number>>): string =>
     .map(([operation, count]) => `${operation} ${count}`)
     .join(', ');
 
-async function storyAsJson(): Promise<StoryResult> {
+async function storyAsJson(): Promise<DemoResult> {
   const child = spawn(process.execPath, [join(import.meta.dirname, '../../e2e/start.ts'), '--json'], { stdio: ['ignore', 'pipe', 'inherit'] });
   let said = '';
   child.stdout.on('data', (piece: Buffer) => {
     said += piece.toString();
   });
   await new Promise((resolve) => child.on('close', resolve));
-  return JSON.parse(said) as StoryResult;
+  return JSON.parse(said) as DemoResult;
 }

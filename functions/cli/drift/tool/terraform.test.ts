@@ -24,7 +24,7 @@ describe('a root of Terraform, read as a plan', () => {
   it('shows the values of what is listed, and of nothing else', async () => {
     const shown = await readTerraform(
       played({ tool: 'terraform' }, [terraformVersion, ['terraform plan', printed('')], shownPlan], {
-        context: { ...played({ tool: 'terraform' }, []).asked.context, show: [{ type: 'restapi_object', way: ['api_data', 'name'] }] },
+        context: { ...played({ tool: 'terraform' }, []).asked.context, show: [{ type: 'restapi_object', segments: ['api_data', 'name'] }] },
       }).asked,
     );
     expect(JSON.stringify(shown.records)).toContain('edited-by-hand');
